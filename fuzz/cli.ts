@@ -8,10 +8,10 @@ import type { Mutant } from './planted-faults.ts';
 
 const usage = `npm run -s fuzz -- [--runs N | --seconds N | --seed N] [NAME]
   --runs N     malformed inputs for each parser (default 2000)
-  --seconds N  goes on with other inputs for so long
-  --seed N     only this input, as a fault was reported
+  --seconds N  continues with new inputs for N seconds
+  --seed N     replays the input of a reported fault
   NAME         only parsers with NAME in their names
-npm run -s fuzz -- --mutants   plants mistakes in copies of parsers, and shows that each is found
+npm run -s fuzz -- --mutants   injects bugs into copies of the parsers, and checks that each is found
 `;
 
 type Print = (text: string) => void;
@@ -36,7 +36,7 @@ export async function runCli(args: readonly string[], print: Print): Promise<num
   const { allTargets } = await import('./targets/all.ts');
   const targets = allTargets.filter(({ name }) => name.includes(parsed.name));
   if (targets.length === 0) {
-    print(`no parser has ${parsed.name} in its name; there are ${allTargets.map(({ name }) => name).join(', ')}\n`);
+    print(`no parser name contains ${parsed.name}; the parsers are ${allTargets.map(({ name }) => name).join(', ')}\n`);
     return 2;
   }
   return runTargets(targets, parsed.plan, print);
@@ -89,7 +89,7 @@ async function runMutants(print: Print): Promise<number> {
 async function targetOf({ name, table, target }: Mutant): Promise<Target> {
   const { targets } = (await import(`./targets/${table}.ts?fault=${name}`)) as { readonly targets: readonly Target[] };
   const found = targets.find((one) => one.name === target);
-  if (found === undefined) throw new Error(`there is no parser ${target}`);
+  if (found === undefined) throw new Error(`unknown parser ${target}`);
   return found;
 }
 

@@ -46,15 +46,15 @@ async function problemOf(
   }
   const isEndless = ranOutOfSteps();
   allowSteps(Infinity);
-  if (isEndless) return 'it took too many steps';
+  if (isEndless) return 'the parser exceeded the step limit';
   const after = process.memoryUsage();
   const grownBytes = after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers;
-  if (grownBytes > heapMaxBytes) return `it took ${Math.round(grownBytes / 1024 / 1024)} MiB of memory`;
+  if (grownBytes > heapMaxBytes) return `the parser allocated ${Math.round(grownBytes / 1024 / 1024)} MiB of memory`;
   return problem;
 }
 
 export function describeFault({ target, seed, message, input }: Fault): string {
   const hex = toHex(input.subarray(0, 4096));
   const rest = input.length > 4096 ? `… (${input.length} bytes)` : '';
-  return `FAULT of ${target}: ${message}\n  input: ${hex}${rest}\n  again: npm run -s fuzz -- --seed ${seed} ${target}\n`;
+  return `FAULT in ${target}: ${message}\n  input: ${hex}${rest}\n  replay: npm run -s fuzz -- --seed ${seed} ${target}\n`;
 }

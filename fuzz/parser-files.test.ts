@@ -12,7 +12,7 @@ const byShape = 'accepts a response only if it has the shape that response-shape
 const ownState = 'parses only JSON that this node wrote to its own checksummed database';
 
 /** Parsers that no target imports, each with the reason. */
-const excused: Readonly<Record<string, string>> = {
+const exempt: Readonly<Record<string, string>> = {
   'node/src/cli/output/chunk-file-text.ts': 'only prints data whose decoders the chunk targets cover',
   'node/src/engine/cluster/admin-requests.ts': byShape,
   'node/src/engine/cluster/group-control.ts': byEngine,
@@ -37,8 +37,8 @@ function fuzzed(): ReadonlySet<string> {
   const found = new Set<string>();
   const visit = (file: string): void => {
     for (const { target, isInside } of importsOf(file, readSource(file))) {
-      const leadsOn = parsers.has(target) || isTest(target) || /\/statemachine\/(?:commands|reads)\//.test(target);
-      if (!isInside || !leadsOn || found.has(target)) continue;
+      const isTraversed = parsers.has(target) || isTest(target) || /\/statemachine\/(?:commands|reads)\//.test(target);
+      if (!isInside || !isTraversed || found.has(target)) continue;
       found.add(target);
       visit(target);
     }
@@ -49,5 +49,5 @@ function fuzzed(): ReadonlySet<string> {
 
 it('every parser is fuzzed or explicitly exempt', () => {
   const known = fuzzed();
-  expect([...parsers].filter((path) => !known.has(path)).toSorted()).toEqual(Object.keys(excused).toSorted());
+  expect([...parsers].filter((path) => !known.has(path)).toSorted()).toEqual(Object.keys(exempt).toSorted());
 });

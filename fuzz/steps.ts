@@ -61,6 +61,6 @@ export function countSteps(faults: readonly PlantedFault[]): void {
 }
 
 function withFault(source: string, { name, file, from, to }: PlantedFault): string {
-  if (source.split(from).length !== 2) throw new Error(`${name}: ${file} must have this once: ${from}`);
+  if (source.split(from).length !== 2) throw new Error(`${name}: ${file} must contain this text exactly once: ${from}`);
   return source.replace(from, () => to);
 }

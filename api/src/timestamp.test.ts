@@ -12,7 +12,7 @@ test.each([
   ['2030-01-01T02:30:00,123456789+02:30', Date.UTC(2030, 0, 1) + 123],
   ['2028-02-29T00:00:00Z', Date.UTC(2028, 1, 29)],
   ['0001-01-01T00:00:00Z', -62_135_596_800_000],
-])('%s is read', (text, ms) => {
+])('%s is parsed', (text, ms) => {
   expect(parseTimestamp(text)).toBe(ms);
 });
 
@@ -31,11 +31,11 @@ test.each([
   '2030-01-01T00:00:00+24:00',
   '2030-01-01T00:00:00.Z',
   '+002030-01-01T00:00:00Z',
-])('%s is refused', (text) => {
+])('%s is rejected', (text) => {
   expect(parseTimestamp(text)).toBeUndefined();
 });
 
-test('what is written is read again', () => {
+test('a formatted timestamp is parsed back to the same value', () => {
   const range = {
     min: new Date('0000-01-01T00:00:00Z'),
     max: new Date('9999-12-31T23:59:59.999Z'),

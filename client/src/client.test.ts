@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(async () => api.server.close());
 
-it('makes, changes, lists and deletes links', async () => {
+it('creates, updates, lists and deletes links', async () => {
   const { links } = shortlink;
   const link = await links.create({ url: 'https://example.com/', code: 'a/b', creatorId: 'ann' });
   expect(await links.get(link.code)).toEqual(link);
@@ -58,7 +58,7 @@ it('sets, reads and deletes messages by their numbers', async () => {
   expect(await orders.get(3)).toMatchObject({ value: { item: '3' } });
 });
 
-it('appends under the number that is expected, or not at all', async () => {
+it('appends only at the expected number', async () => {
   const log = shortlink.stream<string[]>('expecting');
   await expect(log.append(['a'], { expect: 42 })).rejects.toMatchObject({ status: 412 });
   expect(await log.append(['a', 'b'], { expect: 1 })).toEqual({ firstNumber: 1, nextNumber: 2 });
@@ -73,23 +73,23 @@ it('changes a link, a key and a stream together', async () => {
   ]);
   const [link, key, numbers] = results;
   expect([link.revision, key.revision, numbers.nextNumber]).toEqual([revision, revision, 2]);
-  const refused = shortlink.change([
+  const rejected = shortlink.change([
     { deleteKey: { key: 'team' } },
     { updateLink: { code: 'team', disabled: true, ifRevision: revision + 1 } },
   ]);
-  await expect(refused).rejects.toMatchObject({ status: 412, field: 'parts[1].ifRevision' });
+  await expect(rejected).rejects.toMatchObject({ status: 412, field: 'parts[1].ifRevision' });
   expect(await shortlink.keys.get('team')).toMatchObject({ value: '1' });
 });
 
-it('says why it cannot go on', async () => {
+it('reports the cause of a failure', async () => {
   const wrong = connect({ nodes: [api.origin], token: 'nobody' });
   await expect(wrong.keys.get('a')).rejects.toMatchObject({ status: 401 });
-  const away = connect({ nodes: ['http://127.0.0.1:1'], timeoutMs: 300 });
-  await expect(away.keys.get('a')).rejects.toThrow('fetch failed');
+  const unavailable = connect({ nodes: ['http://127.0.0.1:1'], timeoutMs: 300 });
+  await expect(unavailable.keys.get('a')).rejects.toThrow('fetch failed');
   expect(() => connect({ nodes: [] })).toThrow('at least one URL');
 });
 
-it('a code or a number is no path', async () => {
+it('a code or a number is not interpreted as a path', async () => {
   const { links, keys } = shortlink;
   await links.create({ url: 'https://example.com/', code: 'spared' });
   await keys.set('spared', 'yes');
@@ -105,7 +105,7 @@ it('a code or a number is no path', async () => {
   expect(await keys.get('spared')).toMatchObject({ value: 'yes' });
 });
 
-it.each(['.', '..', 'x/../y', '%2e%2e'])('the key %s is one like any other', async (key) => {
+it.each(['.', '..', 'x/../y', '%2e%2e'])('the key %s is an ordinary key', async (key) => {
   const { keys } = shortlink;
   await keys.set(`${key}longer`, 'other');
   expect(await keys.get(key)).toBeUndefined();

@@ -15,14 +15,14 @@ const calls: Record<string, (shortlink: Shortlink) => Promise<unknown>> = {
   read: async (shortlink) => Array.fromAsync(shortlink.stream('a').read()),
   append: async (shortlink) => shortlink.stream('a').append(1),
 };
-let asked: string[];
+let requests: string[];
 
 beforeEach(() => {
-  asked = [];
+  requests = [];
   vi.useFakeTimers();
   vi.stubGlobal('fetch', async (url: string, { signal }: { readonly signal: AbortSignal }) => {
     const { origin, pathname } = new URL(url);
-    asked.push(origin);
+    requests.push(origin);
     if (origin === up) return new Response(pathname === '/api/v1/watch' ? 'event: mark\nid: 1\ndata: {}\n\n' : page);
     if (origin === silent)
       await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
@@ -62,41 +62,44 @@ for (const [name, call] of Object.entries(calls)) {
     const shortlink = connectTo(node);
     expect(await after(10_000, call(shortlink))).toBe('done');
     expect(await after(0, call(shortlink))).toBe('done');
-    expect(asked).toEqual([node, up, up]);
+    expect(requests).toEqual([node, up, up]);
   });
 
-  it.each([silent, stalling])(`${name}: a call keeps its time, and the next asks another node: %s`, async (node) => {
-    const shortlink = connectTo(node, { timeoutMs: 1000 });
-    expect(await after(1000, call(shortlink))).toBe('TimeoutError');
-    expect(await after(0, call(shortlink))).toBe('done');
-  });
+  it.each([silent, stalling])(
+    `${name}: a call meets its deadline, and the next one uses another node: %s`,
+    async (node) => {
+      const shortlink = connectTo(node, { timeoutMs: 1000 });
+      expect(await after(1000, call(shortlink))).toBe('TimeoutError');
+      expect(await after(0, call(shortlink))).toBe('done');
+    },
+  );
 
-  it(`${name}: a call goes on when the time of day is set forward`, async () => {
+  it(`${name}: a call continues when the wall clock jumps forward`, async () => {
     const called = call(connectTo(silent));
     expect(await after(1000, called)).toBe('waits');
     vi.setSystemTime(Date.now() + 3_600_000);
     expect(await after(9000, called)).toBe('done');
   });
 
-  it(`${name}: a call keeps its time when the time of day is set back`, async () => {
+  it(`${name}: a call meets its deadline when the wall clock jumps back`, async () => {
     const called = call(connectTo(silent, { timeoutMs: 1000 }));
     expect(await after(500, called)).toBe('waits');
     vi.setSystemTime(Date.now() - 3_600_000);
     expect(await after(500, called)).toBe('TimeoutError');
   });
 
-  it(`${name}: a call keeps its time when the token does not come`, async () => {
+  it(`${name}: a call meets its deadline when the token request hangs`, async () => {
     const shortlink = connectTo(up, { timeoutMs: 1000, token: async () => new Promise(() => {}) });
     expect(await after(1000, call(shortlink))).toBe('TimeoutError');
   });
 }
 
-it('an answer that keeps coming is waited for', async () => {
+it('a response that is still arriving does not time out', async () => {
   expect(await after(9000, connectTo(slow).stream('a').read().next())).toBe('done');
-  expect(asked).toEqual([slow]);
+  expect(requests).toEqual([slow]);
 });
 
-it('after a read that its program gave up, another node is asked', async () => {
+it('uses another node after the caller aborts a read', async () => {
   const shortlink = connectTo(silent);
   const stop = new AbortController();
   setTimeout(() => stop.abort(), 1000);
@@ -104,22 +107,22 @@ it('after a read that its program gave up, another node is asked', async () => {
   expect(await after(0, shortlink.stream('a').read().next())).toBe('done');
 });
 
-it('a timer that fires early begins no attempt that has no time', async () => {
+it('a timer that fires early does not start an attempt with no time left', async () => {
   vi.spyOn(Math, 'random').mockReturnValueOnce(0);
   const call = connectTo(silent, { timeoutMs: 1000 }).keys.get('a');
   const now = performance.now.bind(performance);
   vi.spyOn(performance, 'now').mockImplementation(() => now() - 1);
   expect(await after(1001, call)).toBe('TimeoutError');
-  expect(asked).toEqual([silent]);
+  expect(requests).toEqual([silent]);
 });
 
-it('a watch begins at the node that answered last', async () => {
+it('a watch starts at the node that responded last', async () => {
   const shortlink = connectTo(silent);
   await after(10_000, shortlink.keys.get('a'));
   expect(await after(0, shortlink.watch({ keys: ['a'] }).next())).toBe('done');
 });
 
-it('a call whose time ends in an attempt tells the failure before it', async () => {
+it('a call that times out during an attempt reports the previous failure', async () => {
   const hanging = fetch;
   vi.stubGlobal('fetch', vi.fn<typeof fetch>(hanging).mockResolvedValueOnce(new Response('', { status: 503 })));
   const shortlink = connect({ nodes: [silent], timeoutMs: 1000 });

@@ -31,7 +31,7 @@ it('a call keeps its hint when it fails over, and the next call uses the new reg
 it.each([
   ['ECONNRESET', [undefined]],
   ['ECONNREFUSED', ['ask', 'us']],
-])('after %s, a retry asks for a hint only if the first attempt had no effect', async (code, expected) => {
+])('after %s, a retry requests a hint only if the first attempt had no effect', async (code, expected) => {
   const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
   await expect(call(failing(code))).rejects.toThrow('fetch failed');
   await call(nodeWith('us', sent));
@@ -51,7 +51,7 @@ it.each([
   [401, ['ask', 'us']],
   [429, ['ask', 'us']],
   [502, [undefined]],
-])('after status %i, a retry asks for a hint only if the first attempt had no effect', async (status, expected) => {
+])('after status %i, a retry requests a hint only if the first attempt had no effect', async (status, expected) => {
   const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
   await call(async () => new Response(null, { status }));
   await call(nodeWith('us', sent));

@@ -22,7 +22,7 @@ async function take(following: AsyncGenerator<Messages<string>>): Promise<Messag
   return (await following.next()).value as Messages<string>;
 }
 
-it('a follower gets numbers, is told what is deleted behind it, and ends with the stream', async () => {
+it('a consumer receives numbers and deletions of earlier messages, and stops when the stream closes', async () => {
   const { stream, streams } = await start('a', 'b');
   expect(await stream.append('c')).toEqual({ firstNumber: 3, nextNumber: 4 });
   const following = stream.follow();
@@ -38,7 +38,7 @@ it('a follower gets numbers, is told what is deleted behind it, and ends with th
   ]);
 });
 
-it('followers beyond maxWaiting ask again and again, and wait once there is room', async () => {
+it('consumers beyond maxWaiting poll, and switch to waiting when a slot is free', async () => {
   const { url, stream } = await start('a');
   const nodes = [new URL(url).origin];
   const limited = connect({ nodes, live: nodes, maxWaiting: 1 }).stream<string>('a');
@@ -50,22 +50,22 @@ it('followers beyond maxWaiting ask again and again, and wait once there is room
     if (init.method === 'GET') waits.push(address.includes('long-poll'));
     return realFetch(address, init);
   });
-  const [ended, told] = [first.next(), take(second)];
+  const [ended, received] = [first.next(), take(second)];
   await expect.poll(() => waits.slice(0, 3), { timeout: 10_000 }).toEqual([true, false, false]);
   stop.abort();
   await ended;
   await expect.poll(() => waits.at(-1), { timeout: 10_000 }).toBe(true);
   await stream.append('b');
-  expect((await told).messages).toMatchObject([{ value: 'b' }]);
+  expect((await received).messages).toMatchObject([{ value: 'b' }]);
 });
 
-it.each([0, Infinity])('a follower beyond the end is told where it goes on, with maxWaiting %s', async (maxWaiting) => {
+it.each([0, Infinity])('a consumer beyond the end is rewound, with maxWaiting %s', async (maxWaiting) => {
   const nodes = [new URL((await start('a')).url).origin];
   const stream = connect({ nodes, live: nodes, maxWaiting }).stream<string>('a');
   expect((await take(stream.follow({ from: 100 }))).gone?.rewoundTo).toBe(2);
 });
 
-it('a follower that was away is told each of many deletions', async () => {
+it('a consumer that was offline receives every deletion', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
   const { stream, streams } = await start('stays', ...deleted.map(String));
   const { next } = await take(stream.follow());
@@ -83,7 +83,7 @@ it('a read that a trim has overtaken fails', async () => {
   expect(await Array.fromAsync(stream.read())).toEqual(['c']);
 });
 
-it('a rewind is told as one, and repeats no message', async () => {
+it('a rewind is reported, and repeats no message', async () => {
   const { next } = await take((await start('a', 'lost')).stream.follow());
   const { stream, shards } = await start('a');
   shards.clusterId = 'rebuilt';
@@ -94,20 +94,20 @@ it('a rewind is told as one, and repeats no message', async () => {
   await expect(stream.read({ from: next }).next()).rejects.toMatchObject({ status: 410, kind: 'rewound' });
 });
 
-it('a name is no path', async () => {
+it('a name is not interpreted as a path', async () => {
   const { shortlink, streams } = await start('a');
   await shortlink.stream('x/../a').append('other');
   expect((await streams.list({ prefix: '' }, options)).names).toEqual(['a', 'x/../a']);
   expect(() => shortlink.stream('..')).toThrow('cannot be used in a URL');
 });
 
-it('a stream that is not of JSON cannot be followed', async () => {
-  const { shortlink, ask } = await start('a');
-  await ask('PUT', 'text', { headers: { 'content-type': 'text/plain' }, body: 'x' });
+it('a non-JSON stream cannot be followed', async () => {
+  const { shortlink, request } = await start('a');
+  await request('PUT', 'text', { headers: { 'content-type': 'text/plain' }, body: 'x' });
   await expect(shortlink.stream('text').follow().next()).rejects.toThrow('not JSON');
 });
 
-it('a deletion whose answer was lost spares the next stream of the name', async () => {
+it('a deletion whose response was lost does not delete a later stream of the same name', async () => {
   const { stream } = await start('old');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -119,7 +119,7 @@ it('a deletion whose answer was lost spares the next stream of the name', async 
   expect(await Array.fromAsync(stream.read())).toEqual(['new']);
 });
 
-it('a follower from now on gets what came while its first wait failed', async () => {
+it('a consumer that starts at the tail receives messages appended while its first wait failed', async () => {
   const { stream, tails } = await start('old');
   const open = tails.open.bind(tails);
   const waiting = Promise.withResolvers<void>();
@@ -138,13 +138,13 @@ it('a follower from now on gets what came while its first wait failed', async ()
     vi.unstubAllGlobals();
     throw new TypeError('fetch failed');
   });
-  const told = take(stream.follow({ from: 'now' }));
+  const received = take(stream.follow({ from: 'now' }));
   await waiting.promise;
   await stream.append('new');
-  expect((await told).messages).toMatchObject([{ value: 'new' }]);
+  expect((await received).messages).toMatchObject([{ value: 'new' }]);
 });
 
-it('a page that came over plain HTTP, which has no randomUUID, can write', async () => {
+it('a page served over plain HTTP, which has no randomUUID, can write', async () => {
   const { shortlink } = await start('a');
   vi.stubGlobal('crypto', { getRandomValues: crypto.getRandomValues.bind(crypto) });
   const stream = shortlink.stream('b');
@@ -167,7 +167,7 @@ it('a client is one producer with one order, however many objects it makes for a
   expect(await Array.fromAsync(shortlink.stream('b').read())).toEqual(values);
 });
 
-it('an append whose answer was lost is written once', async () => {
+it('an append whose response was lost is written once', async () => {
   const { stream } = await start('a');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -179,7 +179,7 @@ it('an append whose answer was lost is written once', async () => {
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b', 'c']);
 });
 
-it('an append that failed is not written behind a later one', async () => {
+it('an append that failed is not written after a later one', async () => {
   const { stream } = await start('a');
   const late = Promise.withResolvers<Parameters<typeof fetch>>();
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {

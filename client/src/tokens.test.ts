@@ -6,34 +6,36 @@ import type { SignedToken } from './index.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it('a page works with tokens that its server gets for it, each for three quarters of its time', async () => {
+it('a page uses tokens from its server, each for three quarters of its lifetime', async () => {
   await using stack = new AsyncDisposableStack();
   const api = await startApi();
   stack.defer(async () => api.server.close());
   const server = connect({ nodes: [api.origin], token: 'api-token' });
   await server.keys.set('colour/sky', 'blue');
-  const ask = vi.fn<() => Promise<SignedToken>>(async () =>
+  const getToken = vi.fn<() => Promise<SignedToken>>(async () =>
     server.issueToken({ grants: ['read prefix=colour/'], ttlSeconds: 60 }),
   );
-  const page = connect({ nodes: [api.origin], token: renewedToken(ask) });
+  const page = connect({ nodes: [api.origin], token: renewedToken(getToken) });
   await Promise.all([page.keys.get('colour/sky'), page.keys.get('colour/sky')]);
   expect(await page.keys.get('colour/sky')).toMatchObject({ value: 'blue' });
   await expect(page.keys.set('colour/sky', 'red')).rejects.toMatchObject({ status: 403 });
-  expect(ask).toHaveBeenCalledTimes(1);
+  expect(getToken).toHaveBeenCalledTimes(1);
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 50_000 });
   await page.keys.get('colour/sky');
-  expect(ask).toHaveBeenCalledTimes(2);
+  expect(getToken).toHaveBeenCalledTimes(2);
 });
 
-it('asks again after a failure', async () => {
+it('requests a token again after a failure', async () => {
   const issued = { id: '', token: 'a', expiresAt: '', ttlSeconds: 60 };
-  const ask = vi.fn<() => Promise<SignedToken>>(async () => issued).mockRejectedValueOnce(new Error('away'));
-  const token = renewedToken(ask);
-  await expect(token()).rejects.toThrow('away');
+  const getToken = vi
+    .fn<() => Promise<SignedToken>>(async () => issued)
+    .mockRejectedValueOnce(new Error('unavailable'));
+  const token = renewedToken(getToken);
+  await expect(token()).rejects.toThrow('unavailable');
   expect(await token()).toBe('a');
 });
 
-it('denies a token by its id', async () => {
+it('revokes a token by its id', async () => {
   await using stack = new AsyncDisposableStack();
   const api = await startApi();
   stack.defer(async () => api.server.close());

@@ -10,19 +10,19 @@ import { Transport } from './transport.ts';
 const [down, up] = ['http://down.invalid', 'http://up.invalid'];
 afterEach(() => void vi.unstubAllGlobals());
 
-it('requests that fail together all go on at the next node', async () => {
-  const asked: string[] = [];
+it('requests that fail together all fail over to the next node', async () => {
+  const requests: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
-    asked.push(new URL(url).origin);
+    requests.push(new URL(url).origin);
     if (url.startsWith(down)) throw new TypeError('fetch failed');
     return new Response();
   });
   const transport = new Transport({ nodes: [down, up] });
   await Promise.all([1, 2].map(async () => transport.ask({ method: 'GET', path: '/' })));
-  expect(asked).toEqual([down, down, up, up]);
+  expect(requests).toEqual([down, down, up, up]);
 });
 
-it('a browser that lacks the addresses for streams is told so at once', async () => {
+it('a browser that lacks the addresses for streams gets an error immediately', async () => {
   const hidden = vi.fn<() => Promise<object>>(async () => ({ type: 'opaqueredirect', status: 0, body: null }));
   vi.stubGlobal('fetch', hidden);
   const stream = connect({ nodes: [up] }).stream('a');
@@ -49,9 +49,9 @@ it.each([301, 302, 307, 308])('a proxy that rewrites the path with a %i changes 
 });
 
 it('a watch names links by their codes or their creator', async () => {
-  const asked: string[] = [];
+  const requests: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
-    asked.push(new URL(url).search);
+    requests.push(new URL(url).search);
     return new Response('event: mark\nid: 1\ndata: {}\n\n');
   });
   for (const links of [['a'], { creator: 'ann' }, { creator: ['ann', 'bob'], codes: ['a'] }]) {
@@ -59,21 +59,21 @@ it('a watch names links by their codes or their creator', async () => {
     await watching.next();
     await watching.return(undefined);
   }
-  expect(asked).toEqual(['?code=a', '?creatorId=ann', '?code=a&creatorId=ann&creatorId=bob']);
+  expect(requests).toEqual(['?code=a', '?creatorId=ann', '?code=a&creatorId=ann&creatorId=bob']);
 });
 
-it.each([408, 429])('the status %i of a proxy says nothing about the address for streams', async (status) => {
+it.each([408, 429])('the status %i of a proxy does not invalidate the address for streams', async (status) => {
   const live = 'http://live.invalid';
-  const answers = [new Response('later', { status }), Response.redirect(`${live}/api/v1/watch`, 307)];
-  const asked: string[] = [];
+  const responses = [new Response('later', { status }), Response.redirect(`${live}/api/v1/watch`, 307)];
+  const requests: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
-    asked.push(url);
-    return answers.shift() ?? new Response();
+    requests.push(url);
+    return responses.shift() ?? new Response();
   });
   await connect({ nodes: [up] })
     .stream('a')
     .close();
-  expect(asked).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
+  expect(requests).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
 });
 
 it('takes signals without AbortSignal.any, which Node.js 20.0 lacks, and leaves no listener on them', async () => {

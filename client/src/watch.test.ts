@@ -19,22 +19,22 @@ afterEach(() => {
 });
 
 /** Starts a watch on stub nodes that return these responses, and then whatever the test sends. */
-async function watching(nodes: readonly string[], ...answers: Response[]) {
-  const asked: { node: string; from: string | null }[] = [];
+async function watching(nodes: readonly string[], ...responses: Response[]) {
+  const requests: { node: string; from: string | null }[] = [];
   let body: ReadableStreamDefaultController<Uint8Array> | undefined;
   vi.stubGlobal('fetch', async (url: string, { headers, signal }: RequestInit) => {
-    asked.push({ node: new URL(url).origin, from: new Headers(headers).get('last-event-id') });
+    requests.push({ node: new URL(url).origin, from: new Headers(headers).get('last-event-id') });
     const start = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
       body = controller;
       signal?.addEventListener('abort', () => controller.error(signal.reason));
     };
-    return answers.shift() ?? new Response(new ReadableStream({ start }));
+    return responses.shift() ?? new Response(new ReadableStream({ start }));
   });
   const stop = new AbortController();
-  const told: Changes[] = [];
+  const received: Changes[] = [];
   const ended = (async () => {
     for await (const changes of connect({ nodes, live: nodes }).watch({ keys: ['a'], signal: stop.signal }))
-      told.push(changes);
+      received.push(changes);
   })();
   await vi.advanceTimersByTimeAsync(0);
   const send = async (text: string): Promise<void> => {
@@ -47,8 +47,8 @@ async function watching(nodes: readonly string[], ...answers: Response[]) {
   };
   onTestFinished(end);
   return {
-    asked,
-    told,
+    requests,
+    received,
     send,
     end,
     close: () => body?.close(),
@@ -56,73 +56,76 @@ async function watching(nodes: readonly string[], ...answers: Response[]) {
   };
 }
 
-it('tells changes that no mark follows, and goes on with the same connection', async () => {
+it('delivers changes that no bookmark follows, and continues on the same connection', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(1000);
-  expect(watch.told).toEqual([part(['a'])]);
+  expect(watch.received).toEqual([part(['a'])]);
   await watch.send(change('b') + mark('1'));
-  expect(watch.told).toEqual([part(['a']), part(['b'], '1')]);
-  expect(watch.asked).toHaveLength(1);
+  expect(watch.received).toEqual([part(['a']), part(['b'], '1')]);
+  expect(watch.requests).toHaveLength(1);
 });
 
-it('tells changes together with their mark after a quiet spell', async () => {
+it('delivers changes together with their bookmark after an idle period', async () => {
   const watch = await watching([one]);
   await vi.advanceTimersByTimeAsync(1000);
   await watch.send(change('a') + change('b') + mark('1'));
-  expect(watch.told).toEqual([part(['a', 'b'], '1')]);
+  expect(watch.received).toEqual([part(['a', 'b'], '1')]);
 });
 
-it.each(['close', 'fail'] as const)('tells what it has when connections %s, and goes on after it', async (how) => {
-  const watch = await watching([one]);
-  await watch.send(change('a'));
-  watch[how]();
-  await vi.advanceTimersByTimeAsync(1000);
-  expect(watch.told).toEqual([part(['a'])]);
-  expect(watch.asked.map(({ from }) => from)).toEqual([null, 'a']);
-});
+it.each(['close', 'fail'] as const)(
+  'delivers buffered changes when connections %s, and resumes after them',
+  async (how) => {
+    const watch = await watching([one]);
+    await watch.send(change('a'));
+    watch[how]();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(watch.received).toEqual([part(['a'])]);
+    expect(watch.requests.map(({ from }) => from)).toEqual([null, 'a']);
+  },
+);
 
 it('leaves out the changes before a reset', async () => {
   const watch = await watching([one]);
   await watch.send(`${change('a')}event: reset\ndata: {}\n\n${change('b')}${mark('1')}`);
-  expect(watch.told).toEqual([{ ...part(['b'], '1'), isReset: true }]);
+  expect(watch.received).toEqual([{ ...part(['b'], '1'), isReset: true }]);
 });
 
-it('tells nothing after its signal, and leaves no timer', async () => {
+it('delivers nothing after it is aborted, and leaves no timer', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await watch.end();
-  expect([watch.told, vi.getTimerCount()]).toEqual([[], 0]);
+  expect([watch.received, vi.getTimerCount()]).toEqual([[], 0]);
 });
 
-it('leaves a node that falls silent after a change', async () => {
+it('fails over from a node that becomes unresponsive after a change', async () => {
   const watch = await watching([one, two]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(30_000);
-  expect(watch.asked.at(-1)).toEqual({ node: two, from: 'a' });
+  expect(watch.requests.at(-1)).toEqual({ node: two, from: 'a' });
 });
 
-it.each([408, 429])('outlives the status %i of a proxy', async (status) => {
+it.each([408, 429])('survives the status %i of a proxy', async (status) => {
   const watch = await watching([one], new Response('later', { status }), new Response(mark('1')));
   await vi.advanceTimersByTimeAsync(1000);
-  expect(watch.told).toEqual([part([], '1')]);
+  expect(watch.received).toEqual([part([], '1')]);
 });
 
 it.each([
   ['retry:', new Response(': full\nretry: 10000\n\n')],
   ['Retry-After', new Response('', { status: 503, headers: { 'retry-after': '10' } })],
-])('comes back to a node when its %s says', async (_, answer) => {
-  const watch = await watching([one], answer);
+])('retries a node after the delay in its %s', async (_, response) => {
+  const watch = await watching([one], response);
   await vi.advanceTimersByTimeAsync(9000);
-  expect(watch.asked).toHaveLength(1);
+  expect(watch.requests).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(2000);
-  expect(watch.asked).toHaveLength(2);
+  expect(watch.requests).toHaveLength(2);
 });
 
-it('asks the other nodes meanwhile', async () => {
+it('uses the other nodes in the meantime', async () => {
   const watch = await watching([one, two], new Response('retry: 10000\n\n'), new Response('retry: soon\n\n'));
   await vi.advanceTimersByTimeAsync(1000);
-  expect(watch.asked.map(({ node }) => node)).toEqual([one, two, two]);
+  expect(watch.requests.map(({ node }) => node)).toEqual([one, two, two]);
 });
 
 it('narrows a change by `deleted`, as a property or with `in`', () => {

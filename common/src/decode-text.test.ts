@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import { decodeText } from './decode-text.ts';
 
 const text = 'a: "ü€😀"\r\n';
-const little = Buffer.from(text, 'utf16le');
-const big = Buffer.from(little).swap16();
+const littleEndian = Buffer.from(text, 'utf16le');
+const big = Buffer.from(littleEndian).swap16();
 
 test.each([
   ['UTF-8', Buffer.from(text)],
   ['UTF-8 with a byte-order mark', Buffer.from(`\uFEFF${text}`)],
-  ['UTF-16LE', little],
-  ['UTF-16LE with a byte-order mark', Buffer.concat([Buffer.of(0xff, 0xfe), little])],
+  ['UTF-16LE', littleEndian],
+  ['UTF-16LE with a byte-order mark', Buffer.concat([Buffer.of(0xff, 0xfe), littleEndian])],
   ['UTF-16BE', big],
   ['UTF-16BE with a byte-order mark', Buffer.concat([Buffer.of(0xfe, 0xff), big])],
 ])('decodes %s', (_, bytes) => {

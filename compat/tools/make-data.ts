@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates the test data of a release: make-data.ts VERSION FOLDER. See compat/README.md.
+// Creates the test data of a release: make-data.ts VERSION DIRECTORY. See compat/README.md.
 import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ const excludedFiles = ['log', 'pid', 'cache', 'store/LOG*', 'store/OPTIONS-*', '
 
 const [version, out] = process.argv.slice(2);
 if (!isReleased(version) || out === undefined)
-  throw new Error('usage: make-data.ts VERSION FOLDER, with a version of compat/releases.json');
+  throw new Error('usage: make-data.ts VERSION DIRECTORY, with a version of compat/releases.json');
 const commit = commitOf(version);
 const tree = await releasedTree(commit);
 if ('missing' in tree) throw new Error(tree.missing);

@@ -84,7 +84,7 @@ async function runQuery({ nodes, program }: QueryTarget, question: Query, i: num
   }
   if ('view' in question) return Promise.all(nodes.map(idsOf));
   const node = nodes[i % nodes.length];
-  if (node === undefined) throw new Error('there is no node to ask');
+  if (node === undefined) throw new Error('there is no node to query');
   return 'command' in question ? runCommand(program, node, question.command) : call(node, question);
 }
 

@@ -42,7 +42,7 @@ describe('a link history', () => {
       ),
     ],
     [
-      'a second creator is refused',
+      'a second creator is rejected',
       sequence([create('u'), ok], [create('w'), { result: 'conflict' }], [get, { result: 'ok', value: 'u' }]),
     ],
   ])('is linearizable when %s', (_, events) => {
@@ -51,15 +51,15 @@ describe('a link history', () => {
 
   it.each([
     ['two creators of one code both succeed', sequence([create('u'), ok], [create('w'), ok])],
-    ['a dead code is given away again', sequence([create('u'), ok], [remove, ok], [create('w'), ok])],
+    ['a deleted code is reassigned', sequence([create('u'), ok], [remove, ok], [create('w'), ok])],
     ['a deleted link is still read', sequence([create('u'), ok], [remove, ok], [get, { result: 'ok', value: 'u' }])],
     ['an acknowledged link is lost', sequence([create('u'), ok], [get, { result: 'absent' }])],
     [
       'a read is older than an acknowledged change',
       sequence([create('u'), ok], [update, ok], [get, { result: 'ok', value: 'u' }]),
     ],
-    ['a creator of a free code is refused', sequence([create('u'), { result: 'conflict' }])],
-    ['a code is gone that never was', sequence([get, { result: 'gone' }])],
+    ['a creator of a free code is rejected', sequence([create('u'), { result: 'conflict' }])],
+    ['a code that never existed is gone', sequence([get, { result: 'gone' }])],
   ])('is not linearizable when %s', (_, events) => {
     expect(checkHistory(events, linkModel).verdict).toBe('not linearizable');
   });

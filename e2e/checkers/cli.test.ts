@@ -55,7 +55,7 @@ describe('the history checker CLI', () => {
 
   it.each([
     ['text', 'hello'],
-    ['an answer without a call', UNPAIRED],
+    ['a response without a call', UNPAIRED],
     ['nothing', ''],
   ])('fails if a file contains %s instead of a history, but checks the other files', (_, text) => {
     write('a.txt', text);

@@ -15,7 +15,7 @@ export const EXIT_OK = 0;
 export const EXIT_INCOMPLETE = 1;
 export const EXIT_USAGE = 2;
 
-const USAGE = `usage: conformance:histories [--explain] [--max-steps N] [--max-memory-mib N] FILE|FOLDER…
+const USAGE = `usage: conformance:histories [--explain] [--max-steps N] [--max-memory-mib N] FILE|DIRECTORY…
 Checks whether recorded histories are linearizable. Exit code 0: all were decided; 1: one was not; 2: usage error.`;
 
 const MEBIBYTE = 1024 * 1024;
@@ -99,7 +99,7 @@ function parseOptions(args: readonly string[]): Options | string {
     const maxSteps = positive(values['max-steps'], DEFAULT_LIMITS.maxSteps);
     const maxMebibytes = positive(values['max-memory-mib'], DEFAULT_LIMITS.maxBytes / MEBIBYTE);
     if (maxSteps === undefined || maxMebibytes === undefined) return 'a limit must be a positive integer';
-    if (positionals.length === 0) return 'no file or folder given';
+    if (positionals.length === 0) return 'no file or directory given';
     return { paths: positionals, explain: values.explain, limits: { maxSteps, maxBytes: maxMebibytes * MEBIBYTE } };
   } catch (error) {
     return error instanceof Error ? error.message : String(error);

@@ -24,7 +24,7 @@ const flags = {
   },
   nodes: { kind: 'int', default: 3, min: 3, max: 5, help: 'Nodes of the cluster.' },
   seconds: { kind: 'int', default: 12, min: 1, max: 600, help: 'How long a fault lasts at least.' },
-  reports: { kind: 'string', default: '.reports/faults', help: 'Folder for the histories and logs of violations.' },
+  reports: { kind: 'string', default: '.reports/faults', help: 'Directory for the histories and logs of violations.' },
   output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Form of the summary.' },
   help: { kind: 'bool', default: false, help: 'Print this.' },
 } as const;

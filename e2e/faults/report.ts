@@ -31,8 +31,8 @@ export function trialLine(trial: Trial): string {
   return [
     `${fault} (${what})`,
     seconds(lastedMs),
-    `${operations} operations, ${unanswered} without answer`,
-    `slowest answer ${seconds(slowestMs)}`,
+    `${operations} operations, ${unanswered} without a response`,
+    `slowest response ${seconds(slowestMs)}`,
     `writes everywhere after ${seconds(acceptedMs)}`,
     problems.length === 0 ? 'ok' : 'VIOLATION',
   ].join('; ');

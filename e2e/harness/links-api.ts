@@ -88,7 +88,7 @@ export async function visitWithRetry(node: LinksTarget, code: string): ReturnTyp
     },
     retryTimeoutMs,
   );
-  if (result === undefined) throw new Error('no answer');
+  if (result === undefined) throw new Error('no response');
   return result;
 }
 

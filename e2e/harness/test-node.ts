@@ -87,7 +87,7 @@ export class TestNode {
   async kill(): Promise<void> {
     const pid = this.pid();
     process.kill(pid, 'SIGKILL');
-    await eventually(`process ${pid} to be gone`, () => !isAlive(pid));
+    await eventually(`process ${pid} to exit`, () => !isAlive(pid));
   }
 
   /** Shuts the node down gracefully and waits until the process has exited. */

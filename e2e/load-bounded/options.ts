@@ -16,7 +16,7 @@ const flags = {
   'seal-bytes': { kind: 'bytes', default: 4 * mib, min: 64 * 1024, max: 1024 * mib, help: 'Size of a generation.' },
   'cut-seconds': { kind: 'int', default: 60, min: 1, max: 3600, help: 'Time without the object store.' },
   'base-port': { kind: 'int', default: 17_400, min: 1024, max: 64_000, help: 'Base port of the nodes.' },
-  data: { kind: 'string', default: '.data/load-bounded', help: 'Folder of the packages and of the nodes.' },
+  data: { kind: 'string', default: '.data/load-bounded', help: 'Directory for the packages and the nodes.' },
   keep: { kind: 'bool', default: false, help: 'Keep what the nodes wrote.' },
   output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Form of the report.' },
   help: { kind: 'bool', default: false, help: 'Print this.' },

@@ -54,7 +54,7 @@ export function renderReport(report: BoundedReport): string {
     '',
     `without the object store and one disk: ${readText(whileCut)}`,
     `every link through every node: ${readText(readAll)}`,
-    `all disks lost: rebuilt after ${seconds(disaster.rebuiltMs)}, nodes ready after ${seconds(disaster.readyMs)}, first answer after ${seconds(disaster.firstAnswerMs)}, all answers after ${seconds(disaster.allAnswersMs)}: ${readText(disaster.read)}`,
+    `all disks lost: rebuilt after ${seconds(disaster.rebuiltMs)}, nodes ready after ${seconds(disaster.readyMs)}, first response after ${seconds(disaster.firstAnswerMs)}, all responses after ${seconds(disaster.allAnswersMs)}: ${readText(disaster.read)}`,
     ...[whileCut, readAll, disaster.read].flatMap(({ wrong }) => wrong),
     isGood(report) ? 'the hot data did not grow with the links, and every redirect was right' : 'FAILED',
   ];

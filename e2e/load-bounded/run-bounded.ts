@@ -102,7 +102,7 @@ export async function runBounded(flags: BoundedFlags, events: LoadHooks): Promis
     const total = loaded.created * nodes;
     const links = await linksByCode(linkFile);
     const readAll = await readThroughAll(cluster, links, (done) => events.progress('reading', done, total));
-    events.note(`${readAll.read} answers in ${Math.round(readAll.seconds)} s, ${readAll.wrongCount} wrong`);
+    events.note(`${readAll.read} responses in ${Math.round(readAll.seconds)} s, ${readAll.wrongCount} wrong`);
     const lost = await disaster({
       cluster,
       storeUrl: store.url,

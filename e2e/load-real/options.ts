@@ -10,7 +10,7 @@ const flags = {
   limit: { kind: 'int', min: 1, max: 1e9, help: 'Links at most (default: all, about 1.8 million).' },
   nodes: { kind: 'int', default: 3, min: 1, max: 15, help: 'Nodes that are started.' },
   'base-port': { kind: 'int', default: 17_400, min: 1024, max: 65_035, help: 'Base port of the nodes.' },
-  data: { kind: 'string', default: '.data/load-real', help: 'Folder of the packages and of the nodes.' },
+  data: { kind: 'string', default: '.data/load-real', help: 'Directory for the packages and the nodes.' },
   keep: { kind: 'bool', default: false, help: 'Keep what the nodes wrote.' },
   api: { kind: 'list', default: [], maxItems: 64, unit: 'URL', help: 'HTTP APIs of a running cluster.', check: url },
   redirect: {

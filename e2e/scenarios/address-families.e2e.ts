@@ -35,7 +35,7 @@ const child = spawn(process.execPath, ['operator/src/main.ts', '--http.address=[
 const ask = () => fetch(process.argv[1]).then(async (answer) => answer.status + ' ' + (await answer.text()), () => undefined);
 let answer;
 while (child.exitCode === null && (answer = await ask()) === undefined) await new Promise((next) => setTimeout(next, 100));
-console.log('the operator answers', answer);
+console.log('the operator returns', answer);
 child.kill('SIGKILL');`;
 
 describe.each([
@@ -66,6 +66,6 @@ describe.each([
     };
     writeFileSync(kubeconfig, JSON.stringify(content));
     const node = [process.execPath, '--input-type=module', '-e', probeOperator, `${url}:8080/healthz`];
-    expect(await run(family, node, { KUBECONFIG: kubeconfig })).toContain('the operator answers 200 ok');
+    expect(await run(family, node, { KUBECONFIG: kubeconfig })).toContain('the operator returns 200 ok');
   });
 });

@@ -72,7 +72,7 @@ it('an EventSource survives node shutdown and token renewal, and closes on revoc
     await eventually(`${key} to be written`, async () => {
       return (await sendRequest('PUT', `${third.api}/api/v1/keys/${key}`, { value: 'v' })).ok;
     });
-    await eventually(`${key} to be told`, () => page.events.some(({ data }) => data?.['id'] === key));
+    await eventually(`${key} to be reported`, () => page.events.some(({ data }) => data?.['id'] === key));
   };
   await expectWriteDelivered();
 
@@ -102,7 +102,7 @@ it('an EventSource survives node shutdown and token renewal, and closes on revoc
   await deniedPage.renew(denied.token, grants);
   await renew();
   expect((await sendRequest('DELETE', `${third.api}/api/v1/tokens/${denied.id}`, undefined)).status).toBe(204);
-  await eventually('the page of the denied token to be refused', () => deniedPage.count('closed') === 1);
+  await eventually('the page of the revoked token to be rejected', () => deniedPage.count('closed') === 1);
   await expectWriteDelivered();
 
   const seen = [first, second, third].map(({ log }) => log);
@@ -111,5 +111,5 @@ it('an EventSource survives node shutdown and token renewal, and closes on revoc
     for (const text of seen) expect(text.includes(token) || text.includes(token.slice(-40))).toBe(false);
 
   writeFileSync(tokensFile, line.replace('server', 'another one'));
-  await eventually('the page to be refused', () => page.count('closed') === 1);
+  await eventually('the page to be rejected', () => page.count('closed') === 1);
 });

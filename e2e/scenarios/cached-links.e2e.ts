@@ -79,7 +79,7 @@ async function cachedLink(cluster: TestCluster): Promise<{ readonly code: string
     expect(seen).toEqual([302, 302, 302]);
     return { code, expiresAtMs };
   }
-  return expect.fail('every link expired before all nodes had answered');
+  return expect.fail('every link expired before all nodes had responded');
 }
 
 it('returns 410 for a cached link as soon as it expires', async () => {

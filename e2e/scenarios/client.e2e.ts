@@ -50,7 +50,7 @@ it(
     await eventually('messages and changes', () => followed.length > 20 && changes.length > 20);
     await cluster.node(0).kill();
     const before = appended.length;
-    await eventually('writes to go on', () => appended.length > before + 50, 60_000);
+    await eventually('writes to resume', () => appended.length > before + 50, 60_000);
     isWriting = false;
     await writing;
 

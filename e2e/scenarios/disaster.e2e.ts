@@ -174,7 +174,7 @@ async function checkOldCluster(
 ): Promise<void> {
   await using old = await TestCluster.start({ data: saved, basePort, nodes: 3 });
   for (const node of old.nodes) {
-    await eventually('the node to say that it was superseded', async () => {
+    await eventually('the node to report that it was superseded', async () => {
       const ready = await (await fetch(`${node.ops}/readyz`)).text();
       return ready.includes('was superseded by cluster');
     });

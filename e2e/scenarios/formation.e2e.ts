@@ -54,7 +54,7 @@ it('forms one cluster when nodes are killed repeatedly during formation', async 
     const victim = cluster.node(round % 3);
     await eventually('the process to run', () => victim.isRunning());
     await victim.kill();
-    await staysTrueFor(50 * round, 'the killed node is away', () => !victim.isRunning());
+    await staysTrueFor(50 * round, 'the killed node is unavailable', () => !victim.isRunning());
     victim.start();
   }
   await cluster.ready();

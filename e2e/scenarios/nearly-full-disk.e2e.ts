@@ -25,7 +25,7 @@ it('rejects stream writes immediately on nearly full disks, but still creates li
   expect((await createLink(cluster.node(1), { url: 'https://example.com/', code: 'a' })).status).toBe(201);
   expect(await visit(cluster.node(2), 'a')).toEqual({ status: 302, location: 'https://example.com/' });
   // Threads report their metrics only periodically.
-  await eventually('the refusals to be counted', async () => {
+  await eventually('the rejections to be counted', async () => {
     const rejected = await Promise.all(
       cluster.nodes.map(async (node) => metric(node, 'shortlink_node_no_room_total{')),
     );

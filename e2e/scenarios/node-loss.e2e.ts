@@ -103,7 +103,7 @@ it('applies and reports the brake with two of five nodes DOWN, until one is hast
   expect((await cli(cluster, 'ring', 'hasten', `node${first.index}`)).err).toMatch(/is ALIVE/);
   await Promise.all([first.kill(), second.kill()]);
   await eventually(
-    'the ring to say why it moves nothing',
+    'the ring to report why it moves nothing',
     async () => (await ringStatus(cluster))?.brake?.startsWith('2 of 5 nodes are DOWN') === true,
     waitTimeoutMs,
   );

@@ -50,7 +50,7 @@ it('redirects from memory, and serves stale responses with an Age header without
   expect(await followEverywhere([last], 'deleted')).toEqual([503]);
   expect(await followEverywhere([last], 'never-there')).toEqual([503]);
   const link = `${last.api}/api/v1/links/known`;
-  await eventually('a refusal that names the cause', async () => {
+  await eventually('a rejection that names the cause', async () => {
     const rejection = await createLink(last, { url, code: 'new' });
     return rejection.status === 503 && (await rejection.text()).includes('cannot reach a quorum');
   });

@@ -50,18 +50,18 @@ it('shortlink watch misses no change to links or keys when its node crashes', { 
       if (result !== 'unknown') written.push(`n/${i}`);
     }
   })();
-  await eventually('keys to be told', () => events.some(({ id }) => id === 'n/20'));
+  await eventually('keys to be reported', () => events.some(({ id }) => id === 'n/20'));
   await dying.kill();
   expect(await cli(surviving, 'link', 'update', 'spring', '--url', 'https://example.com/2')).toMatchObject({
     exitCode: 0,
   });
   expect(await cli(surviving, 'delete', 'colour')).toMatchObject({ exitCode: 0 });
   const atLeast = written.length + 50;
-  await eventually('writes to go on', () => written.length > atLeast, 60_000);
+  await eventually('writes to resume', () => written.length > atLeast, 60_000);
   isWriting = false;
   await writing;
 
-  await eventually('the last key to be told', () => lastOf(written.at(-1) ?? '') !== undefined, 60_000);
+  await eventually('the last key to be reported', () => lastOf(written.at(-1) ?? '') !== undefined, 60_000);
   await eventually('the link as it is now', () => JSON.stringify(lastOf('spring')).includes('example.com/2'));
   await eventually('the end of the key', () => lastOf('colour')?.deleted === true);
   await eventually('a mark', () => events.at(-1)?.event === 'mark');

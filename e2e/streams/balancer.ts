@@ -48,7 +48,7 @@ export class Balancer implements AsyncDisposable {
   /** Stops routing to a node until `resume` is called. Resolves once the node's requests in flight have completed. */
   async drain(node: string): Promise<void> {
     this.#resting = node;
-    await eventually(`the answers of ${node}`, () => this.#nodes.get(node) === 0);
+    await eventually(`the responses of ${node}`, () => this.#nodes.get(node) === 0);
   }
 
   resume(): void {

@@ -42,7 +42,7 @@ export function codecTarget<T>(name: string, { values, encode, decode }: Codec<T
     parse: (bytes) => {
       const value = decode(bytes);
       const again = decode(encode(value));
-      if (!isDeepStrictEqual(again, value)) throw new Error('the value is another one after it was encoded again');
+      if (!isDeepStrictEqual(again, value)) throw new Error('the value changed after re-encoding');
     },
     ...(seal === undefined ? {} : { seal }),
   };

@@ -59,7 +59,7 @@ function parseFrame(bytes: Uint8Array): void {
   if ('fault' in frame) return;
   for (const part of new FrameEncoder(frameMaxBytes).encode(frame).parts) {
     const again = decodeFrame(part);
-    if ('fault' in again) throw new Error(`it was accepted, but not after it was encoded again: ${again.fault}`);
+    if ('fault' in again) throw new Error(`the input was accepted, but rejected after re-encoding: ${again.fault}`);
   }
 }
 

@@ -40,12 +40,12 @@ import { uploadSchedule } from '../../operator/src/reconcile/uploads/upload-sche
 import { textTarget } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'fuzz-'));
-process.once('exit', () => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'fuzz-'));
+process.once('exit', () => rmSync(directory, { recursive: true }));
 
 /** Writes the text to a file, for parsers that take a path. */
 function fileOf(text: string): string {
-  const path = join(folder, 'input');
+  const path = join(directory, 'input');
   writeFileSync(path, text);
   return path;
 }

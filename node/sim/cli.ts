@@ -10,16 +10,16 @@ import { Summary } from './summary.ts';
 
 const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seconds N] [--production] [--splits] [--regions] [--marks] [--verbose] [--history FILE]
   --seeds A..B    runs these seeds (default 1..40)
-  --seed N        runs one
-  --minutes N     runs seeds on all cores until N minutes are over, with --production
-  --seconds N     simulated seconds with faults, of each seed (default 120; 200 with --production)
-  --production    ticks, time-outs and leases of production and about 100 operations a minute, instead of dense work
+  --seed N        runs one seed
+  --minutes N     runs seeds on all cores for N minutes, with --production
+  --seconds N     simulated seconds of fault injection per seed (default 120; 200 with --production)
+  --production    uses production ticks, timeouts and leases, and about 100 operations per minute instead of a dense workload
   --splits        splits and merges shards in every seed; otherwise only some seeds with --production do
   --regions       spreads the cluster of every seed over two regions
-  --marks         fails if one of the marked branches was never taken
+  --marks         fails if a marked branch was never reached
   --verbose       prints every event
   --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (one seed)
-npm run -s sim:mutants -- [PART] [--seeds A..B]   puts known mistakes in (those with PART in their names) and shows that each is caught
+npm run -s sim:mutants -- [PART] [--seeds A..B]   injects the known bugs whose names contain PART, and checks that each is caught
 `;
 
 /** With the recovery phase, each seed takes about four simulated minutes. */
@@ -52,13 +52,13 @@ export async function runCli(args: readonly string[], print: (text: string) => v
   const startNs = process.hrtime.bigint();
   if (parsed.minutes === undefined) await runSeeds(parsed, summary, print);
   else {
-    const crew = {
+    const pool = {
       threads: availableParallelism(),
       minutes: parsed.minutes,
       firstSeed: parsed.first,
       settings: parsed,
     };
-    await runOnThreads(crew, ({ text, totals }) => {
+    await runOnThreads(pool, ({ text, totals }) => {
       print(text);
       summary.add(totals);
     });

@@ -16,9 +16,9 @@ it('names the marked branches that no seed took', () => {
   const lines = summary.describe({ cpuSeconds: 2, seconds: 1 }).split('\n');
   expect(lines.shift()).toContain(`2 of ${allMarks.length} marked branches taken; never: `);
   expect(lines).toEqual([
-    'in a simulated minute: 50.0 operations of clients, 1.5 faults',
-    '2 changes of leader, 0 lapsed leases',
-    '1000 events, 1000 in a second, 500 in a second of the processor',
+    'per simulated minute: 50.0 client operations, 1.5 faults',
+    '2 leader changes, 0 expired leases',
+    '1000 events, 1000 per second, 500 per CPU second',
     '2 seeds, 1.00 simulated hours, 0 violations',
     '',
   ]);

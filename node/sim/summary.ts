@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allMarks, lapseMark, leaderMark } from './checkers/coverage.ts';
+import { allMarks, leaseExpiryMark, leaderMark } from './checkers/coverage.ts';
 import type { SeedTotals } from './seeds/seed.ts';
 
 const minuteUs = 60_000_000;
@@ -44,13 +44,13 @@ export class Summary {
     const missed = this.missedMarks;
     const never = missed.length === 0 ? '' : `; never: ${missed.join(', ')}`;
     const aMinute = (count: number): string => (count / (this.#simulatedUs / minuteUs)).toFixed(1);
-    const [leaders, lapses] = [leaderMark, lapseMark].map((mark) => this.#marks.get(mark) ?? 0);
+    const [leaders, expiries] = [leaderMark, leaseExpiryMark].map((mark) => this.#marks.get(mark) ?? 0);
     const [rate, cpuRate] = [seconds, cpuSeconds].map((spent) => Math.round(this.#events / spent));
     return [
       `${allMarks.length - missed.length} of ${allMarks.length} marked branches taken${never}`,
-      `in a simulated minute: ${aMinute(this.#operations)} operations of clients, ${aMinute(this.#faults)} faults`,
-      `${leaders} changes of leader, ${lapses} lapsed leases`,
-      `${this.#events} events, ${rate} in a second, ${cpuRate} in a second of the processor`,
+      `per simulated minute: ${aMinute(this.#operations)} client operations, ${aMinute(this.#faults)} faults`,
+      `${leaders} leader changes, ${expiries} expired leases`,
+      `${this.#events} events, ${rate} per second, ${cpuRate} per CPU second`,
       `${this.#seeds} seeds, ${(this.#simulatedUs / hourUs).toFixed(2)} simulated hours, ${this.#violations} violations`,
       '',
     ].join('\n');

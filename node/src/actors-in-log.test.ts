@@ -32,7 +32,7 @@ import type { TestCluster } from './engine/testing/test-cluster.ts';
 import { noColdTier } from './ports/cold-tier.ts';
 import { newAuthenticator } from './servers/auth/authenticator.ts';
 import { GrpcServer } from './servers/grpc/grpc-server.ts';
-import { asAdmin, asApp, hear } from './servers/grpc/testing/grpc-fixture.ts';
+import { asAdmin, asApp, collectResponses } from './servers/grpc/testing/grpc-fixture.ts';
 import { ApiServer } from './servers/http/api-server.ts';
 import { adminToken, apiToken, servicesOver, testKeys, testTokens } from './servers/testing/api-fixture.ts';
 import { noMetrics } from './telemetry/sink.ts';
@@ -62,12 +62,12 @@ async function serve(engine: Engine) {
     client.close();
     await Promise.all(servers.map(async (server) => server.close()));
   });
-  const ask = async (method: string, path: string, token: string, body?: object): Promise<number> => {
+  const request = async (method: string, path: string, token: string, body?: object): Promise<number> => {
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
     const url = `http://127.0.0.1:${http?.port}/api/v1/${path}`;
     return (await fetch(url, { method, headers, body: body === undefined ? null : JSON.stringify(body) })).status;
   };
-  return { ask, client };
+  return { request, client };
 }
 
 /** Advances the cluster's time until `work` settles. */
@@ -99,22 +99,24 @@ function commandsIn(engine: Engine): readonly Command[] {
 }
 
 /** Writes as two clients over HTTP and gRPC, one after the other. */
-async function writeAll({ ask, client }: Awaited<ReturnType<typeof serve>>): Promise<void> {
+async function writeAll({ request, client }: Awaited<ReturnType<typeof serve>>): Promise<void> {
   const url = 'https://example.org/a';
-  expect(await ask('POST', 'links', apiToken, { url, code: 'a' })).toBe(201);
-  expect(await ask('PATCH', 'links/a', adminToken, { disabled: true })).toBe(200);
-  expect(await ask('PUT', 'keys/k', apiToken, { value: 'v' })).toBe(200);
+  expect(await request('POST', 'links', apiToken, { url, code: 'a' })).toBe(201);
+  expect(await request('PATCH', 'links/a', adminToken, { disabled: true })).toBe(200);
+  expect(await request('PUT', 'keys/k', apiToken, { value: 'v' })).toBe(200);
   const put = create(PutRequestSchema, { key: utf8('k'), value: utf8('w') });
   await serviceClient(KvService, client).put(put, asAdmin);
   const streams = [asApp, asAdmin].map((token) => serviceClient(LinksService, client).mutate(token));
-  const heard = streams.map(hear);
+  const received = streams.map(collectResponses);
   for (const stream of streams) {
     for (const requestId of [1n, 2n])
       stream.write(create(MutateRequestSchema, { requestId, mutation: { case: 'create', value: { link: { url } } } }));
     stream.end();
   }
-  expect(await Promise.all(heard.map(async ({ ended }) => ended))).toEqual([undefined, undefined]);
-  expect(heard.flatMap(({ replies }) => replies.map(({ outcome }) => outcome.case))).toEqual(Array(4).fill('create'));
+  expect(await Promise.all(received.map(async ({ ended }) => ended))).toEqual([undefined, undefined]);
+  expect(received.flatMap(({ replies }) => replies.map(({ outcome }) => outcome.case))).toEqual(
+    Array(4).fill('create'),
+  );
 }
 
 /** Returns the names of the actors of all links and writes of a command. */
@@ -135,11 +137,11 @@ async function levelOfShard(cluster: TestCluster, level: number): Promise<void> 
 it("records each write's token name in every replica's log, via any node", async () => {
   const cluster = await formedCluster(3);
   await levelOfShard(cluster, newestLevel);
-  const [, asked, other] = rolesIn(cluster);
-  const apis = await serve(defined(asked, 'follower'));
+  const [, contacted, other] = rolesIn(cluster);
+  const apis = await serve(defined(contacted, 'follower'));
   await settled(cluster, writeAll(apis));
   const change = [{ createLink: { url: 'https://example.org/', code: 'b' } }, { putKey: { key: 'b', value: '' } }];
-  expect(await settled(cluster, apis.ask('POST', 'changes', adminToken, change))).toBe(200);
+  expect(await settled(cluster, apis.request('POST', 'changes', adminToken, change))).toBe(200);
   await cluster.run(5);
   const commands = commandsIn(defined(other, 'follower'));
   expect(commands.slice(0, 4).map((command) => [command.type, ...actorsIn(command)])).toEqual([
@@ -155,8 +157,8 @@ it("records each write's token name in every replica's log, via any node", async
 it('records no actor below the required feature level', async () => {
   const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1 });
   await levelOfShard(cluster, actorLevel - 1);
-  const [leader, asked] = rolesIn(cluster);
-  await settled(cluster, writeAll(await serve(defined(asked, 'follower'))));
+  const [leader, contacted] = rolesIn(cluster);
+  await settled(cluster, writeAll(await serve(defined(contacted, 'follower'))));
   const commands = commandsIn(defined(leader, 'leader'));
   expect(commands.length).toBeGreaterThan(4);
   expect(commands.flatMap(actorsIn).filter((name) => name !== undefined)).toEqual([]);
@@ -184,14 +186,14 @@ it("records the reader that renews a stream's TTL", async () => {
   const cluster = await formedCluster(3);
   await levelOfShard(cluster, newestLevel);
   const leader = defined(rolesIn(cluster)[0], 'leader');
-  const { ask, client } = await serve(leader);
+  const { request, client } = await serve(leader);
   const streams = serviceClient(StreamService, client);
   const append = create(AppendRequestSchema, { stream: 's', create: { ttlSeconds: 10n }, messages: [{}] });
   await settled(cluster, streams.append(append, asApp));
   const reads = [
     async () => streams.read(create(ReadRequestSchema, { stream: 's' }), asAdmin),
-    async () => ask('GET', 'streams/s/messages', apiToken),
-    async () => ask('GET', 'streams/s/messages/1', adminToken),
+    async () => request('GET', 'streams/s/messages', apiToken),
+    async () => request('GET', 'streams/s/messages/1', adminToken),
   ];
   for (const [i, read] of reads.entries()) {
     const dueMs = leader.deps.clock.nowMs() + 2000;
@@ -223,17 +225,17 @@ it.each([
     cluster.engines.find(({ replicas }) => replicas.byShard.has(metaShardId)),
     'member',
   );
-  const { ask, client } = await serve(engine);
+  const { request, client } = await serve(engine);
   const admin = serviceClient(AdminService, client);
   const nodeId = defined(cluster.engines.find((other) => other !== engine)?.nodeId, 'id');
   const administer = async (): Promise<readonly number[]> => {
     const { operatorEpoch } = await admin.takeOperatorEpoch(create(TakeOperatorEpochRequestSchema), asAdmin);
     await admin.holdNode(create(HoldNodeRequestSchema, { nodeId, operatorEpoch, durationMs: 60_000n }), asAdmin);
     return [
-      await ask('POST', 'admin/operator:takeEpoch', adminToken),
-      await ask('POST', `admin/nodes/${nodeId}:release`, adminToken, { operatorEpoch: Number(operatorEpoch) + 1 }),
-      await ask('POST', `admin/nodes/${nodeId}:remove`, adminToken),
-      await ask('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
+      await request('POST', 'admin/operator:takeEpoch', adminToken),
+      await request('POST', `admin/nodes/${nodeId}:release`, adminToken, { operatorEpoch: Number(operatorEpoch) + 1 }),
+      await request('POST', `admin/nodes/${nodeId}:remove`, adminToken),
+      await request('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
     ];
   };
   expect(await settled(cluster, administer())).toEqual([200, 202, 202, 202]);
@@ -255,8 +257,8 @@ it('records the administrator who raises the level that enables actors', async (
     await cluster.run(60);
   }
   const engine = defined(cluster.engines[0], 'node');
-  const { ask } = await serve(engine);
-  expect(await settled(cluster, ask('POST', 'admin/level:raise', adminToken, { level: actorLevel }))).toBe(202);
+  const { request } = await serve(engine);
+  expect(await settled(cluster, request('POST', 'admin/level:raise', adminToken, { level: actorLevel }))).toBe(202);
   await cluster.run(5);
   expect(namedMetaCommandsIn(engine)).toEqual(['raiseLevel root']);
 });

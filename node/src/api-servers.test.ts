@@ -32,14 +32,14 @@ const token = 'a-token';
 const logger = pino({ level: 'silent' });
 
 describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () => {
-  let folder: string;
+  let directory: string;
   let access: ClientAccess;
   let config: Config;
   let servers: readonly ListeningApi[] = [];
   let first: Pair;
   let second: Pair;
   const ports = new Map<string, number>();
-  const at = (name: string): string => join(folder, name);
+  const at = (name: string): string => join(directory, name);
 
   function show(name: string): void {
     copyFileSync(at(`${name}.pem`), at('cert'));
@@ -47,9 +47,9 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
   }
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'shortlink-api-tls-'));
-    first = makePair(folder, 'first');
-    second = makePair(folder, 'second');
+    directory = mkdtempSync(join(tmpdir(), 'shortlink-api-tls-'));
+    first = makePair(directory, 'first');
+    second = makePair(directory, 'second');
     show('first');
     writeFileSync(at('token'), token);
     const names = ['api.address', 'api.tlsAddress', 'grpc.address', 'grpc.tlsAddress'];
@@ -68,7 +68,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
   });
   afterAll(async () => {
     await stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   async function serve({ certificate, tlsCertificate }: Certificates = access): Promise<void> {
@@ -95,7 +95,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
   }
 
   /** Returns the HTTP API's response status, or the network error code. */
-  async function ask(option: string, ca: Buffer | undefined, bearer = token): Promise<unknown> {
+  async function send(option: string, ca: Buffer | undefined, bearer = token): Promise<unknown> {
     const headers = { authorization: `Bearer ${bearer}` };
     const target = { host: '127.0.0.1', port: ports.get(option), path: '/api/v1/cluster', headers, agent: false };
     return new Promise((resolve) => {
@@ -116,17 +116,17 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
   }
 
   it('present the configured certificate, and accept the same tokens as the plaintext ports', async () => {
-    expect(await ask('api.tlsAddress', first.cert)).toBe(200);
-    expect(await ask('api.tlsAddress', first.cert, 'another')).toBe(401);
-    expect(await ask('api.tlsAddress', second.cert)).toBe('DEPTH_ZERO_SELF_SIGNED_CERT');
+    expect(await send('api.tlsAddress', first.cert)).toBe(200);
+    expect(await send('api.tlsAddress', first.cert, 'another')).toBe(401);
+    expect(await send('api.tlsAddress', second.cert)).toBe('DEPTH_ZERO_SELF_SIGNED_CERT');
     await expect(read(first.cert)).resolves.toMatchObject({});
     await expect(read(first.cert, 'another')).rejects.toThrow('UNAUTHENTICATED');
     await expect(read(second.cert)).rejects.toThrow('UNAVAILABLE');
   });
 
   it('reject plaintext, while the existing ports still serve it', async () => {
-    expect(await ask('api.tlsAddress', undefined)).toBe('ECONNRESET');
-    expect(await ask('api.address', undefined)).toBe(200);
+    expect(await send('api.tlsAddress', undefined)).toBe('ECONNRESET');
+    expect(await send('api.address', undefined)).toBe(200);
   });
 
   it('allow the origins in live.origins', async () => {
@@ -137,7 +137,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
 
   it('present a new certificate when the files change', async () => {
     show('second');
-    await vi.waitUntil(async () => (await ask('api.tlsAddress', second.cert)) === 200, { timeout: 20_000 });
+    await vi.waitUntil(async () => (await send('api.tlsAddress', second.cert)) === 200, { timeout: 20_000 });
     await expect(read(second.cert)).resolves.toMatchObject({});
   });
 
@@ -149,7 +149,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
     show('second');
     await replaced;
     await serve();
-    expect(await ask('api.tlsAddress', second.cert)).toBe(200);
+    expect(await send('api.tlsAddress', second.cert)).toBe(200);
     await expect(read(second.cert)).resolves.toMatchObject({});
   });
 
@@ -164,7 +164,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
   it('shut down immediately even if a client has not started its handshake', async () => {
     const { closed } = await connectSilently();
     // These responses prove that the servers have accepted the earlier connections.
-    expect(await ask('api.tlsAddress', second.cert)).toBe(200);
+    expect(await send('api.tlsAddress', second.cert)).toBe(200);
     await read(second.cert);
     await stop();
     await closed;
@@ -175,8 +175,8 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
     access = openClientAccess(config, logger);
     const { tlsCertificate } = access;
     assert(tlsCertificate !== undefined, 'the ports for TLS are configured');
-    const impatient = { ...tlsCertificate, tls: { ...tlsCertificate.tls, handshakeTimeout: 100 } };
-    await serve({ certificate: undefined, tlsCertificate: impatient });
+    const shortTimeout = { ...tlsCertificate, tls: { ...tlsCertificate.tls, handshakeTimeout: 100 } };
+    await serve({ certificate: undefined, tlsCertificate: shortTimeout });
     const { closed } = await connectSilently();
     await closed;
   });

@@ -10,18 +10,18 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { freeBasePort } from '../../e2e/harness/ports.ts';
 
-let folder: string;
+let directory: string;
 let child: ChildProcess;
 let ports: Readonly<Record<'redirect' | 'api' | 'ops' | 'peer', number>>;
 const sockets: Socket[] = [];
 
 /** Starts a node limited to 400 open files, which leaves 200 for clients, including 50 for the APIs. */
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-connections-'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-connections-'));
   const base = await freeBasePort(1);
   ports = { redirect: base, api: base + 100, ops: base + 200, peer: base + 300 };
   const addresses = Object.entries(ports).flatMap(([name, port]) => [`--${name}.address`, `127.0.0.1:${port}`]);
-  const names = ['--node.name', 'a', '--cluster.initialNodes', `a=127.0.0.1:${ports.peer}`, '--data.dir', folder];
+  const names = ['--node.name', 'a', '--cluster.initialNodes', `a=127.0.0.1:${ports.peer}`, '--data.dir', directory];
   const program = [join(import.meta.dirname, 'cli', 'main.ts'), 'node', ...names, ...addresses];
   const shell = ['-c', 'ulimit -n 400; exec "$0" "$@"', process.execPath, '--disable-warning=ExperimentalWarning'];
   child = spawn('/bin/sh', [...shell, ...program, '--grpc.address', '127.0.0.1:0'], {
@@ -38,7 +38,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const socket of sockets) socket.destroy();
   if (child.exitCode === null && child.kill('SIGKILL')) await once(child, 'exit');
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function status(listener: keyof typeof ports, path: string): Promise<number | undefined> {
@@ -61,7 +61,7 @@ async function crowd(listener: keyof typeof ports, count: number): Promise<void>
   await status(listener, '/');
 }
 
-async function refusedByApis(): Promise<string | undefined> {
+async function rejectedByApis(): Promise<string | undefined> {
   const metrics = await (await fetch(`http://127.0.0.1:${ports.ops}/metrics`)).text();
   return /^shortlink_node_api_connections_dropped_total (\d+)$/m.exec(metrics)?.[1];
 }
@@ -69,5 +69,5 @@ async function refusedByApis(): Promise<string | undefined> {
 it('serves redirects while idle connections fill the APIs, and counts rejected ones', async () => {
   await crowd('api', 300);
   expect(await status('redirect', '/none')).toBe(404);
-  await expect.poll(refusedByApis).toBe('251');
+  await expect.poll(rejectedByApis).toBe('251');
 });

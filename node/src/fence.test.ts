@@ -10,16 +10,16 @@ import { MetricsHub } from './telemetry/metrics-hub.ts';
 
 const logger = pino({ level: 'silent' });
 const port = 21_000 + (process.pid % 10_000);
-let folder: string;
+let directory: string;
 let path: string;
 let fence: Fence;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'fence-'));
-  path = join(folder, 'fenced');
+  directory = mkdtempSync(join(tmpdir(), 'fence-'));
+  path = join(directory, 'fenced');
 });
 afterEach(() => {
   fence.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function node(stop: Promise<void> = new Promise(() => {})) {
@@ -49,14 +49,16 @@ test('a fenced node is live but not ready, and continues when the fence is lower
   writeFileSync(path, 'true\n');
   fence = new Fence(path, logger, 1);
   const waiting = node();
-  const ask = async (page: string) => fetch(`http://127.0.0.1:${port}${page}`);
-  expect((await vi.waitUntil(async () => ask('/livez').catch(() => undefined), { timeout: 15_000 })).status).toBe(200);
-  const ready = await ask('/readyz');
+  const request = async (page: string) => fetch(`http://127.0.0.1:${port}${page}`);
+  expect((await vi.waitUntil(async () => request('/livez').catch(() => undefined), { timeout: 15_000 })).status).toBe(
+    200,
+  );
+  const ready = await request('/readyz');
   expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('fence')]);
-  expect(await (await ask('/metrics')).text()).toContain('\nshortlink_node_ready 0\n');
+  expect(await (await request('/metrics')).text()).toContain('\nshortlink_node_ready 0\n');
   writeFileSync(path, '');
   expect(await waiting).toBe(true);
-  await expect(ask('/livez')).rejects.toThrow('fetch failed');
+  await expect(request('/livez')).rejects.toThrow('fetch failed');
 });
 
 test('a fenced node stops waiting on shutdown', async () => {

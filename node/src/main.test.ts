@@ -13,25 +13,25 @@ import { boundAddress } from './servers/shared/listen.ts';
 const program = join(import.meta.dirname, 'cli', 'main.ts');
 const listeners = ['redirect', 'api', 'grpc', 'peer', 'ops'].flatMap((name) => [`--${name}.address`, '127.0.0.1:0']);
 
-let folder: string;
+let directory: string;
 let taken: Server;
 let takenAddress: string;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-main-'));
-  writeFileSync(join(folder, 'text'), 'some text\n');
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-main-'));
+  writeFileSync(join(directory, 'text'), 'some text\n');
   taken = createServer().listen(0, '127.0.0.1');
   await once(taken, 'listening');
   takenAddress = `127.0.0.1:${boundAddress(taken).port}`;
 });
 afterAll(() => {
   taken.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Runs a node until it exits. */
 async function run(flags: readonly string[]): Promise<{ readonly code: unknown; readonly lines: readonly string[] }> {
-  const data = join(folder, `data${flags.join('').replaceAll(/\W/g, '')}`);
+  const data = join(directory, `data${flags.join('').replaceAll(/\W/g, '')}`);
   const given = new Set(flags);
   const usual = ['--node.name', 'a', '--cluster.initialNodes', 'a=127.0.0.1:8083', '--data.dir', data, ...listeners];
   const pairs = usual.flatMap((flag, i) => (i % 2 === 0 && !given.has(flag) ? [flag, usual[i + 1] ?? ''] : []));
@@ -43,20 +43,20 @@ async function run(flags: readonly string[]): Promise<{ readonly code: unknown; 
 
 describe('a node that cannot start explains why in one sentence', { tags: ['slow'] }, () => {
   it.each([
-    ['a file for its folder', () => ['--data.dir', join(folder, 'text')], /cannot use data directory/],
-    ['tokens that are none', () => ['--auth.tokensFile', join(folder, 'text')], /tokens file: line 1 must/],
-    ['a folder for a file', () => ['--node.fenceFile', folder], /cannot read .*: EISDIR/],
+    ['a file as its data directory', () => ['--data.dir', join(directory, 'text')], /cannot use data directory/],
+    ['an invalid tokens file', () => ['--auth.tokensFile', join(directory, 'text')], /tokens file: line 1 must/],
+    ['a directory as its fence file', () => ['--node.fenceFile', directory], /cannot read .*: EISDIR/],
     [
-      'certificates that are none',
-      () => ['caFile', 'certFile', 'keyFile'].flatMap((name) => [`--tls.peer.${name}`, join(folder, 'text')]),
+      'invalid certificates',
+      () => ['caFile', 'certFile', 'keyFile'].flatMap((name) => [`--tls.peer.${name}`, join(directory, 'text')]),
       /are not a CA, a certificate and its key in PEM/,
     ],
-    ['the port of another process', () => ['--redirect.address', takenAddress], /cannot listen on .*already in use/],
+    ['a redirect port that is in use', () => ['--redirect.address', takenAddress], /cannot listen on .*already in use/],
   ])('with %s', async (_mistake, flags, sentence) => {
     expect(await run(flags())).toEqual({ code: 1, lines: [expect.stringMatching(sentence)] });
   });
 
-  it('with the peer port of another process', { tags: ['slow'] }, async () => {
+  it('with a peer port that is in use', { tags: ['slow'] }, async () => {
     const { code, lines } = await run(['--peer.address', takenAddress]);
     expect(code).toBe(1);
     // The gRPC library logs a line of its own first.

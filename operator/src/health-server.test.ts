@@ -15,16 +15,16 @@ it('serves liveness, readiness and metrics', async () => {
     metrics: async () => ({ contentType: 'text/plain; version=0.0.4', text: 'up 1\n' }),
   });
   const { port } = server.address() as AddressInfo;
-  const ask = async (path: string): Promise<[number, string]> => {
+  const request = async (path: string): Promise<[number, string]> => {
     const response = await fetch(`http://127.0.0.1:${port}${path}`);
     return [response.status, await response.text()];
   };
-  expect(await ask('/healthz')).toEqual([200, 'ok\n']);
-  expect(await ask('/readyz')).toEqual([503, 'pods have not been listed yet\n']);
+  expect(await request('/healthz')).toEqual([200, 'ok\n']);
+  expect(await request('/readyz')).toEqual([503, 'pods have not been listed yet\n']);
   unready = undefined;
-  expect(await ask('/readyz?verbose')).toEqual([200, 'ok\n']);
-  expect(await ask('/metrics')).toEqual([200, 'up 1\n']);
-  expect((await ask('/'))[0]).toBe(404);
+  expect(await request('/readyz?verbose')).toEqual([200, 'ok\n']);
+  expect(await request('/metrics')).toEqual([200, 'up 1\n']);
+  expect((await request('/'))[0]).toBe(404);
   server.close();
 });
 

@@ -34,9 +34,12 @@ async function startNode(authority: KeyedCertificate, names = certificateNames(i
   const { certificate, key } = nodePki.issue(authority, 'links nodes', names, validity);
   const server = new Server();
   const tokens: unknown[] = [];
-  const getStatus = (call: ServerUnaryCall<unknown, unknown>, answer: (error: null, value: unknown) => void): void => {
+  const getStatus = (
+    call: ServerUnaryCall<unknown, unknown>,
+    response: (error: null, value: unknown) => void,
+  ): void => {
     tokens.push(call.metadata.get('authorization')[0]);
-    answer(null, create(GetStatusResponseSchema, { name: 'links-0' }));
+    response(null, create(GetStatusResponseSchema, { name: 'links-0' }));
   };
   addService(
     server,
@@ -56,17 +59,17 @@ async function startNode(authority: KeyedCertificate, names = certificateNames(i
 
 /** Starts a plaintext server that records the first bytes of each connection. */
 async function startEavesdropper() {
-  const heard: string[] = [];
+  const received: string[] = [];
   const server = createServer((socket) => {
     socket.on('error', () => {});
     socket.once('data', (bytes) => {
-      heard.push(bytes.toString('latin1'));
+      received.push(bytes.toString('latin1'));
       socket.end('HTTP/1.1 400 Bad Request\r\n\r\n');
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   closing.push(() => server.close());
-  return { heard, target: `127.0.0.1:${(server.address() as AddressInfo).port}` };
+  return { received, target: `127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
 /** Connects as the operator does. `cluster` is read before each connection. */
@@ -95,21 +98,21 @@ describe('a node whose pod has a TLS port', () => {
       await startNode(authority, certificateNames({ name: 'others', namespace: 'web' })),
     ];
     for (const { target, tokens } of nodes) {
-      const asked = connect(target, () => ({ caBundle: authority.certificate })).report(overTls, signal);
-      await expect(asked).rejects.toMatchObject({ name: 'ClusterError', isRejection: false });
+      const pendingRequest = connect(target, () => ({ caBundle: authority.certificate })).report(overTls, signal);
+      await expect(pendingRequest).rejects.toMatchObject({ name: 'ClusterError', isRejection: false });
       expect(tokens).toEqual([]);
     }
   });
 
   it('never receives plaintext, even if its CA is unknown or it responds in plaintext', async () => {
-    const { heard, target } = await startEavesdropper();
+    const { received, target } = await startEavesdropper();
     await expect(connect(target, () => ({})).report(overTls, signal)).rejects.toThrow('status.caBundle');
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
     const clusterApi = connect(target, () => ({ caBundle: newAuthority().certificate }));
     for (let i = 0; i < 2; i++) await expect(clusterApi.report(overTls, signal)).rejects.toThrow(overTls);
     // 0x16 begins a TLS handshake.
-    expect(heard.map((text) => text.codePointAt(0))).toEqual(heard.map(() => 0x16));
-    expect(heard.length).toBeGreaterThan(0);
+    expect(received.map((text) => text.codePointAt(0))).toEqual(received.map(() => 0x16));
+    expect(received.length).toBeGreaterThan(0);
   });
 
   it('is reached again after its CA was replaced', async () => {
@@ -127,7 +130,7 @@ describe('a node whose pod has a TLS port', () => {
 });
 
 it('a pod without a TLS port is reached in plaintext, as release 0.1 requires', async () => {
-  const { heard, target } = await startEavesdropper();
+  const { received, target } = await startEavesdropper();
   await expect(connect(target, () => ({})).report('10.0.0.1:8082', signal)).rejects.toThrow('10.0.0.1:8082');
-  expect(heard[0]).toMatch(/^PRI \* HTTP\/2\.0/);
+  expect(received[0]).toMatch(/^PRI \* HTTP\/2\.0/);
 });

@@ -9,10 +9,10 @@ import { MemoryKubeApi } from './runtime/testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 
 /** Builds a leading operator and an API server that responds to only some list requests. */
-function rig(answers: (resource: string) => boolean) {
+function rig(responses: (resource: string) => boolean) {
   const api = new MemoryKubeApi();
   api.before = async ({ verb, resource }, signal) => {
-    if (verb !== 'list' || answers(resource)) return;
+    if (verb !== 'list' || responses(resource)) return;
     await new Promise<never>((_resolve, reject) => {
       signal.addEventListener('abort', () => reject(new Error('cut off')), { once: true });
     });
@@ -46,9 +46,9 @@ describe('an operator that becomes leader before its caches have synced', () => 
   describe.each([
     ['nothing is listed', () => false],
     ['an optional kind is not listed', (resource: string) => resource !== 'podmonitors'],
-  ] as const)('while %s', (_, answers) => {
+  ] as const)('while %s', (_, responses) => {
     beforeEach(async () => {
-      operator = rig(answers);
+      operator = rig(responses);
       await settle();
     });
 

@@ -17,11 +17,11 @@ const cluster = storedCluster({
 });
 const pod = { metadata: { name: 'links-0', namespace: 'web' }, status: { phase: 'Running', podIP: '10.0.0.1' } };
 
-let folder: string;
+let directory: string;
 let server: ScriptedServer;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'user-session-'));
+  directory = mkdtempSync(join(tmpdir(), 'user-session-'));
   server = await startServer(({ url }, response) => {
     if (url.pathname.endsWith('/portforward')) json(response, 403, {});
     else if (url.pathname.endsWith('/pods')) json(response, 200, { metadata: { resourceVersion: '1' }, items: [pod] });
@@ -30,11 +30,11 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('reports the missing permissions to a user who cannot forward ports', async () => {
-  const kubeconfig = join(folder, 'config');
+  const kubeconfig = join(directory, 'config');
   const config = {
     clusters: [{ name: 'c', cluster: { server: server.url } }],
     contexts: [{ name: 'x', context: { cluster: 'c' } }],

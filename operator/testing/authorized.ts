@@ -5,14 +5,14 @@ import type { Permission, PermissionVerb } from '../src/rbac/permissions.ts';
 import { pods } from './kinds/workloads.ts';
 
 /** A request in RBAC terms. */
-interface Asked {
+interface AccessRequest {
   readonly verb: PermissionVerb;
   readonly resource: Pick<Resource, 'apiVersion' | 'plural'>;
   readonly subresource?: Permission['subresource'] | 'eviction' | undefined;
 }
 
 /** Formats a request as `patch poddisruptionbudgets.policy` or `patch shortlinkclusters/status.shortlink.dev`. */
-export function askedText({ verb, resource, subresource }: Asked): string {
+export function describeAccess({ verb, resource, subresource }: AccessRequest): string {
   const [group = ''] = resource.apiVersion.includes('/') ? resource.apiVersion.split('/') : [];
   const part = subresource === undefined ? '' : `/${subresource}`;
   return `${verb} ${resource.plural}${part}${group === '' ? '' : `.${group}`}`;
@@ -21,7 +21,7 @@ export function askedText({ verb, resource, subresource }: Asked): string {
 /** Returns all requests that the permissions allow, in the form of askedText. */
 export function allowedBy(permissions: readonly Permission[]): ReadonlySet<string> {
   const each = permissions.flatMap(({ verbs, resource, subresource }) =>
-    verbs.map((verb) => askedText({ verb, resource, subresource })),
+    verbs.map((verb) => describeAccess({ verb, resource, subresource })),
   );
   return new Set(each);
 }
@@ -29,7 +29,7 @@ export function allowedBy(permissions: readonly Permission[]): ReadonlySet<strin
 export interface Account {
   readonly permissions: readonly Permission[];
   /** Collects all requests, in the form of askedText. */
-  readonly asked: Set<string>;
+  readonly requested: Set<string>;
   /** An API without restrictions. */
   readonly all: KubeApi;
 }
@@ -39,11 +39,15 @@ export interface Account {
  * `patch`, plus `create` if it creates the object. Creating an object with `blockOwnerDeletion` needs `update` on the
  * owner's finalizers (OwnerReferencesPermissionEnforcement).
  */
-export function authorized(api: KubeApi, { permissions, asked, all }: Account): KubeApi {
+export function authorized(api: KubeApi, { permissions, requested, all }: Account): KubeApi {
   const allowed = allowedBy(permissions);
-  const check = (verb: PermissionVerb, resource: Asked['resource'], subresource?: Asked['subresource']): void => {
-    const text = askedText({ verb, resource, subresource });
-    asked.add(text);
+  const check = (
+    verb: PermissionVerb,
+    resource: AccessRequest['resource'],
+    subresource?: AccessRequest['subresource'],
+  ): void => {
+    const text = describeAccess({ verb, resource, subresource });
+    requested.add(text);
     if (allowed.has(text)) return;
     throw new KubeError(`forbidden: the operator cannot ${text}`, { status: 403, reason: 'Forbidden' });
   };

@@ -16,7 +16,7 @@ import { claims } from '../src/reconcile/kube/watched.ts';
 import { ClusterModel, usualLevel } from './cluster-model.ts';
 import type { Pod } from './kinds/workloads.ts';
 import { ScriptedRuntime } from './pod-runtime.ts';
-import type { PodRuntime, ProbeAnswer, StartAnswer } from './pod-runtime.ts';
+import type { PodRuntime, ProbeResult, StartResult } from './pod-runtime.ts';
 import { ReshardingModel } from './resharding-model.ts';
 import type { Core } from './server/core.ts';
 
@@ -37,7 +37,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     jobs: [],
   };
   /** Returns whether the nodes reject an admin command. */
-  refuses: (order: ClusterCommand) => boolean = () => false;
+  rejects: (command: ClusterCommand) => boolean = () => false;
   /** The feature level that all other images support. */
   supportedLevel = usualLevel;
   /** Returns why a pod's node cannot join, or undefined if it can. Called once, when the pod starts. */
@@ -66,10 +66,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return this.model.elect() || this.model.drain() || this.model.moveHome();
   }
 
-  start(pod: Pod): StartAnswer {
-    const answer = this.scripted.start(pod);
+  start(pod: Pod): StartResult {
+    const response = this.scripted.start(pod);
     const isNode = pod.spec.containers.some(({ name }) => name === nodeContainer);
-    if (answer.outcome !== 'started' || !isNode) return answer;
+    if (response.outcome !== 'started' || !isNode) return response;
     const claim = this.#claimOf(pod);
     const supports = this.#levelOf(pod);
     const uid = pod.metadata.uid ?? '';
@@ -92,14 +92,14 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return { outcome: 'started', podIp };
   }
 
-  probe(pod: Pod): ProbeAnswer {
+  probe(pod: Pod): ProbeResult {
     const running = this.#running.get(pod.metadata.uid ?? '');
-    const answer = this.scripted.probe(pod);
-    if (running === undefined || answer.state !== 'running') return answer;
+    const response = this.scripted.probe(pod);
+    if (running === undefined || response.state !== 'running') return response;
     if (this.#isFenced(pod, running.nodeId)) return { state: 'running', isReady: false };
     const isMember = this.#isKnown(running.nodeId) && this.model.shards.length > 0;
-    const isRefused = this.#levelOf(pod) < this.model.level.current;
-    return { state: 'running', isReady: answer.isReady && isMember && !isRefused };
+    const isRejected = this.#levelOf(pod) < this.model.level.current;
+    return { state: 'running', isReady: response.isReady && isMember && !isRejected };
   }
 
   #cannotDial(a: string, b: string): boolean {
@@ -259,24 +259,24 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     return this.#isFirst(region) ? this.model.operatorEpoch : (this.model.regionEpochs.get(region) ?? 0);
   }
 
-  async command(address: string, order: ClusterCommand, epoch: number): Promise<void> {
+  async command(address: string, command: ClusterCommand, epoch: number): Promise<void> {
     if (epoch !== this.#epochOf(regionOf(this.#at(address).pod)))
       throw new ClusterError('another operator is in charge', true);
-    if (this.refuses(order)) throw new ClusterError(`${order.kind} is refused`, true);
-    if (order.kind === 'upload') this.model.uploads++;
-    else if (order.kind === 'putCache') this.model.putCache(order);
-    else if (order.kind === 'deleteCache') this.model.caches.delete(order.name);
-    else if (order.kind === 'setRegions') this.model.setRegions(order);
-    else if (order.kind === 'raiseLevel') this.model.level.current = order.level;
-    else if (order.kind === 'transferLeadership')
-      defined(this.model.shards[order.shard], 'shard').leader = order.toNodeId;
+    if (this.rejects(command)) throw new ClusterError(`${command.kind} is rejected`, true);
+    if (command.kind === 'upload') this.model.uploads++;
+    else if (command.kind === 'putCache') this.model.putCache(command);
+    else if (command.kind === 'deleteCache') this.model.caches.delete(command.name);
+    else if (command.kind === 'setRegions') this.model.setRegions(command);
+    else if (command.kind === 'raiseLevel') this.model.level.current = command.level;
+    else if (command.kind === 'transferLeadership')
+      defined(this.model.shards[command.shard], 'shard').leader = command.toNodeId;
     else {
-      const node = this.model.nodes.find(({ id }) => id === order.nodeId);
-      if (node === undefined) throw new ClusterError(`there is no node ${order.nodeId}`, true);
-      if (order.kind === 'holdNode') node.isHeld = true;
-      else if (order.kind === 'releaseNode') node.isHeld = false;
-      else if (order.kind === 'removeNode') node.isDraining = true;
-      else if (order.kind === 'cancelRemoveNode') node.isDraining = false;
+      const node = this.model.nodes.find(({ id }) => id === command.nodeId);
+      if (node === undefined) throw new ClusterError(`there is no node ${command.nodeId}`, true);
+      if (command.kind === 'holdNode') node.isHeld = true;
+      else if (command.kind === 'releaseNode') node.isHeld = false;
+      else if (command.kind === 'removeNode') node.isDraining = true;
+      else if (command.kind === 'cancelRemoveNode') node.isDraining = false;
       else node.liveness = 'out';
     }
   }

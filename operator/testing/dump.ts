@@ -27,11 +27,11 @@ const incidental = new Set([
   'volume.kubernetes.io/selected-node',
 ]);
 
-function essence(value: Json | undefined): Json | undefined {
-  if (isList(value)) return value.map((one) => essence(one) ?? null);
+function normalize(value: Json | undefined): Json | undefined {
+  if (isList(value)) return value.map((one) => normalize(one) ?? null);
   if (!isMap(value)) return value;
   const kept = Object.entries(value).filter(([name]) => !incidental.has(name));
-  return Object.fromEntries(kept.map(([name, one]) => [name, essence(one)]));
+  return Object.fromEntries(kept.map(([name, one]) => [name, normalize(one)]));
 }
 
 /**
@@ -43,7 +43,8 @@ export function dump(core: Core, skip: readonly string[] = []): Readonly<Record<
   for (const { resource } of core.kinds) {
     // The name of a volume contains the uid of its claim.
     if (resource.plural === 'persistentvolumes' || skip.includes(resource.plural)) continue;
-    for (const object of core.list(resource)) out[`${resource.plural} ${placeOf(object)}`] = essence(fieldsOf(object));
+    for (const object of core.list(resource))
+      out[`${resource.plural} ${placeOf(object)}`] = normalize(fieldsOf(object));
   }
   return out;
 }

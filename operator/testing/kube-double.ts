@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Controllers } from './controllers/controllers.ts';
+import { CoreClient } from './controllers/core-client.ts';
 import { DisruptionController } from './controllers/disruption.ts';
 import { GarbageCollector } from './controllers/garbage-collector.ts';
-import { Hands } from './controllers/hands.ts';
 import { Kubelet } from './controllers/kubelet.ts';
 import { Machines } from './controllers/machines.ts';
 import type { MachineState } from './controllers/machines.ts';
@@ -72,7 +72,7 @@ export class KubeDouble {
       new Kubelet(core, options.runtime ?? new ScriptedRuntime(), this.#machines),
     ];
     this.controllers = new Controllers(core, all, new SeededRandom(options.seed ?? 1));
-    this.#furnish(options);
+    this.#populate(options);
   }
 
   /** Returns a new client. Its lists and watches can lag independently of other clients. */
@@ -104,19 +104,19 @@ export class KubeDouble {
     await this.settle();
   }
 
-  #furnish(options: KubeDoubleOptions): void {
-    const hands = new Hands(this.core, 'test');
+  #populate(options: KubeDoubleOptions): void {
+    const client = new CoreClient(this.core, 'test');
     for (const name of ['default', 'kube-system']) {
-      hands.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+      client.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
     }
     for (const [name, zone] of Object.entries(options.nodes ?? threeZones)) {
-      hands.create(nodes, {
+      client.create(nodes, {
         apiVersion: 'v1',
         kind: 'Node',
         metadata: { name, labels: { [hostnameLabel]: name, ...(zone === undefined ? {} : { [zoneLabel]: zone }) } },
       });
     }
-    hands.create(storageClasses, {
+    client.create(storageClasses, {
       apiVersion: storageClasses.apiVersion,
       kind: storageClasses.kind,
       metadata: { name: 'standard', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },

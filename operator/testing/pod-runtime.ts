@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Pod } from './kinds/workloads.ts';
 
-export type StartAnswer =
+export type StartResult =
   | { readonly outcome: 'started'; readonly podIp?: string }
   /** Reason of a waiting container, such as `ErrImagePull`, `ImagePullBackOff` or `CreateContainerConfigError`. */
   | { readonly outcome: 'waiting'; readonly reason: string; readonly message: string };
 
-export type ProbeAnswer =
+export type ProbeResult =
   | { readonly state: 'running'; readonly isReady: boolean }
   | { readonly state: 'exited'; readonly exitCode: number };
 
@@ -16,8 +16,8 @@ export type ProbeAnswer =
  */
 export interface PodRuntime {
   /** Starts the pod once its volumes exist. Called repeatedly until the pod has started, and again after each exit. */
-  start(pod: Pod): StartAnswer | Promise<StartAnswer>;
-  probe(pod: Pod): ProbeAnswer | Promise<ProbeAnswer>;
+  start(pod: Pod): StartResult | Promise<StartResult>;
+  probe(pod: Pod): ProbeResult | Promise<ProbeResult>;
   /**
    * Stops the pod. Called repeatedly until it returns true, meaning that all of the pod's processes have exited. With a
    * grace period of 0, the pod must stop immediately.
@@ -26,7 +26,7 @@ export interface PodRuntime {
 }
 
 /** Returns the kubelet's waiting state for a container whose image is neither on the machine nor in a registry. */
-export function unavailable({ image, imagePullPolicy }: Pod['spec']['containers'][number]): StartAnswer {
+export function unavailable({ image, imagePullPolicy }: Pod['spec']['containers'][number]): StartResult {
   return imagePullPolicy === 'Never'
     ? {
         outcome: 'waiting',
@@ -43,18 +43,18 @@ export class ScriptedRuntime implements PodRuntime {
   /** Exit codes of pods that exit right after starting. */
   readonly crashing = new Map<string, number>();
   /** Pods that do not exit before their grace period expires. */
-  readonly stubborn = new Set<string>();
+  readonly ignoresTermination = new Set<string>();
   /** The running pods, so that tests can check that no two share a volume. */
   readonly running = new Map<string, Pod>();
 
-  start(pod: Pod): StartAnswer {
+  start(pod: Pod): StartResult {
     const bad = pod.spec.containers.find((one) => this.badImages.has(one.image));
     if (bad !== undefined) return unavailable(bad);
     this.running.set(pod.metadata.uid ?? '', pod);
     return { outcome: 'started' };
   }
 
-  probe(pod: Pod): ProbeAnswer {
+  probe(pod: Pod): ProbeResult {
     const exitCode = this.crashing.get(pod.metadata.name);
     if (exitCode !== undefined) {
       this.running.delete(pod.metadata.uid ?? '');
@@ -64,7 +64,7 @@ export class ScriptedRuntime implements PodRuntime {
   }
 
   stop(pod: Pod, graceSeconds: number): boolean {
-    if (this.stubborn.has(pod.metadata.name) && graceSeconds > 0) return false;
+    if (this.ignoresTermination.has(pod.metadata.name) && graceSeconds > 0) return false;
     this.running.delete(pod.metadata.uid ?? '');
     return true;
   }

@@ -53,7 +53,7 @@ describe('the exit code is nonzero', () => {
     expect(result.text).toContain('\n    a.k8s.ts: it drains: Error: no\n');
   });
 
-  test.each(['VIOLATION of durability with seed 19', 'MISSED reads at once'])(
+  test.each(['VIOLATION of durability with seed 19', 'MISSED reads skip the barrier'])(
     'when the simulator reports "%s", and that line is printed',
     async (line) => {
       const result = await run(stage(`console.log("${line}\\n  details\\n1 passed, 1 failed")`));

@@ -34,7 +34,7 @@ export async function buildLibrary(
   for (const platform of platforms) {
     if (!existsSync(join(part, 'rocksdb', 'prebuilds', platform))) {
       if (isPartial) continue;
-      throw new Error(`RocksDB has no binding for ${platform}: build one, and name its folder with --bindings`);
+      throw new Error(`RocksDB has no binding for ${platform}: build one, and name its directory with --bindings`);
     }
     copyNode(root, platform, join(part, 'runtime', platform));
   }

@@ -55,7 +55,7 @@ function withFetched(root: string, name: string, use: (directory: string) => voi
       .update(readFileSync(join(directory, archive)))
       .digest('base64');
     if (lockedIntegrity(root, name) !== `sha512-${sum}`)
-      throw new Error(`${archive} has another checksum than package-lock.json says`);
+      throw new Error(`${archive} does not match the checksum in package-lock.json`);
     execFileSync('tar', ['-xzf', archive, 'package/bin/node', 'package/LICENSE'], { cwd: directory });
     use(join(directory, 'package'));
   } finally {

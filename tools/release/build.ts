@@ -85,7 +85,7 @@ function releasedImages(dist: string, version: string): ReleasedImage[] {
       const release = /^VERSION_ID="?(\d+)/m.exec(image.read('etc/os-release') ?? '')?.[1];
       const status = image.read('var/lib/dpkg/status');
       if (release === undefined || status === undefined)
-        throw new Error(`${program} does not say what it has of Debian`);
+        throw new Error(`${program} does not list its Debian packages`);
       return { program, architecture, debian: debianPackages(status, release) };
     }),
   );

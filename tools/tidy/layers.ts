@@ -147,7 +147,8 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'node/src/cli/commands/dev.ts',
     to: 'node/src/threads/engine/formation-guard.ts',
-    reason: 'dev asks what the nodes will ask, and tells the user at once instead of starting nodes that wait',
+    reason:
+      'dev runs the same check as the nodes, and reports a failure immediately instead of starting nodes that wait',
   },
   {
     from: 'node/src/adapters/peers/raft-message-codec.ts',
@@ -189,7 +190,7 @@ export function layerProblem(file: string, target: Import): string | undefined {
   if (exceptions.some((one) => one.from === file && one.to === target.target)) return undefined;
   if (/\.test\.ts$|\/testing\//.test(target.target)) return `imports ${target.target}, which only tests may`;
   const rules = allowed[from];
-  if (rules === undefined) return `lies in ${from}, which is no ring of tools/tidy/layers.ts`;
+  if (rules === undefined) return `is in ${from}, which is not a ring in tools/tidy/layers.ts`;
   if (to === from || (to !== undefined && rules.values.includes(to))) return undefined;
   if (to !== undefined && target.isTypeOnly && rules.types?.includes(to) === true) return undefined;
   const only = to !== undefined && rules.types?.includes(to) === true ? ' other than by "import type"' : '';

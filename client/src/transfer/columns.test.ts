@@ -29,7 +29,7 @@ describe('columns', () => {
     expect(await read(content)).toMatchObject([menu]);
   });
 
-  test('short URLs are told from destinations by their form', async () => {
+  test('short URLs are distinguished from destinations by their form', async () => {
     const rows = `https://s.example/a,${url}?x=1\nhttps://s.example/b,https://example.org/a/b`;
     for (const header of ['', 'URL,Ziel\n', 'URL,Link\n'])
       expect(await read(header + rows)).toMatchObject([{ code: 'a' }, { code: 'b' }]);

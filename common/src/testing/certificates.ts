@@ -19,11 +19,11 @@ export function hasOpenssl(): boolean {
 }
 
 /**
- * Writes a self-signed certificate to `NAME.pem` and `NAME.key` in `folder`. By default it is valid for the loopback
+ * Writes a self-signed certificate to `NAME.pem` and `NAME.key` in `directory`. By default it is valid for the loopback
  * address.
  */
-export function makePair(folder: string, name: string, altName = 'IP:127.0.0.1'): Pair {
-  const file = (suffix: string) => join(folder, `${name}.${suffix}`);
+export function makePair(directory: string, name: string, altName = 'IP:127.0.0.1'): Pair {
+  const file = (suffix: string) => join(directory, `${name}.${suffix}`);
   const subject = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=${altName}`, '-days', '2'];
   const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
   const args = ['req', '-x509', ...newKey, '-keyout', file('key'), '-out', file('pem'), ...subject];

@@ -104,14 +104,14 @@ describe('a JSONL history', () => {
       `${header}\n{"process":1,"type":"invoke","op":{"f":"put","key":"a","value":"b"}}`,
       2,
     ],
-    ['an answer to nothing', `${header}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 2],
+    ['a response without a call', `${header}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 2],
     [
-      'an answer about another key',
+      'a response for another key',
       `${header}\n${call}\n{"process":1,"type":"ok","op":{"key":"b","result":"absent"}}`,
       3,
     ],
     [
-      'an answer that the operation cannot have',
+      'a response that is invalid for the operation',
       `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"conflict"}}`,
       3,
     ],

@@ -20,7 +20,7 @@ interface Interval {
   readonly before: number;
   readonly after: number;
   /** The outcome that the recorder sees, and whether an operation with an unknown outcome took effect. */
-  readonly fate: 'answered' | 'lost answer' | 'lost request' | 'failed';
+  readonly fate: 'answered' | 'lost response' | 'lost request' | 'failed';
 }
 
 const intervals: fc.Arbitrary<Interval> = fc.record({
@@ -28,7 +28,7 @@ const intervals: fc.Arbitrary<Interval> = fc.record({
   after: fc.integer({ min: 1, max: 40 }),
   fate: fc.oneof(
     { weight: 7, arbitrary: fc.constant('answered' as const) },
-    { weight: 1, arbitrary: fc.constantFrom('lost answer' as const, 'lost request' as const, 'failed' as const) },
+    { weight: 1, arbitrary: fc.constantFrom('lost response' as const, 'lost request' as const, 'failed' as const) },
   ),
 });
 
@@ -70,7 +70,7 @@ function execute<State, Input, Output>(
     if (interval.fate !== 'lost request' && interval.fate !== 'failed') states.set(key, next);
     return { input, output };
   }
-  assert(false, `an answer of ${JSON.stringify(input)} is legal in every state`);
+  assert(false, `a response to ${JSON.stringify(input)} is legal in every state`);
 }
 
 function record<Input, Output>(

@@ -45,7 +45,7 @@ const noFiles: Fault = {
     lift();
     const served = (await Promise.all(visitors)).filter(Boolean).length;
     await eventually('a new connection', async () => visitOnNewConnection(victim.node.redirect));
-    return `${victim.name}, ${open} are open, ${served} of ${newVisitors} new connections were answered`;
+    return `${victim.name}, ${open} are open, ${served} of ${newVisitors} new connections were served`;
   },
 };
 
@@ -80,7 +80,7 @@ const noMemory: Fault = {
       const requests = Array.from({ length: largeRequests }, async () => createLink(victim.node, body));
       await Promise.allSettled(requests);
     }
-    const end = isAlive(pid) ? 'went on' : 'ended';
+    const end = isAlive(pid) ? 'continued' : 'ended';
     await sleep(endMs - performance.now());
     lift();
     return `${victim.name}, which ${end}`;

@@ -7,7 +7,7 @@
 // - Connections to a port of the loopback go to another one, where a proxy stands that can cut or delay them.
 //
 // FAULTS_FOLDER has `control`, which control.ts writes while the process runs, `journal`, and `kept`, with links to files
-// that were removed. FAULTS_DISK is the folder whose files count.
+// that were removed. FAULTS_DISK is the directory whose files count.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <dirent.h>
@@ -94,7 +94,7 @@ static int path_of(int file, char path[PATH_MAX]) {
   return is_on_disk(path);
 }
 
-// Makes a path absolute; libuv and RocksDB name files by absolute paths or from the working folder.
+// Makes a path absolute; libuv and RocksDB name files by absolute paths or relative to the working directory.
 static int absolute(const char *path, char full[PATH_MAX]) {
   if (path[0] == '/') {
     snprintf(full, PATH_MAX, "%s", path);
@@ -159,7 +159,7 @@ static unsigned keep(const char *path) {
   return link(path, target) == 0 ? number : 0;
 }
 
-// Forgets what was kept for a folder whose names are on disk now.
+// Discards the saved state of a directory whose entries are now durable.
 static void forget_kept(unsigned long folder) {
   char prefix[40];
   int length = snprintf(prefix, sizeof prefix, "%lu.", folder);
@@ -213,7 +213,7 @@ ssize_t writev(int file, const struct iovec *parts, int count) {
   return is_file_faulty(file, OP_WRITE) ? -1 : real(file, parts, count);
 }
 
-// A power cut cannot be simulated for bytes that were written over others: the journal tells of them.
+// A power cut cannot be simulated for overwritten bytes, so the journal records them.
 static void note_overwritten(int file, off_t offset) {
   char path[PATH_MAX];
   struct stat found;

@@ -13,7 +13,7 @@ export type Capability =
   | 'namespaces'
   | 'objectStore'
   /** An object store that can be stopped. */
-  | 'objectStoreAway'
+  | 'objectStoreOutage'
   /** Machines that can be powered off and on. */
   | 'power'
   /** Machines that can be disconnected from the network while they run. */

@@ -144,7 +144,7 @@ async function visitOnNewConnection(
       response.once('end', () => resolve({ status: response.statusCode, location: response.headers.location }));
       response.once('error', reject);
     });
-    sent.once('timeout', () => sent.destroy(new Error(`no answer within ${visitTimeoutMs} ms`)));
+    sent.once('timeout', () => sent.destroy(new Error(`no response within ${visitTimeoutMs} ms`)));
     sent.once('error', reject);
     sent.end();
   });

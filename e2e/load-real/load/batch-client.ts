@@ -71,7 +71,7 @@ export function readResults(text: string, rows: number): Attempt {
   for (const { status, link, error } of parsed.results) {
     if (status === 201 && link !== undefined) results.push({ kind: 'created', code: link.code, url: link.url });
     else if (status === 422) results.push({ kind: 'refused', reason: error?.detail ?? 'no reason given' });
-    else return { results: [], trouble: `a row answered ${status} ${error?.detail ?? ''}` };
+    else return { results: [], trouble: `a row returned ${status} ${error?.detail ?? ''}` };
   }
   return { results, trouble: undefined };
 }

@@ -30,7 +30,7 @@ export class RedirectClient {
     this.#socket = socket;
     this.#host = host;
     socket.setTimeout(timeoutMs, () => {
-      if (this.#waiting.length > 0) this.#fail(new Error(`${host} did not answer`));
+      if (this.#waiting.length > 0) this.#fail(new Error(`${host} did not respond`));
     });
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('error', (error) => this.#fail(error));
@@ -71,7 +71,7 @@ export class RedirectClient {
     }
     if (responseCount > 0) this.#waiting = this.#waiting.slice(responseCount);
     if (this.#rest.length > headMaxBytes)
-      this.#fail(new Error(`${this.#host} sends an answer with a head that is too long`));
+      this.#fail(new Error(`${this.#host} sent response headers that are too long`));
   }
 
   #fail(error: Error): void {

@@ -39,7 +39,7 @@ export function renderReport(report: LoadReport): string {
   const refusedCount = refused.reduce((sum, [, count]) => sum + count, 0);
   const lines = [
     `created    ${whole(report.created)} links in ${whole(report.createSeconds)} s, ${whole(report.createdPerSecond)}/s; URLs of ${report.urlMeanBytes.toFixed(1)} bytes on average`,
-    `skipped    ${whole(report.duplicates)} duplicates, ${whole(refusedCount)} refused as destinations`,
+    `skipped    ${whole(report.duplicates)} duplicates, ${whole(refusedCount)} rejected as destinations`,
     ...refused.map(([reason, count]) => `           ${whole(count)}: ${reason}`),
     `read back  ${whole(readBack.read)} through another node in ${whole(readBack.seconds)} s, ${whole(readBack.perSecond)}/s; ${whole(readBack.wrongCount)} wrong, ${whole(readBack.retries)} retries`,
     ...readBack.wrong.map((text) => `           ${text}`),
@@ -61,5 +61,5 @@ function nodeLine({ name, disk, memory }: NodeUse, links: number): string {
 
 function restartLine(restart: Restart): string {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
-  return `${restart.node.padEnd(9)}  ${restart.signal}: gone after ${seconds(restart.stopMs)}, ready again ${seconds(restart.readyMs)} after its start, first redirect ${seconds(restart.firstRedirectMs)}; ${restart.wrongCount} of ${restart.sampled} links wrong`;
+  return `${restart.node.padEnd(9)}  ${restart.signal}: exited after ${seconds(restart.stopMs)}, ready again ${seconds(restart.readyMs)} after its start, first redirect ${seconds(restart.firstRedirectMs)}; ${restart.wrongCount} of ${restart.sampled} links wrong`;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the arguments of a client program: the folder in which the libraries are installed, and the URLs of two nodes.
+// Reads the arguments of a client program: the directory in which the libraries are installed, and the URLs of two nodes.
 import { join } from 'node:path';
 
 export const urls = process.argv.slice(3);

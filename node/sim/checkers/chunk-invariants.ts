@@ -113,8 +113,8 @@ export class ChunkInvariants {
 
   /** Records that a node has a complete copy on its disk. */
   copied(node: NodeId, name: string, bytes: Uint8Array): void {
-    const there = this.#bucket.get(name);
-    if (there !== undefined && equalBytes(there, bytes)) this.#copies.add(`${node} ${name}`);
+    const existing = this.#bucket.get(name);
+    if (existing !== undefined && equalBytes(existing, bytes)) this.#copies.add(`${node} ${name}`);
   }
 
   /** Records sealed generations before applying entries that may retire them. */
@@ -156,16 +156,16 @@ export class ChunkInvariants {
       if (shard < (published?.nextShardId ?? 0) && isReplaced(published, shard)) continue;
       const place = `shard ${shard}: ${name}`;
       if (namesOf(records).has(name))
-        this.#violations.add('referenced objects stay', `${place} is deleted while referred to`);
+        this.#violations.add('referenced objects are retained', `${place} is deleted while it is referenced`);
       const unlinked = garbage.get(name);
       if (unlinked === undefined) continue;
       const agedUs = this.#world.nowUs - unlinked.atUs;
       if (agedUs < this.#promises.minAgeUs)
-        this.#violations.add('garbage ages', `${place} is deleted ${agedUs} µs after it was unlinked`);
+        this.#violations.add('garbage grace period', `${place} is deleted ${agedUs} µs after it was unlinked`);
       if (
         newestManifest(this.#bucket, name, this.#clusterId)?.chunks.some(({ object }) => object.name === name) === true
       )
-        this.#violations.add('manifest first', `${place} is deleted while the newest manifest names it`);
+        this.#violations.add('manifest first', `${place} is deleted while the newest manifest references it`);
     }
   }
 
@@ -187,7 +187,7 @@ export class ChunkInvariants {
     const names = namesOf(records);
     for (const { name } of records.garbage) {
       if (names.has(name))
-        this.#violations.add('one object per generation', `shard ${shard}: ${name} is garbage and referred to`);
+        this.#violations.add('one object per generation', `shard ${shard}: ${name} is both garbage and referenced`);
       if (!history.garbage.has(name)) history.garbage.set(name, { index, atUs });
     }
     for (const name of names) this.#referred(shard, history, index, name);
@@ -202,7 +202,7 @@ export class ChunkInvariants {
     if (given !== undefined && given.index < index)
       this.#violations.add(
         'one object per generation',
-        `shard ${shard}: ${name} is referred to again after it was garbage`,
+        `shard ${shard}: ${name} is referenced again after it became garbage`,
       );
     if (history.referred.has(name)) return;
     history.referred.add(name);
@@ -238,7 +238,7 @@ export class ChunkInvariants {
     if (rows !== undefined && rows.digest !== object.contentDigest)
       this.#violations.add(
         'rows survive',
-        `shard ${shard}: the rows of generation ${generation} are not those of ${object.name}`,
+        `shard ${shard}: the rows of generation ${generation} differ from those of ${object.name}`,
       );
     return rows?.nodes;
   }
@@ -248,16 +248,19 @@ export class ChunkInvariants {
     const source = { read: async (offset: number, length: number) => body.slice(offset, offset + length) };
     const atOnce = { codec: simCodec, yieldThread: async () => {}, pace: async () => {} };
     await verifyObject(atOnce, object, source).catch((error: unknown) =>
-      this.#violations.add('rows survive', `shard ${shard}: ${object.name} joins the set: ${String(error)}`),
+      this.#violations.add(
+        'rows survive',
+        `shard ${shard}: ${object.name} is added to the chunk set: ${String(error)}`,
+      ),
     );
   }
 
   #checkCopies(shard: ShardId, { object, holders }: ChunkRecord, wanted: number): void {
-    const there = new Set(holders.filter((node) => this.#copies.has(`${node} ${object.name}`))).size;
-    if (there >= wanted) return;
+    const existing = new Set(holders.filter((node) => this.#copies.has(`${node} ${object.name}`))).size;
+    if (existing >= wanted) return;
     this.#violations.add(
       'promised copies',
-      `shard ${shard}: ${object.name} joins the set with ${there} copies instead of ${wanted}; holders: ${holders.join()}`,
+      `shard ${shard}: ${object.name} is added to the chunk set with ${existing} copies instead of ${wanted}; holders: ${holders.join()}`,
     );
   }
 

@@ -10,55 +10,55 @@ const branchesByText = new Map([
   ['became leader at term', 'a replica becomes leader'],
   ['found conflict at index', 'entries that were never committed are replaced'],
   ['message with lower term from', 'a message of an older term is ignored'],
-  [' rejected MsgVote from', 'a vote is refused'],
-  ['lease is not expired', 'a vote is not given while there is a leader'],
+  [' rejected MsgVote from', 'a vote is rejected'],
+  ['lease is not expired', 'a vote is withheld while there is a leader'],
   ['stepped down to follower since quorum is not active', 'a leader steps down without a quorum'],
-  ['starts an election to get leadership', 'a leadership is handed over'],
+  ['starts an election to get leadership', 'leadership is transferred'],
   ['] restored snapshot', 'a snapshot is installed'],
   ['transition out of joint configuration', 'a joint configuration is left'],
   ['empty replica added', 'a replica is added'],
   ['replica destroyed', 'a replica is destroyed'],
   ['joined a cluster as a new node', 'a node joins'],
   ['updating the ring', 'the ring changes'],
-  ['cluster feature level raised', 'the level is raised'],
+  ['cluster feature level raised', 'the feature level is raised'],
   ['completed the split', reshardingMarks[0]],
   ['completed the merge', reshardingMarks[1]],
   ['abandoning a split or merge', 'a split or merge is abandoned'],
-  ['formation is refused', 'no cluster forms beside another one'],
+  ['formation is refused', 'the formation guard blocks a new cluster'],
 ]);
 
 /** Marked branches, keyed by chunk event. */
 const branchesByEvent = new Map<ChunkEvent, string>([
   ['exported', 'a generation is uploaded'],
-  ['exportLost', 'another upload was first'],
+  ['exportLost', 'an upload loses a race'],
   ['corrupt', 'damaged data is found'],
   ['repaired', 'a damaged object is repaired'],
   ['merged', 'chunks are merged'],
-  ['mergeAbandoned', 'a merge is given up'],
+  ['mergeAbandoned', 'a merge is abandoned'],
   ['collected', 'an object is deleted'],
   ['diskFull', 'a copy does not fit on the disk'],
 ]);
 
 /** Marked branches, keyed by the verdict on a stream write. */
 const branchesByVerdict = new Map<StreamVerdict, string>([
-  ['repeated', 'a batch of a producer comes again'],
-  ['gap', 'a batch of a producer comes too early'],
+  ['repeated', 'a producer repeats a batch'],
+  ['gap', 'a producer’s batch arrives out of order'],
   ['staleEpoch', 'a producer was replaced'],
-  ['fence', 'a stream has another fence'],
-  ['expected', 'a stream has another next number'],
+  ['fence', 'an append has the wrong fence'],
+  ['expected', 'an append expects the wrong number'],
 ]);
-const trimMark = 'a reader is told of trimmed messages';
-const rewindMark = 'a stream has lost its end';
+const trimMark = 'a reader is notified of trimmed messages';
+const rewindMark = 'a stream has lost its tail';
 
 export const leaderMark = 'a replica becomes leader';
-export const lapseMark = 'a read lease lapses';
+export const leaseExpiryMark = 'a read lease expires';
 export const allMarks: readonly string[] = [
   ...branchesByText.values(),
   ...branchesByEvent.values(),
   ...branchesByVerdict.values(),
   trimMark,
   rewindMark,
-  lapseMark,
+  leaseExpiryMark,
 ];
 
 /**
@@ -77,11 +77,11 @@ export class Coverage {
     if (mark !== undefined) this.#reached(mark);
   }
 
-  leaseLapsed(): void {
-    this.#reached(lapseMark);
+  leaseExpired(): void {
+    this.#reached(leaseExpiryMark);
   }
 
-  streamAnswered(verdict: StreamVerdict): void {
+  streamVerdict(verdict: StreamVerdict): void {
     const mark = branchesByVerdict.get(verdict);
     if (mark !== undefined) this.#reached(mark);
   }

@@ -4,18 +4,18 @@ import type { SimProcess } from '../process/sim-process.ts';
 
 /** Detects when a replica's read lease expires before it is renewed. */
 export class LeaseWatch {
-  readonly #onLapse: () => void;
-  readonly #lapsed = new WeakSet<Replica>();
+  readonly #onExpiry: () => void;
+  readonly #expired = new WeakSet<Replica>();
 
-  constructor(onLapse: () => void) {
-    this.#onLapse = onLapse;
+  constructor(onExpiry: () => void) {
+    this.#onExpiry = onExpiry;
   }
 
   stepped(replica: Replica, { leaseBoard, clock }: Pick<SimProcess, 'leaseBoard' | 'clock'>): void {
-    const isLapsed = leaseBoard.lapsedMs(replica.shard, clock.monotonicMs()) !== undefined;
-    if (isLapsed === this.#lapsed.has(replica)) return;
-    if (!isLapsed) return void this.#lapsed.delete(replica);
-    this.#lapsed.add(replica);
-    this.#onLapse();
+    const isExpired = leaseBoard.lapsedMs(replica.shard, clock.monotonicMs()) !== undefined;
+    if (isExpired === this.#expired.has(replica)) return;
+    if (!isExpired) return void this.#expired.delete(replica);
+    this.#expired.add(replica);
+    this.#onExpiry();
   }
 }

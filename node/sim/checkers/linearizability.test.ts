@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
 import type { HistoryKind, OperationInput, OperationOutput, RecordedOperation } from '../world/history.ts';
-import { checkLinearizability, judgeKey } from './linearizability.ts';
+import { checkLinearizability, checkKey } from './linearizability.ts';
 import { Violations } from './violations.ts';
 
 type Step = readonly [
@@ -35,7 +35,7 @@ describe('judgeKey', () => {
         [2, 5, put('b'), ok],
         [3, 4, get, seen],
       ]);
-      expect(judgeKey(history)).toBe('linearizable');
+      expect(checkKey(history)).toBe('linearizable');
     }
   });
 
@@ -45,7 +45,7 @@ describe('judgeKey', () => {
       [2, 3, put('b'), ok],
       [4, 5, get, read('a')],
     ]);
-    expect(judgeKey(history)).toBe('impossible');
+    expect(checkKey(history)).toBe('impossible');
   });
 
   it('rejects a lost write', () => {
@@ -53,7 +53,7 @@ describe('judgeKey', () => {
       [0, 1, put('a'), ok],
       [2, 3, get, { result: 'absent' }],
     ]);
-    expect(judgeKey(history)).toBe('impossible');
+    expect(checkKey(history)).toBe('impossible');
   });
 
   it('lets an unacknowledged write take effect late or never, but not twice', () => {
@@ -62,21 +62,21 @@ describe('judgeKey', () => {
       [1, 2, get, { result: 'absent' }],
       [3, 4, get, read('a')],
     ]);
-    expect(judgeKey(late)).toBe('linearizable');
+    expect(checkKey(late)).toBe('linearizable');
     const twice = operations('kv', [
       [0, undefined, put('a')],
       [1, 2, get, read('a')],
       [3, 4, put('b'), ok],
       [5, 6, get, read('a')],
     ]);
-    expect(judgeKey(twice)).toBe('impossible');
+    expect(checkKey(twice)).toBe('impossible');
   });
 
   it('permits only one of two creators of a code to succeed', () => {
     const create = (value: string): OperationInput => ({ f: 'create', key: 'k', value });
     const steps: readonly Step[] = [[0, 2, create('a'), ok]];
-    expect(judgeKey(operations('link', [...steps, [1, 3, create('b'), { result: 'conflict' }]]))).toBe('linearizable');
-    expect(judgeKey(operations('link', [...steps, [1, 3, create('b'), ok]]))).toBe('impossible');
+    expect(checkKey(operations('link', [...steps, [1, 3, create('b'), { result: 'conflict' }]]))).toBe('linearizable');
+    expect(checkKey(operations('link', [...steps, [1, 3, create('b'), ok]]))).toBe('impossible');
   });
 
   it('treats the code of a deleted link as used forever, and a deleted key as absent', () => {
@@ -87,15 +87,15 @@ describe('judgeKey', () => {
         [2, 3, remove, ok],
         [4, 5, { f: 'create', key: 'k', value: 'b' }, last],
       ]);
-    expect(judgeKey(link({ result: 'conflict' }))).toBe('linearizable');
-    expect(judgeKey(link(ok))).toBe('impossible');
+    expect(checkKey(link({ result: 'conflict' }))).toBe('linearizable');
+    expect(checkKey(link(ok))).toBe('impossible');
     const key = operations('kv', [
       [0, 1, put('a'), ok],
       [2, 3, remove, ok],
       [4, 5, { f: 'cas', key: 'k', from: null, to: 'b' }, ok],
       [6, 7, get, read('b')],
     ]);
-    expect(judgeKey(key)).toBe('linearizable');
+    expect(checkKey(key)).toBe('linearizable');
   });
 
   it('rejects two swaps from the same value', () => {
@@ -104,16 +104,16 @@ describe('judgeKey', () => {
       [2, 4, { f: 'cas', key: 'k', from: 'a', to: 'b' }, ok],
       [3, 5, { f: 'cas', key: 'k', from: 'a', to: 'c' }, ok],
     ]);
-    expect(judgeKey(history)).toBe('impossible');
+    expect(checkKey(history)).toBe('impossible');
   });
 });
 
 describe('checkLinearizability', () => {
   it('reports only the key whose history is not linearizable', () => {
     const violations = new Violations();
-    const fine = operations('link', [[0, 1, { f: 'get', key: 'x' }, { result: 'absent' }]]);
+    const linearizable = operations('link', [[0, 1, { f: 'get', key: 'x' }, { result: 'absent' }]]);
     const wrong = operations('kv', [[0, 1, get, read('never written')]]);
-    checkLinearizability([...fine, ...wrong], violations);
+    checkLinearizability([...linearizable, ...wrong], violations);
     expect(violations.found.map(({ property }) => property)).toEqual(['linearizability']);
     expect(violations.found[0]?.message).toContain('kv k');
   });

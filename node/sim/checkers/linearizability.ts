@@ -17,12 +17,12 @@ const maxSteps = 2_000_000;
 export function checkLinearizability(operations: readonly RecordedOperation[], violations: Violations): void {
   const byKey = Map.groupBy(operations, ({ kind, input }) => `${kind} ${input.key}`);
   for (const [key, ofKey] of byKey) {
-    const verdict = judgeKey(ofKey);
+    const verdict = checkKey(ofKey);
     if (verdict === 'linearizable') continue;
     const lines = ofKey.map(describe).join('\n  ');
     violations.add(
       verdict === 'undecided' ? 'linearizability undecided' : 'linearizability',
-      `no order of these explains the answers of ${key}:\n  ${lines}`,
+      `the operations on ${key} are not linearizable:\n  ${lines}`,
     );
   }
 }
@@ -31,7 +31,7 @@ export function checkLinearizability(operations: readonly RecordedOperation[], v
  * Searches for an order of the operations that explains all responses.
  * @internal exported for its test.
  */
-export function judgeKey(all: readonly RecordedOperation[]): 'linearizable' | 'impossible' | 'undecided' {
+export function checkKey(all: readonly RecordedOperation[]): 'linearizable' | 'impossible' | 'undecided' {
   // A read without a response has no effect and can be ignored.
   const operations = all.filter(({ input, output }) => output !== undefined || input.f !== 'get');
   operations.sort((a, b) => a.calledAt - b.calledAt);
@@ -65,16 +65,16 @@ class Search {
       if (this.#taken[i] === true) continue;
       const next = step(state, operation);
       if (next === undefined) continue;
-      const isAnswered = operation.output !== undefined;
+      const hasResponse = operation.output !== undefined;
       // If an operation without a response has no effect here, it may still take effect later.
-      if (!isAnswered && next === state) continue;
+      if (!hasResponse && next === state) continue;
       this.#taken[i] = true;
-      if (isAnswered) this.#open--;
+      if (hasResponse) this.#open--;
       if (this.explore(next)) return true;
       this.#taken[i] = false;
-      if (isAnswered) this.#open++;
+      if (hasResponse) this.#open++;
       // If the response fits here and the operation changes nothing, later positions need not be tried.
-      if (isAnswered && next === state) return false;
+      if (hasResponse && next === state) return false;
     }
     return false;
   }
@@ -134,5 +134,5 @@ function effectOf(state: KeyState, kind: HistoryKind, input: OperationInput): Ef
 }
 
 function describe({ process, input, output, calledAt, returnedAt }: RecordedOperation): string {
-  return `${calledAt}..${returnedAt ?? '?'} client ${process} ${JSON.stringify(input)} ${output === undefined ? 'no answer' : JSON.stringify(output)}`;
+  return `${calledAt}..${returnedAt ?? '?'} client ${process} ${JSON.stringify(input)} ${output === undefined ? 'no response' : JSON.stringify(output)}`;
 }

@@ -50,10 +50,7 @@ export class PromiseChecker {
     if (promised === undefined) return;
     const { hardState, lastIndex } = replica.raw.basicStatus();
     if (hardState.term < promised.term) {
-      this.#violations.add(
-        'durable term',
-        `${name} told others of term ${promised.term} and restarts in ${hardState.term}`,
-      );
+      this.#violations.add('durable term', `${name} announced term ${promised.term} and restarts in ${hardState.term}`);
     }
     if (hardState.term === promised.term && promised.vote !== 0 && hardState.vote !== promised.vote) {
       this.#violations.add(
@@ -85,7 +82,7 @@ export class PromiseChecker {
     const name = `${nameOf(shard, from)}, term ${term}`;
     const before = this.#votes.get(name) ?? to;
     this.#votes.set(name, before);
-    if (before !== to) this.#violations.add('one vote a term', `${name}: votes for ${before} and ${to}`);
+    if (before !== to) this.#violations.add('one vote per term', `${name}: votes for ${before} and ${to}`);
   }
 
   #of(name: string): Promised {

@@ -32,7 +32,7 @@ export class StreamChecker {
   readonly #violations: Violations;
   readonly #nowUs: () => number;
   readonly #batches = new Map<string, SentBatch>();
-  readonly #refused = new Set<SentBatch>();
+  readonly #rejected = new Set<SentBatch>();
   readonly #texts = new Map<number, string>();
   readonly #numbers = new Map<string, number>();
   /**
@@ -60,7 +60,7 @@ export class StreamChecker {
   }
 
   /** Call before each request whose response must not be stale. */
-  look(): Observation {
+  observe(): Observation {
     return { tail: this.#tail, first: this.#first, erased: this.#erased.length, atUs: this.#nowUs() };
   }
 
@@ -69,29 +69,30 @@ export class StreamChecker {
   }
 
   /**
-   * Records a successful append. `sight` is the observation from before the request, or undefined if an earlier attempt
+   * Records a successful append. `observation` was made before the request, or undefined if an earlier attempt
    * may have taken effect.
    */
-  wrote(batch: SentBatch, { first }: StreamResult, sight: Observation | undefined): void {
+  wrote(batch: SentBatch, { first }: StreamResult, observation: Observation | undefined): void {
     const { texts, expected } = batch;
     for (const [i, text] of texts.entries()) this.#place(first + i, text);
     if (expected !== undefined && first !== expected)
-      this.#report('stream conditions', `a message that was to get the number ${expected} has ${first}`);
-    if (sight !== undefined && first < sight.tail)
-      this.#report('stream order', `${texts[0]} got the number ${first} when the next one was ${sight.tail}`);
+      this.#report('stream conditions', `a message with the expected number ${expected} was assigned ${first}`);
+    if (observation !== undefined && first < observation.tail)
+      this.#report('stream order', `${texts[0]} got the number ${first} when the next one was ${observation.tail}`);
     this.#tail = Math.max(this.#tail, first + texts.length);
   }
 
   /**
-   * Records a rejected batch. Call only if every attempt to write it received a response. `isRight` tells whether the
+   * Records a rejected batch. Call only if every attempt to write it received a response. `isRight` reports whether the
    * rejection was justified.
    */
-  refused(batch: SentBatch, { verdict, next }: StreamResult, isRight: boolean): void {
-    this.#refused.add(batch);
+  rejected(batch: SentBatch, { verdict, next }: StreamResult, isRight: boolean): void {
+    this.#rejected.add(batch);
     const [text = ''] = batch.texts;
-    if (!isRight) this.#report('stream conditions', `${text} was refused for no reason: ${verdict}, with ${next} next`);
+    if (!isRight)
+      this.#report('stream conditions', `${text} was wrongly rejected: ${verdict}, with next number ${next}`);
     const number = this.#numbers.get(text);
-    if (number !== undefined) this.#report('stream conditions', `${text} was refused and has the number ${number}`);
+    if (number !== undefined) this.#report('stream conditions', `${text} was rejected but has the number ${number}`);
   }
 
   cutting(number: number): Cut {
@@ -119,10 +120,10 @@ export class StreamChecker {
     this.#tail = Math.max(this.#tail, next);
   }
 
-  /** Forgets the messages lost with a cluster. Only those known in `sight` must survive. */
-  rewound(sight: Observation): void {
-    this.#tail = sight.tail;
-    if (sight.tail > 1) return;
+  /** Forgets the messages lost with a cluster. Only those known in `observation` must survive. */
+  rewound(observation: Observation): void {
+    this.#tail = observation.tail;
+    if (observation.tail > 1) return;
     // The stream was too new to survive at all, so a new stream with its name starts at 1.
     this.#texts.clear();
     this.#numbers.clear();
@@ -130,19 +131,19 @@ export class StreamChecker {
   }
 
   /** Checks a response that the stream does not exist. */
-  isMissing(sight: Observation): void {
-    if (sight.tail > 1 && this.#cuts.every(({ number }) => number < sight.tail))
-      this.#report('kept messages', 'a reader is told that there is no such stream');
+  isMissing(observation: Observation): void {
+    if (observation.tail > 1 && this.#cuts.every(({ number }) => number < observation.tail))
+      this.#report('retained messages', 'a read reported that the stream does not exist');
   }
 
   /**
-   * Checks a page of messages. `sight` is the observation from before the request, or undefined if the page may come
+   * Checks a page of messages. `observation` was made before the request, or undefined if the page may come
    * from another client's earlier request.
    */
-  saw({ head, messages, next }: StreamPage, from: number, sight: Observation | undefined): void {
+  recordPage({ head, messages, next }: StreamPage, from: number, observation: Observation | undefined): void {
     const start = Math.max(from, head.first);
     this.#checkFirst(head);
-    if (sight !== undefined) this.#checkNews(head, messages, sight);
+    if (observation !== undefined) this.#checkFreshness(head, messages, observation);
     const numbers = new Set(messages.map(({ number }) => number));
     if (numbers.size < messages.length || messages.some(({ number }) => number < start || number >= next))
       this.#report('stream order', `messages ${[...numbers].join()} come between ${start} and ${next}`);
@@ -150,14 +151,14 @@ export class StreamChecker {
       const rewind = head.rewinds.find((one) => one.next <= number && number < numberAfter(one));
       if (rewind !== undefined) number = numberAfter(rewind) - 1;
       else if (!numbers.has(number) && !this.#erasing.has(number))
-        this.#report('kept messages', `${number} (${this.#texts.get(number)}) is missing from ${start} to ${next}`);
+        this.#report('retained messages', `${number} (${this.#texts.get(number)}) is missing from ${start} to ${next}`);
     }
     for (const { number, value } of messages) this.#place(number, fromUtf8(value));
     this.#tail = Math.max(this.#tail, head.next);
   }
 
   /** Checks the properties that need the whole stream. */
-  judge(): void {
+  verify(): void {
     const messages = [...this.#texts]
       .sort(([a], [b]) => a - b)
       .flatMap(([number, text]) => {
@@ -172,17 +173,23 @@ export class StreamChecker {
   #checkFirst(head: StreamHead): void {
     const cut = Math.max(1, ...this.#cuts.map(({ number }) => number));
     if (head.first <= cut || this.limits.mayEnd(head, this.#sentUs(head.first - 1), this.#nowUs())) return;
-    this.#report('kept messages', `messages before ${head.first} are gone, where ${cut} was asked for`);
+    this.#report(
+      'retained messages',
+      `messages before ${head.first} are missing, but the stream was only trimmed to ${cut}`,
+    );
   }
 
-  #checkNews(head: StreamHead, messages: readonly NumberedMessage[], sight: Observation): void {
-    if (head.next < sight.tail)
-      this.#report('stream order', `a reader is told that ${head.next} comes next, when ${sight.tail} did before`);
-    const gone = new Set(this.#erased.slice(0, sight.erased));
-    const late = messages.find(({ number }) => number < sight.first || gone.has(number));
-    if (late !== undefined) this.#report('gone messages', `${late.number} is read again, after it was deleted`);
-    const old = this.limits.overdue(head, this.#knownSinceUs.get(head.first), sight.atUs);
-    if (old !== undefined) this.#report('gone messages', `${head.first} is read, although ${old}`);
+  #checkFreshness(head: StreamHead, messages: readonly NumberedMessage[], observation: Observation): void {
+    if (head.next < observation.tail)
+      this.#report(
+        'stream order',
+        `a read reported ${head.next} as the next number, after an earlier one reported ${observation.tail}`,
+      );
+    const deleted = new Set(this.#erased.slice(0, observation.erased));
+    const late = messages.find(({ number }) => number < observation.first || deleted.has(number));
+    if (late !== undefined) this.#report('deleted messages', `${late.number} is read again, after it was deleted`);
+    const old = this.limits.overdue(head, this.#knownSinceUs.get(head.first), observation.atUs);
+    if (old !== undefined) this.#report('deleted messages', `${head.first} is read, although ${old}`);
   }
 
   #sentUs(number: number): number | undefined {
@@ -190,17 +197,17 @@ export class StreamChecker {
   }
 
   #place(number: number, text: string): void {
-    const there = this.#texts.get(number) ?? text;
-    if (there !== text) this.#report('stream numbers', `${number} is ${there}, and ${text}`);
+    const existing = this.#texts.get(number) ?? text;
+    if (existing !== text) this.#report('stream numbers', `${number} is ${existing}, and ${text}`);
     const known = this.#numbers.get(text) ?? number;
     if (known !== number) this.#report('messages once', `${text} has the numbers ${known} and ${number}`);
     this.#texts.set(number, text);
     if (!this.#knownSinceUs.has(number)) this.#knownSinceUs.set(number, this.#nowUs());
     this.#numbers.set(text, number);
     const batch = this.#batches.get(text);
-    if (batch === undefined) this.#report('stream numbers', `nobody has sent ${text}, which has the number ${number}`);
-    else if (this.#refused.has(batch))
-      this.#report('stream conditions', `${text} was refused and has the number ${number}`);
+    if (batch === undefined) this.#report('stream numbers', `${text} was never sent, but has the number ${number}`);
+    else if (this.#rejected.has(batch))
+      this.#report('stream conditions', `${text} was rejected but has the number ${number}`);
   }
 
   #report(property: Parameters<Violations['add']>[0], message: string): void {

@@ -10,23 +10,23 @@ const delay = 1 / 16;
 
 /** Tracks a stream's retention limits, and decides which messages must or must not exist. */
 export class StreamLimits {
-  #asked: Partial<Retention> = {};
+  #requested: Partial<Retention> = {};
   #set: Partial<Retention> = {};
 
   /** Call once per stream, before the limit is set. */
-  asks(retention: Partial<Retention>): void {
-    this.#asked = retention;
+  requested(retention: Partial<Retention>): void {
+    this.#requested = retention;
   }
 
   wasSet(): void {
-    this.#set = this.#asked;
+    this.#set = this.#requested;
   }
 
   /**
    * Returns whether retention may have removed the messages before `head.first`. The last of them was sent at `sentUs`.
    */
   mayEnd({ first, next, rewinds }: StreamHead, sentUs: number | undefined, nowUs: number): boolean {
-    const { messages = Infinity, seconds = Infinity } = this.#asked;
+    const { messages = Infinity, seconds = Infinity } = this.#requested;
     if (next - first >= messages || rewinds.length > 0) return true;
     return seconds < Infinity && (sentUs === undefined || nowUs - sentUs >= seconds * second - errorUs);
   }

@@ -25,7 +25,7 @@ export class MemoryChunkFiles implements ChunkFiles {
     return {
       append: async (piece) => {
         bytes = concatBytes(bytes, piece);
-        if (this.#used() + bytes.length > this.maxBytes) throw new ChunkDiskFullError('the disk in memory is full');
+        if (this.#used() + bytes.length > this.maxBytes) throw new ChunkDiskFullError('the in-memory disk is full');
       },
       read: async (offset, length) => rangeOf(bytes, offset, length),
       finish: async () => void this.files.set(name, bytes.slice()),

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Mutant } from '../run/mutant.ts';
-import { answerMutants } from './answers.ts';
 import { backupMutants } from './backups.ts';
 import { cacheMutants } from './caches.ts';
 import { collectorMutants } from './collectors.ts';
@@ -15,6 +14,7 @@ import { linkOwnerMutants } from './link-owners.ts';
 import { readMutants } from './reads.ts';
 import { regionMutants } from './regions.ts';
 import { replicationMutants } from './replication.ts';
+import { requestMutants } from './requests.ts';
 import { reshardingMutants } from './resharding.ts';
 import { roomMutants } from './rooms.ts';
 import { salvageMutants } from './salvage.ts';
@@ -28,7 +28,7 @@ export const mutants: readonly Mutant[] = [
   ...turnMutants,
   ...electionMutants,
   ...replicationMutants,
-  ...answerMutants,
+  ...requestMutants,
   ...gatewayMutants,
   ...fenceMutants,
   ...exportMutants,

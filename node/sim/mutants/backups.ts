@@ -11,7 +11,7 @@ const scrubbed: Mutation = { profile: quietChunks({ isScrubbed: true }) };
 
 export const backupMutants: readonly Mutant[] = [
   {
-    name: 'a scrub believes what the object store says of an object',
+    name: 'a scrub trusts the object metadata',
     knownFrom: 'docs/operations/tiered-storage.md: a scrub reads every byte of every object',
     breaks: 'scrub',
     source: [
@@ -37,10 +37,10 @@ export const backupMutants: readonly Mutant[] = [
     mutation: scrubbed,
   },
   {
-    name: 'a checkpoint gives up what it still needs',
+    name: 'a checkpoint releases objects that it still needs',
     knownFrom: 'invariant M-I4: nothing that the newest checkpoint names is deleted',
     breaks: 'durability',
-    orBreaks: ['linearizability', 'batches'],
+    alsoAccepts: ['linearizability', 'batches'],
     source: [
       {
         file: 'core/backup/checkpoint-plan.ts',
@@ -69,7 +69,7 @@ export const backupMutants: readonly Mutant[] = [
     name: 'a rebuild begins with the oldest manifest',
     knownFrom: 'invariant M-I2: a rebuild gives the state of a shard as of its newest checkpoint',
     breaks: 'batches',
-    orBreaks: ['durability', 'linearizability'],
+    alsoAccepts: ['durability', 'linearizability'],
     source: [
       {
         file: 'engine/recovery/restore/read-backup.ts',
@@ -80,10 +80,10 @@ export const backupMutants: readonly Mutant[] = [
     mutation: rebuilt,
   },
   {
-    name: 'a rebuild takes the chunks only',
+    name: 'a rebuild restores only the chunks',
     knownFrom: 'invariant M-I2: a rebuild gives the state of a shard as of its newest checkpoint',
     breaks: 'durability',
-    orBreaks: ['linearizability', 'batches'],
+    alsoAccepts: ['linearizability', 'batches'],
     source: [
       {
         file: 'engine/recovery/restore/restore-shard.ts',
@@ -122,7 +122,7 @@ export const backupMutants: readonly Mutant[] = [
     mutation: backedUp,
   },
   {
-    name: 'a guard knows only clusters whose ids begin with a digit',
+    name: 'the formation guard detects only clusters whose ids begin with a digit',
     knownFrom: 'docs/spec/formation.md: no cluster forms where the object store has a manifest of any other one',
     breaks: 'formation guard',
     source: [{ file: 'engine/recovery/backup/find-clusters.ts', from: "'0123456789abcdef'", to: "'0123456789'" }],

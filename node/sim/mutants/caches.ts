@@ -36,7 +36,7 @@ export const cacheMutants: readonly Mutant[] = [
     name: 'a cache command is repeated after an unknown outcome',
     knownFrom: 'invariant CA-I2: an increment would count twice',
     breaks: 'cached increments',
-    orBreaks: ['cached values'],
+    alsoAccepts: ['cached values'],
     source: [{ file: 'services/caches/cache-node.ts', from: "if (response.type === 'unknown')", to: 'if (false)' }],
     mutation: withFaults('break streams', 'lossy link'),
   },

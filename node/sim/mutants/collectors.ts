@@ -59,17 +59,17 @@ function withoutAge(settings: ChunkWorkSettings): ChunkWorkSettings {
 
 export const collectorMutants: readonly Mutant[] = [
   {
-    name: 'collects what a listing has and records lack',
+    name: 'collects listed objects that have no record',
     knownFrom: 'SlateDB #604, #1028, #1044: the collector deleted live tables',
-    breaks: 'referenced objects stay',
-    orBreaks: ['referenced objects exist'],
+    breaks: 'referenced objects are retained',
+    alsoAccepts: ['referenced objects exist'],
     mutation: { chunkPorts: (ports) => sweepsListings(ports, () => true) },
   },
   {
     name: 'age alone makes an orphan',
     knownFrom: 'SlateDB #1707, #1758, #1822 (RFC-0029): uploaded, not yet published, deleted',
-    breaks: 'referenced objects stay',
-    orBreaks: ['referenced objects exist'],
+    breaks: 'referenced objects are retained',
+    alsoAccepts: ['referenced objects exist'],
     mutation: {
       chunkPorts: (ports, { clock }) =>
         sweepsListings(ports, ({ modifiedMs }) => clock.nowMs() - modifiedMs > orphanAgeMs),
@@ -84,7 +84,7 @@ export const collectorMutants: readonly Mutant[] = [
   {
     name: 'deletes as soon as nothing refers to it',
     knownFrom: 'SlateDB #984: deleted while readers of older versions still used it',
-    breaks: 'garbage ages',
+    breaks: 'garbage grace period',
     mutation: { chunkSettings: withoutAge },
   },
 ];

@@ -6,7 +6,7 @@ import { busyShard } from './base/profiles.ts';
 export const electionMutants: readonly Mutant[] = [
   {
     name: 'a vote is not stored',
-    knownFrom: 'Raft thesis, section 3.8: the vote must be on the disk before the answer',
+    knownFrom: 'Raft thesis, section 3.8: the vote must be durable before the response',
     breaks: 'durable vote',
     source: [
       {
@@ -59,7 +59,7 @@ export const electionMutants: readonly Mutant[] = [
   {
     name: 'a replica votes twice in a term',
     knownFrom: 'NebulaGraph #2405, CCF #8094: it had forgotten its vote, and two candidates won the same term',
-    breaks: 'one vote a term',
+    breaks: 'one vote per term',
     source: [
       {
         file: 'core/raft/roles/vote.ts',

@@ -34,11 +34,11 @@ function deletesOwnExport(ports: ChunkWorkPorts): ChunkWorkPorts {
   return {
     ...ports,
     engine: changedEngine(engine, {
-      submit: (request, answer) => {
-        if (!commandsOf(request).some(({ type }) => type === 'exported')) return engine.submit(request, answer);
+      submit: (request, response) => {
+        if (!commandsOf(request).some(({ type }) => type === 'exported')) return engine.submit(request, response);
         engine.submit(request, () =>
           engine.submit(request, (status, payload) =>
-            answer(
+            response(
               status,
               status === 'ok' ? encodeList(decodeList(payload, decodeResult).map(lost), encodeResult) : payload,
             ),
@@ -60,14 +60,14 @@ function trustsThePut(ports: ChunkWorkPorts): ChunkWorkPorts {
   return {
     ...ports,
     engine: changedEngine(engine, {
-      submit: (request, answer) => {
+      submit: (request, response) => {
         const commands = commandsOf(request);
-        if (commands.length === 0) return engine.submit(request, answer);
+        if (commands.length === 0) return engine.submit(request, response);
         const changed = commands.map((command) => {
           if (command.type === 'exported') digests.set(command.object.name, command.object.contentDigest);
           return command.type === 'readback' ? { ...command, digest: digests.get(command.object) } : command;
         });
-        engine.submit(withCommands(request, changed), answer);
+        engine.submit(withCommands(request, changed), response);
       },
     }),
   };
@@ -109,17 +109,17 @@ function missesTheLastRow({ reader, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
 /** Reports the first read-back of each generation as corrupt, as after a bad download. This alone is not a bug. */
 function needsSecondAttempts(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
-  const doubted = new Set<string>();
+  const uncertain = new Set<string>();
   return {
     ...ports,
     engine: changedEngine(engine, {
-      submit: (request, answer) => {
+      submit: (request, response) => {
         const [command] = commandsOf(request);
-        if (command?.type !== 'readback') return engine.submit(request, answer);
+        if (command?.type !== 'readback') return engine.submit(request, response);
         const generation = `${request.shard} ${command.generation}`;
-        const digest = doubted.has(generation) ? command.digest : undefined;
-        doubted.add(generation);
-        engine.submit(withCommands(request, [{ ...command, digest }]), answer);
+        const digest = uncertain.has(generation) ? command.digest : undefined;
+        uncertain.add(generation);
+        engine.submit(withCommands(request, [{ ...command, digest }]), response);
       },
     }),
   };
@@ -151,23 +151,23 @@ function countsCopiesEarly({ files, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
 
 export const exportMutants: readonly Mutant[] = [
   {
-    name: 'a conflict is taken for success',
+    name: 'a conflict is treated as success',
     knownFrom: 'opendal #6741, arrow-rs-object-store #852: 409 mapped to "exists"',
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
   },
   {
-    name: 'own success is taken for that of another exporter',
+    name: 'an exporter attributes its own upload to another exporter',
     knownFrom: 'a 412 after a retried request that had succeeded; Redpanda #8560: uploads at a transfer of leadership',
-    breaks: 'referenced objects stay',
+    breaks: 'referenced objects are retained',
     mutation: { chunkPorts: deletesOwnExport },
   },
   {
-    name: 'trusts what it has put',
+    name: 'uploads are not verified',
     knownFrom: 'NATS #7549: only reading the bytes again shows that they were stored wrong',
     // Other nodes detect the corruption when they copy the object and reject it, so generations stop retiring.
     breaks: 'rows survive',
-    orBreaks: ['liveness'],
+    alsoAccepts: ['liveness'],
     mutation: { chunkPorts: trustsThePut, objectStore: storesWrongBytes },
   },
   {
@@ -177,15 +177,15 @@ export const exportMutants: readonly Mutant[] = [
     mutation: { chunkPorts: missesTheLastRow },
   },
   {
-    name: 'names are used again',
+    name: 'object names are reused',
     knownFrom: 'Neon RFC-025: a new generation in every key, never overwrite; SlateDB RFC-0026',
     breaks: 'one object per generation',
     // The shard rejects the name and retires no generation until the first object is deleted, which takes a whole run.
-    orBreaks: ['referenced objects stay', 'garbage ages', 'liveness'],
+    alsoAccepts: ['referenced objects are retained', 'garbage grace period', 'liveness'],
     mutation: { chunkPorts: (ports) => namesAgain(needsSecondAttempts(ports)) },
   },
   {
-    name: 'copies count before they are whole',
+    name: 'copies count before they are complete',
     knownFrom: 'Kafka KIP-405: COPY_STARTED is not COPY_FINISHED',
     breaks: 'promised copies',
     mutation: { chunkPorts: countsCopiesEarly },

@@ -45,18 +45,18 @@ function unfenced<T extends { readonly cold?: ColdLookupResult | undefined }>(on
 }
 
 /** Delays some cold tier responses, as a distant store would. Meanwhile a generation may be sealed and retired. */
-function withSlowAnswers(tier: ColdTier, { timers, random, clock }: ProcessParts): ColdTier {
+function withSlowResponses(tier: ColdTier, { timers, random, clock }: ProcessParts): ColdTier {
   const delays = random.split('slow looks');
   return {
     query: async (query, timeoutMs) => {
       const deadlineMs = clock.monotonicMs() + timeoutMs;
-      const answer = await tier.query(query, timeoutMs);
-      if (!delays.chance(0.2)) return answer;
+      const response = await tier.query(query, timeoutMs);
+      if (!delays.chance(0.2)) return response;
       const waitMs = Math.min(delays.between(800, 1_800), deadlineMs - clock.monotonicMs() - 100);
       await new Promise<void>((resolve) => {
         timers.after(Math.max(0, waitMs), resolve);
       });
-      return answer;
+      return response;
     },
   };
 }
@@ -93,8 +93,8 @@ function replayed(ports: ChunkWorkPorts): ChunkWorkPorts {
   return {
     ...ports,
     engine: changedEngine(engine, {
-      submit: (request, answer) => {
-        engine.submit(request, answer);
+      submit: (request, response) => {
+        engine.submit(request, response);
         if (!commandsOf(request).some(({ type }) => type === 'exported')) return;
         timers.after(replayAfterMs, () => engine.submit(request, () => {}));
       },
@@ -126,15 +126,15 @@ function takesEveryExport(machine: ShardMachine, shard: ShardId, { store }: Proc
     );
     // Returns one result for each command of the original entry.
     return results.map((ofEntry, i) => {
-      const asked = commands[i] ?? [];
-      return ofEntry.length === asked.length ? ofEntry : lastOfEach(asked, ofEntry);
+      const requested = commands[i] ?? [];
+      return ofEntry.length === requested.length ? ofEntry : lastOfEach(requested, ofEntry);
     });
   };
 }
 
-function lastOfEach(asked: readonly Command[], results: EntryResults): EntryResults {
+function lastOfEach(requested: readonly Command[], results: EntryResults): EntryResults {
   let next = 0;
-  return asked.flatMap(({ type }) => {
+  return requested.flatMap(({ type }) => {
     next += type === 'exported' ? 2 : 1;
     return results.slice(next - 1, next);
   });
@@ -156,10 +156,10 @@ export const fenceMutants: readonly Mutant[] = [
     knownFrom:
       'SlateDB #352, #1622: a check was trusted after a pause (docs/spec/chunk-lifecycle.md: existence across tiers)',
     breaks: 'linearizability',
-    orBreaks: ['unique codes', 'durability'],
+    alsoAccepts: ['unique codes', 'durability'],
     mutation: {
       alterMachine: withoutFence,
-      coldTier: withSlowAnswers,
+      coldTier: withSlowResponses,
       chunkSettings: withShortGenerations,
       profile: withPassingKeys,
     },

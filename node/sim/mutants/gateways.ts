@@ -15,10 +15,10 @@ import { changedEngine } from './changed-engine.ts';
 /** Serves linearizable reads without confirming that this replica is up to date. */
 function readAtOnce({ engine }: ProcessParts): EngineApi {
   return changedEngine(engine, {
-    barrier: (shard, _timeoutMs, answer: (outcome: BarrierOutcome) => void) => {
+    barrier: (shard, _timeoutMs, response: (outcome: BarrierOutcome) => void) => {
       const machine = engine.host.replicasByShard.get(shard)?.machine;
-      if (!(machine instanceof ShardMachine) || machine.appliedIndex === 0) return answer({ kind: 'elsewhere' });
-      answer({ kind: 'view', view: machine.view(engine.readNowMs()) });
+      if (!(machine instanceof ShardMachine) || machine.appliedIndex === 0) return response({ kind: 'elsewhere' });
+      response({ kind: 'view', view: machine.view(engine.readNowMs()) });
     },
   });
 }
@@ -37,9 +37,9 @@ function newKeyForEachAttempt({ engine }: ProcessParts): EngineApi {
     return encodeList(commands, encodeCommand);
   };
   return changedEngine(engine, {
-    submit: (request, answer) => {
+    submit: (request, response) => {
       const isData = request.kind === 'write' && request.shard !== metaShardId;
-      engine.submit(isData ? { ...request, payload: rekeyed(request.payload) } : request, answer);
+      engine.submit(isData ? { ...request, payload: rekeyed(request.payload) } : request, response);
     },
   });
 }
@@ -48,12 +48,12 @@ function newKeyForEachAttempt({ engine }: ProcessParts): EngineApi {
 function staysClosed({ engine }: ProcessParts): EngineApi {
   let isClosed = false;
   return changedEngine(engine, {
-    submit: (request, answer) => {
+    submit: (request, response) => {
       const isChange = request.kind === 'write' && request.shard !== metaShardId;
-      if (isChange && isClosed) return answer('unavailable', errorPayload('this node waits for a leader'));
+      if (isChange && isClosed) return response('unavailable', errorPayload('this node waits for a leader'));
       engine.submit(request, (status, payload) => {
         if (isChange && (status === 'unavailable' || status === 'timeout')) isClosed = true;
-        answer(status, payload);
+        response(status, payload);
       });
     },
   });
@@ -61,13 +61,13 @@ function staysClosed({ engine }: ProcessParts): EngineApi {
 
 export const gatewayMutants: readonly Mutant[] = [
   {
-    name: 'reads at once',
+    name: 'reads skip the barrier',
     knownFrom: 'etcd #20418: linearizable reads by a replica that is no longer the leader',
     breaks: 'linearizability',
     mutation: { engineFor: readAtOnce },
   },
   {
-    name: 'tells no cache of changes',
+    name: 'changes do not invalidate caches',
     knownFrom: 'invariant H-I12: a cached link is used only while the version of its code is current',
     breaks: 'linearizability',
     // The engine raises versions in an object that no cache reads.
@@ -75,13 +75,13 @@ export const gatewayMutants: readonly Mutant[] = [
   },
   {
     name: 'new key for each attempt',
-    knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
+    knownFrom: 'invariant S-I5: a repeated request gets the original response and has no second effect',
     breaks: 'batches',
     mutation: { engineFor: newKeyForEachAttempt },
   },
   {
     name: 'a retry does not wait for all replicas',
-    knownFrom: 'invariant H-I30: a stored result says nothing about which replicas have applied the write',
+    knownFrom: 'invariant H-I30: a stored result does not show which replicas have applied the write',
     breaks: 'acknowledgements',
     source: [
       {
@@ -93,7 +93,7 @@ export const gatewayMutants: readonly Mutant[] = [
     mutation: { profile: (profile) => ({ ...profile, hasStaleReaders: true }) },
   },
   {
-    name: 'refuses changes for good',
+    name: 'rejects changes permanently',
     knownFrom: 'hashicorp/raft #487, #696: after an interrupted transfer of leadership nothing was accepted any more',
     breaks: 'liveness',
     mutation: { engineFor: staysClosed },

@@ -38,11 +38,11 @@ export interface Outcome {
 
 /** Runs a mutant with some seeds, one after the other. */
 export async function* hunt(mutant: Mutant, seeds: Iterable<number>): AsyncGenerator<Outcome, void, void> {
-  const { mutation, source, breaks, orBreaks = [] } = mutant;
-  const expected = new Set<string>([breaks, ...orBreaks]);
+  const { mutation, source, breaks, alsoAccepts = [] } = mutant;
+  const expected = new Set<string>([breaks, ...alsoAccepts]);
   const simulator = source === undefined ? { simulate } : await simulatorWith(source);
   for (const seed of seeds) {
-    const endsWithFaults = ![breaks, ...orBreaks].some((one) => checkedAtTheEnd.has(one));
+    const endsWithFaults = ![breaks, ...alsoAccepts].some((one) => checkedAtTheEnd.has(one));
     const options = { seed, faultyUs, mutation, checkEveryUs, endsWithFaults };
     const { violations, simulatedUs } = await simulator.simulate(options);
     const violation = violations[0];

@@ -32,8 +32,8 @@ export const leaseMutants: readonly Mutant[] = [
     source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'restoreLink':", to: '' }],
   }),
   broken({
-    name: 'changes wait for no lease',
-    knownFrom: 'invariant L-I1: a change waits for every replica with a lease',
+    name: 'changes do not wait for leases',
+    knownFrom: 'invariant L-I1: a change waits forevery replica with a lease',
     source: [{ file: engine, from: 'Math.max(before, grantor.ackedByHolders(nowMs))', to: 'Number.POSITIVE_INFINITY' }],
   }),
   broken({
@@ -42,13 +42,13 @@ export const leaseMutants: readonly Mutant[] = [
     source: [{ file: engine, from: 'if (codes.length === 0) continue;', to: 'if (codes.length >= 0) continue;' }],
   }),
   broken({
-    name: 'answers wait for no release',
-    knownFrom: 'invariant L-I3: who tells of a change waits for its release',
+    name: 'responses do not wait for the release',
+    knownFrom: 'invariant L-I3: a response that reveals a change waits for its release',
     source: [{ file: engine, from: 'else if (index <= this.#settled) waiting', to: 'else if (index >= 0) waiting' }],
   }),
   broken({
-    name: 'a new leader releases changes at once',
-    knownFrom: 'invariant L-I4: a new leader waits until all leases of earlier ones are over',
+    name: 'a new leader releases changes immediately',
+    knownFrom: 'invariant L-I4: a new leader waits until all leases of earlier leaders have expired',
     source: [{ file: engine, from: 'isFirst ? nowMs : nowMs + leaseLengthMs', to: 'isFirst ? nowMs : nowMs' }],
   }),
   broken({
@@ -66,7 +66,7 @@ export const leaseMutants: readonly Mutant[] = [
     profile: { compactEntries: 10 },
   }),
   broken({
-    name: 'reads by lease look for no changes',
+    name: 'lease reads do not check for changes',
     knownFrom: 'invariant L-I6: a row that is read by lease shows no change before its release, and each one after it',
     source: [
       {
@@ -83,7 +83,7 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   broken({
     name: 'a leader has a lease without its followers',
-    knownFrom: 'invariant L-I8: a lease ends 2 s after the newest round that a quorum has confirmed',
+    knownFrom: 'invariant L-I8: a lease expires 2 s after the newest round that a quorum has confirmed',
     source: [
       {
         file: 'core/lease/lease-grantor.ts',
@@ -95,7 +95,7 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   broken({
     name: 'a lease runs from the grant',
-    knownFrom: 'invariant L-I8: a lease runs from the moment of the ask',
+    knownFrom: 'invariant L-I8: a lease runs from the time of the request',
     source: [
       {
         file: holder,
@@ -106,15 +106,15 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   {
     name: 'a replica that had a lease is up to date',
-    knownFrom: 'invariant L-I7: a stale answer has every write of before the time that its age names',
-    breaks: 'stale answers',
+    knownFrom: 'invariant L-I7: a stale read reflects every write that is older than its reported age',
+    breaks: 'bounded staleness',
     source: [
       { file: engine, from: 'clock.monotonicMs() - this.#publishedEndMs + leaseLengthMs - driftMarginMs', to: '0' },
     ],
     mutation: { profile: busyShard(['isolate'], { clients: 1, thinkMs: 1_000, hasStaleReaders: true }) },
   },
   {
-    name: 'serving threads judge expiry by their own clock',
+    name: 'serving threads check expiry with their own clock',
     knownFrom: 'invariant L-I9: links expire by the time that the engine trusts',
     breaks: 'expiry',
     source: [
@@ -125,7 +125,7 @@ export const leaseMutants: readonly Mutant[] = [
       },
     ],
     mutation: {
-      profile: busyShard(['clock jump'], { clients: 1, thinkMs: 1_000, hasRoomyCaches: true, hasExpiringLinks: true }),
+      profile: busyShard(['clock jump'], { clients: 1, thinkMs: 1_000, hasLargeCaches: true, hasExpiringLinks: true }),
     },
   },
 ];

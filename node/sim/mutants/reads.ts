@@ -10,19 +10,19 @@ import type { KvReader, Row } from '../../src/ports/kv-engine.ts';
 import type { Mutant, Mutation } from '../run/mutant.ts';
 import { changedReader } from './changed-store.ts';
 
-const patienceMs = 300;
+const waitLimitMs = 300;
 
 /** Treats cold tier errors and timeouts as misses, for queries that request only the given kind of data. */
-function failuresAreMisses(asked: ColdNeed['kind']): NonNullable<Mutation['coldTier']> {
+function failuresAreMisses(needKind: ColdNeed['kind']): NonNullable<Mutation['coldTier']> {
   return (tier, { timers }) => ({
     query: async (query, timeoutMs) => {
-      if (!query.needs.every(({ kind }) => kind === asked)) return tier.query(query, timeoutMs);
+      if (!query.needs.every(({ kind }) => kind === needKind)) return tier.query(query, timeoutMs);
       const miss = { kind: 'found', found: query.needs.map(nothing) } as const;
-      const impatience = new Promise<typeof miss>((resolve) => {
-        timers.after(Math.min(patienceMs, timeoutMs), () => resolve(miss));
+      const timeout = new Promise<typeof miss>((resolve) => {
+        timers.after(Math.min(waitLimitMs, timeoutMs), () => resolve(miss));
       });
-      const answer = await Promise.race([tier.query(query, timeoutMs), impatience]);
-      return answer.kind === 'unavailable' ? miss : answer;
+      const response = await Promise.race([tier.query(query, timeoutMs), timeout]);
+      return response.kind === 'unavailable' ? miss : response;
     },
   });
 }
@@ -93,14 +93,14 @@ function sweepsNothing(machine: ShardMachine): void {
 
 export const readMutants: readonly Mutant[] = [
   {
-    name: 'a tier that does not answer has nothing',
+    name: 'an unavailable tier is treated as empty',
     knownFrom: 'Bufstream 0.1.0 (Jepsen): failures of storage read as empty; Neon #5635: index without its layer',
     breaks: 'durability',
-    orBreaks: ['linearizability', 'batches'],
+    alsoAccepts: ['linearizability', 'batches'],
     mutation: { coldTier: failuresAreMisses('row') },
   },
   {
-    name: 'the oldest of overlapping chunks answers',
+    name: 'the oldest of overlapping chunks serves the read',
     knownFrom: 'Redpanda #10688, #17839: overlapping segments, merges on stale manifests',
     breaks: 'linearizability',
     mutation: { coldReader: oldestFirst },
@@ -110,7 +110,7 @@ export const readMutants: readonly Mutant[] = [
     knownFrom: 'Redpanda #9494: truncated too far; SlateDB #1028: new tables deleted',
     // Replicas sweep at different times, so their states differ as well.
     breaks: 'equal states',
-    orBreaks: ['durability', 'linearizability', 'unique codes', 'batches', 'rows survive'],
+    alsoAccepts: ['durability', 'linearizability', 'unique codes', 'batches', 'rows survive'],
     mutation: { alterMachine: sweepsTooMuch },
   },
   {

@@ -16,7 +16,7 @@ const oftenEdited: Partial<Profile> = {
 export const regionMutants: readonly Mutant[] = [
   {
     name: 'a release skips readers',
-    knownFrom: 'invariant RG-I2: a change waits for every reader with a lease',
+    knownFrom: 'invariant RG-I2: a change waits forevery reader with a lease',
     breaks: 'linearizability',
     source: [
       {
@@ -44,11 +44,11 @@ export const regionMutants: readonly Mutant[] = [
     mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['leader keeps only readers'] }) },
   },
   {
-    name: 'a read for another node looks for no changes',
+    name: 'a read for another node does not check for changes',
     knownFrom: 'invariant RG-I3: a read under the lease of another node makes the checks of a local one',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
     // The new destination is wrong only while an isolated replica still serves the old one under its lease.
-    mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['cut off'] }) },
+    mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['disconnect'] }) },
   },
 ];

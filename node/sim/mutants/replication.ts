@@ -31,11 +31,11 @@ export const replicationMutants: readonly Mutant[] = [
   raft.lead = lead;`,
       },
     ],
-    mutation: { profile: busyShard(['cut off', 'transfer leadership'], { thinkMs: 300 }) },
+    mutation: { profile: busyShard(['disconnect', 'transfer leadership'], { thinkMs: 300 }) },
   },
   {
     name: 'a heartbeat commits what a follower may not have',
-    knownFrom: 'etcd #3519, CockroachDB #25173: followers ended because the commit index was beyond their logs',
+    knownFrom: 'etcd #3519, CockroachDB #25173: followers exited because the commit index was beyond their logs',
     breaks: 'no defects',
     source: [
       {

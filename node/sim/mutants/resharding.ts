@@ -8,7 +8,7 @@ const filler = 'engine/resharding/filler.ts';
 const splitting = { profile: busyShard([], { hasSplits: true, compactEntries: 200 }) };
 const lostRows = {
   breaks: 'linearizability',
-  orBreaks: ['durability', 'batches', 'revisions', 'unique codes'],
+  alsoAccepts: ['durability', 'batches', 'revisions', 'unique codes'],
 } as const;
 
 export const reshardingMutants: readonly Mutant[] = [
@@ -72,7 +72,7 @@ export const reshardingMutants: readonly Mutant[] = [
     name: 'the deciding map is published before the successors have checkpoints',
     knownFrom: 'invariant SP-I5: a rebuild must not find empty shards',
     breaks: 'durability',
-    orBreaks: ['linearizability', 'batches', 'rebuild'],
+    alsoAccepts: ['linearizability', 'batches', 'rebuild'],
     source: [
       {
         file: 'engine/recovery/backup/cluster-manifests.ts',

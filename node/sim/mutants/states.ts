@@ -15,7 +15,7 @@ export const stateMutants: readonly Mutant[] = [
     mutation: { profile: busyShard(['crash']) },
   },
   {
-    name: 'a drawn code is free because that is likely',
+    name: 'a random code is assumed to be free',
     knownFrom: 'invariant S-I4: when many links want the same code, one gets it',
     breaks: 'unique codes',
     source: [

@@ -15,17 +15,17 @@ const reading = 'core/statemachine/reads/read-stream.ts';
 export const streamMutants: readonly Mutant[] = [
   {
     name: 'a new stream counts from 1 again',
-    knownFrom: 'invariant ST-I1: no number is given twice, not in a later stream of the same name',
+    knownFrom: 'invariant ST-I1: no number is assigned twice, even in a later stream of the same name',
     breaks: 'stream numbers',
     source: [{ file: appending, from: 'const next = counted?.next ?? 1;', to: 'const next = 1;' }],
     mutation: { profile: streams },
   },
   {
-    name: 'a rebuilt cluster gives the lost numbers again',
-    knownFrom: 'invariant ST-I1: no number is given twice, not after a rebuild',
+    name: 'a rebuilt cluster reuses lost numbers',
+    knownFrom: 'invariant ST-I1: no number is assigned twice, even after a rebuild',
     breaks: 'stream numbers',
     // The restore happens only at the end of a run.
-    orBreaks: ['rebuild'],
+    alsoAccepts: ['rebuild'],
     source: [
       {
         file: 'core/statemachine/commands/streams/stream-state.ts',
@@ -36,17 +36,17 @@ export const streamMutants: readonly Mutant[] = [
     mutation: { profile: quietChunks({ ...onlyStreams, isRebuilt: true }) },
   },
   {
-    name: 'a batch that comes again is a new one',
-    knownFrom: 'Redpanda #3039: a batch whose answer was lost with the leader was written twice',
+    name: 'a repeated batch is treated as new',
+    knownFrom: 'Redpanda #3039: a batch whose response was lost with the leader was written twice',
     breaks: 'messages once',
     source: [{ file: conditions, from: 'if (sequence === last + 1)', to: 'if (sequence <= last + 1)' }],
     mutation: { profile: busyShard(['crash', 'isolate'], onlyStreams) },
   },
   {
-    name: 'a producer is forgotten when its row lies in a chunk',
-    knownFrom: 'Redpanda #22670: after ten idle minutes, the next batch of a producer was refused',
+    name: 'a producer is forgotten when its row is stored in a chunk',
+    knownFrom: 'Redpanda #22670: after ten idle minutes, the next batch of a producer was rejected',
     breaks: 'stream conditions',
-    orBreaks: ['messages once'],
+    alsoAccepts: ['messages once'],
     source: [
       {
         file: appending,
@@ -58,7 +58,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'a batch overtakes the one before it',
-    knownFrom: 'docs/spec/streams.md: an append is refused when its producer has left out a batch',
+    knownFrom: 'docs/spec/streams.md: an append is rejected if its producer has skipped a batch',
     breaks: 'stream order',
     source: [
       {
@@ -70,8 +70,8 @@ export const streamMutants: readonly Mutant[] = [
     mutation: { profile: streams },
   },
   {
-    name: 'a new reader believes the nearest replica',
-    knownFrom: 'docs/guarantees.md: a reader sees what was written before it came',
+    name: 'a new reader trusts the nearest replica',
+    knownFrom: 'docs/guarantees.md: a reader sees what was written before it connected',
     breaks: 'stream order',
     source: [
       {
@@ -83,16 +83,16 @@ export const streamMutants: readonly Mutant[] = [
     mutation: { profile: busyShard(['slow link', 'isolate', 'cut one way'], onlyStreams) },
   },
   {
-    name: 'the messages that are still hot are taken for all there are',
+    name: 'reads ignore messages in the cold tier',
     knownFrom: 'docs/spec/streams.md: cold and live messages are read as one',
-    breaks: 'kept messages',
+    breaks: 'retained messages',
     source: [{ file: reading, from: ' && isComplete(hot, start, head.next)', to: '' }],
     mutation: { profile: streamsInChunks },
   },
   {
     name: 'the beginning of a stream comes from an older generation',
-    knownFrom: 'docs/spec/streams.md: the head alone says what is kept',
-    breaks: 'gone messages',
+    knownFrom: 'docs/spec/streams.md: only the head determines what is retained',
+    breaks: 'deleted messages',
     source: [
       {
         file: reading,

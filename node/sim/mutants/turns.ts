@@ -11,7 +11,7 @@ import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 
 /** Sends votes and acknowledgements before the batch that they promise is durable, which violates H-I1. */
-const answerBeforePersist: Turn = async (phases) => {
+const respondBeforePersist: Turn = async (phases) => {
   const { work } = phases.step();
   void phases.sendEarly(work);
   pushResponses(work);
@@ -34,7 +34,7 @@ function pushResponses(work: TurnWork): void {
  * Acknowledges creates and puts as soon as they are in the leader's own log, without a quorum. The responses are wrong
  * if the entry is lost.
  */
-const answerBeforeCommit: Turn = async (phases) => {
+const respondBeforeCommit: Turn = async (phases) => {
   await turn({
     step: () => phases.step(),
     sendEarly: (work) => phases.sendEarly(work),
@@ -72,24 +72,24 @@ function likelyResult(command: Command): CommandResult | undefined {
 
 export const turnMutants: readonly Mutant[] = [
   {
-    name: 'answers before it persists',
-    knownFrom: 'etcd #14370: answered before its own fsync',
+    name: 'responds before it persists',
+    knownFrom: 'etcd #14370: responded before its own fsync',
     breaks: 'durable log',
-    orBreaks: ['durable term', 'durable vote', 'one vote a term'],
-    mutation: { turn: answerBeforePersist, profile: busyShard(['crash in a turn'], { faultEveryUs: 700_000 }) },
+    alsoAccepts: ['durable term', 'durable vote', 'one vote per term'],
+    mutation: { turn: respondBeforePersist, profile: busyShard(['crash in a turn'], { faultEveryUs: 700_000 }) },
   },
   {
     name: 'store that ignores sync',
     knownFrom: 'NATS JetStream #7564: acknowledged, but synced to disk only later',
     breaks: 'durable term',
-    orBreaks: ['durable log', 'durable vote'],
+    alsoAccepts: ['durable log', 'durable vote'],
     mutation: { honoursSync: false },
   },
   {
-    name: 'answers before commit',
+    name: 'responds before commit',
     knownFrom: 'openraft #1802: committed without a quorum',
     breaks: 'durability',
-    orBreaks: ['linearizability'],
-    mutation: { turn: answerBeforeCommit, profile: busyShard(['cut off', 'crash']) },
+    alsoAccepts: ['linearizability'],
+    mutation: { turn: respondBeforeCommit, profile: busyShard(['disconnect', 'crash']) },
   },
 ];

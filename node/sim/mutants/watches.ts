@@ -41,14 +41,14 @@ const watched = (profile: Profile): Profile => ({ ...profile, watchers: 4 });
 
 export const watchMutants: readonly Mutant[] = [
   {
-    name: 'a mark without a second look',
-    knownFrom: 'invariant W-I1: a mark comes only after the rows that changed while others were read',
+    name: 'a bookmark is sent without a second read',
+    knownFrom: 'invariant W-I1: a bookmark is sent only after the rows that changed while others were read',
     breaks: 'watches',
     mutation: { watchedShards: changesFirst, profile: watched },
   },
   {
-    name: 'a change is told before its rows are in the store',
-    knownFrom: 'invariant W-I1: rows are never older than the answer about changes that made a watch read them',
+    name: 'a change is reported before its rows are in the store',
+    knownFrom: 'invariant W-I1: rows are never older than the change notification that made a watch read them',
     breaks: 'watches',
     source: [
       {

@@ -76,10 +76,10 @@ export class NetworkStream {
     const { world, random } = this.#network;
     world.note('break', `${this.from.address}>${this.to.address} ${rest} ${this.#inFlight.size}`);
     if (rest === 'drop') this.#drop();
-    const toldUs = Math.max(this.#lastArrivalUs - world.nowUs, 0) + random.int(2_000);
+    const notifyUs = Math.max(this.#lastArrivalUs - world.nowUs, 0) + random.int(2_000);
     world.after(random.int(2_000), () => this.from.handler.onDisconnect(this.to.nodeId), this.from);
     world.after(
-      rest === 'drain' ? toldUs : random.int(2_000),
+      rest === 'drain' ? notifyUs : random.int(2_000),
       () => this.to.handler.onDisconnect(this.from.nodeId),
       this.to,
     );

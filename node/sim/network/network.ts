@@ -58,7 +58,7 @@ export class Network implements StreamNetwork {
   /** Opens a stream at once. Returns undefined if no process can be reached at the address. */
   open(from: Endpoint, address: string, expected: NodeId): NetworkStream | undefined {
     const to = this.#endpoints.get(address);
-    if (to?.nodeId !== expected || !from.isAlive || !this.canTalk(from.address, address)) return undefined;
+    if (to?.nodeId !== expected || !from.isAlive || !this.canReach(from.address, address)) return undefined;
     const name = directionOf(from.address, address);
     this.#streams.get(name)?.break('drop');
     const stream = new NetworkStream(this, from, to);
@@ -77,7 +77,7 @@ export class Network implements StreamNetwork {
   }
 
   /** Returns true if messages pass in both directions. */
-  canTalk(from: string, to: string): boolean {
+  canReach(from: string, to: string): boolean {
     return !this.isBlocked(from, to) && !this.isBlocked(to, from);
   }
 

@@ -3,7 +3,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import type { PeerFrame, Peers, SnapshotSource } from '../../src/ports/peers.ts';
 import type { Endpoint } from './endpoint.ts';
-import { askOverNetwork } from './network-question.ts';
+import { callOverNetwork } from './network-call.ts';
 import type { Network } from './network.ts';
 import { SnapshotStream } from './snapshot-stream.ts';
 
@@ -66,8 +66,8 @@ export class SimPeers implements Peers {
     return this.#stream(to) !== undefined;
   }
 
-  async call(address: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    return askOverNetwork(this.#network, this.#self(), { address, question, timeoutMs });
+  async call(address: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    return callOverNetwork(this.#network, this.#self(), { address, request, timeoutMs });
   }
 
   async close(): Promise<void> {

@@ -85,13 +85,13 @@ export class SnapshotStream {
     } catch (error) {
       this.#fail();
       if (!this.#ends.to.isAlive) throw error;
-      this.#network.world.note('snapshot refused', String(error));
+      this.#network.world.note('snapshot rejected', String(error));
     }
   }
 
   #isCut(): boolean {
     const { from, to } = this.#ends;
-    if (!from.isAlive || !to.isAlive || !this.#network.canTalk(from.address, to.address)) return true;
+    if (!from.isAlive || !to.isAlive || !this.#network.canReach(from.address, to.address)) return true;
     return !this.#network.isHealed && this.#network.random.chance(this.#network.options.snapshotCutChance);
   }
 

@@ -56,7 +56,7 @@ export class MemoryBucket {
   }
 
   put(name: string, body: Uint8Array, nowMs: number): PutOutcome {
-    this.#refuseNesting(name);
+    this.#rejectNesting(name);
     if (this.#objects.has(name)) return 'exists';
     this.#change(name, { body: copyBytes(body), modifiedMs: nowMs });
     return 'created';
@@ -153,7 +153,7 @@ export class MemoryBucket {
   /**
    * Rejects a name that is a path prefix of another. Some real stores reject such names or hide one of the two objects.
    */
-  #refuseNesting(name: string): void {
+  #rejectNesting(name: string): void {
     const parents = name.split('/').map((_, i, segments) => segments.slice(0, i).join('/'));
     const other =
       parents.find((parent) => this.#objects.has(parent)) ??

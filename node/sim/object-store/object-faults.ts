@@ -19,7 +19,7 @@ export type ObjectOperation =
  * - `timeoutBefore`: the operation is not executed, and there is no response.
  * - `timeoutAfter`: the operation is executed, but there is no response.
  * - `torn`: the connection breaks, and the operation is not executed.
- * - `lostAnswer`: the operation is executed, and the connection breaks before the response.
+ * - `lostResponse`: the operation is executed, and the connection breaks before the response.
  * - `throttled`: 503 SlowDown.
  * - `conflict`: 409, and the operation is not executed.
  * - `existsAfterOwn`: a proxy sends the request twice, so that a successful creation returns 412.
@@ -30,14 +30,14 @@ export type ObjectFault =
   | 'timeoutBefore'
   | 'timeoutAfter'
   | 'torn'
-  | 'lostAnswer'
+  | 'lostResponse'
   | 'throttled'
   | 'conflict'
   | 'existsAfterOwn'
   | 'flippedByte'
   | 'staleList';
 
-export interface CallFate {
+export interface CallOutcome {
   /** The delay until the store carries out the operation, even if the caller has stopped waiting. */
   readonly delayMs: number;
   readonly fault: ObjectFault | undefined;
@@ -45,7 +45,7 @@ export interface CallFate {
 
 /** Chooses the fault and the delay of each call to a simulated object store. */
 export interface ObjectFaults {
-  next(operation: ObjectOperation, name: string): CallFate;
+  next(operation: ObjectOperation, name: string): CallOutcome;
 }
 
 export const noFaults: ObjectFaults = { next: () => ({ delayMs: 0, fault: undefined }) };
@@ -66,7 +66,7 @@ export function applies(fault: ObjectFault, operation: ObjectOperation): boolean
     case 'timeoutBefore':
     case 'timeoutAfter':
     case 'torn':
-    case 'lostAnswer':
+    case 'lostResponse':
     case 'throttled':
       return true;
   }
@@ -90,7 +90,7 @@ export class SeededFaults implements ObjectFaults {
     this.rates = rates;
   }
 
-  next(operation: ObjectOperation): CallFate {
+  next(operation: ObjectOperation): CallOutcome {
     const { probability, faults, maxDelayMs } = this.rates;
     const delayMs = this.#random.between(0, maxDelayMs);
     const possible = faults.filter((fault) => applies(fault, operation));

@@ -10,7 +10,7 @@ import { SimRandom } from '../world/sim-random.ts';
 import { World } from '../world/world.ts';
 import { MemoryBucket } from './memory-bucket.ts';
 import { applies, SeededFaults } from './object-faults.ts';
-import type { CallFate, ObjectFault, ObjectOperation } from './object-faults.ts';
+import type { CallOutcome, ObjectFault, ObjectOperation } from './object-faults.ts';
 import { SimObjectStore } from './sim-object-store.ts';
 
 describeObjectStoreContract('SimObjectStore', async () => {
@@ -23,12 +23,12 @@ describeObjectStoreContract('SimObjectStore', async () => {
 const owner = { isAlive: true, pausedUntilUs: 0, failed: (error: unknown) => expect(error).toBeUndefined() };
 
 /** Creates a store in virtual time whose first calls have the given faults and delays; later calls have none. */
-function faulty(...fates: readonly Partial<CallFate>[]) {
+function faulty(...outcomes: readonly Partial<CallOutcome>[]) {
   const world = new World({ seed: 1 });
   const timers = new SimTimers(world, owner);
   const clock = { nowMs: () => world.nowUs / 1000, monotonicMs: () => world.nowUs / 1000 };
   const bucket = new MemoryBucket();
-  const queue = [...fates];
+  const queue = [...outcomes];
   const faults = { next: () => ({ delayMs: 0, fault: undefined, ...queue.shift() }) };
   const store = new SimObjectStore({ bucket, clock, timers, faults });
   /** Returns the result or the kind of the error, and the time at which it arrived. */
@@ -52,14 +52,14 @@ describe('a fault of the simulated object store', () => {
     ['timeoutBefore', 'timeout', 1000, false],
     ['timeoutAfter', 'timeout', 1000, true],
     ['torn', 'unavailable', 20, false],
-    ['lostAnswer', 'unavailable', 20, true],
+    ['lostResponse', 'unavailable', 20, true],
     ['throttled', 'throttled', 20, false],
     ['conflict', 'conflict', 20, false],
     ['existsAfterOwn', 'exists', 20, true],
     ['flippedByte', 'created', 20, true],
-  ])('%s makes a put return %s after %d ms; executed: %s', async (fault, answer, atMs, isDone) => {
+  ])('%s makes a put return %s after %d ms; executed: %s', async (fault, response, atMs, isDone) => {
     const { store, bucket, outcome } = faulty({ fault, delayMs: 20 });
-    expect(await outcome(store.put('a', body, call))).toEqual([answer, atMs]);
+    expect(await outcome(store.put('a', body, call))).toEqual([response, atMs]);
     expect(bucket.head('a') !== undefined).toBe(isDone);
   });
 
@@ -106,18 +106,18 @@ it('an in-flight request is executed after its sender crashes, without a respons
     wire: new SimTimers(world, undefined),
     faults: { next: () => ({ delayMs: 20, fault: undefined }) },
   });
-  let isAnswered = false;
-  void store.put('a', body, call).finally(() => (isAnswered = true));
+  let isSettled = false;
+  void store.put('a', body, call).finally(() => (isSettled = true));
   sender.isAlive = false;
   await world.run(100_000_000);
   expect(bucket.get('a')).toEqual(body);
-  expect(isAnswered).toBe(false);
+  expect(isSettled).toBe(false);
 });
 
 describe('seeded faults', () => {
   const faults: readonly ObjectFault[] = ['conflict', 'staleList', 'timeoutAfter', 'flippedByte'];
   const operations: readonly ObjectOperation[] = ['put', 'list', 'get', 'delete', 'complete'];
-  const draw = (seed: number): [ObjectOperation, CallFate][] => {
+  const draw = (seed: number): [ObjectOperation, CallOutcome][] => {
     const source = new SeededFaults(new SimRandom(seed), { probability: 0.5, faults, maxDelayMs: 100 });
     return Array.from({ length: 400 }, (_, i) => operations[i % operations.length] ?? 'put').map((operation) => [
       operation,
@@ -131,11 +131,11 @@ describe('seeded faults', () => {
   });
 
   it('occur at the requested rate, cover every kind, and affect only applicable operations', () => {
-    const struck = draw(3).flatMap(([operation, { fault }]) => (fault === undefined ? [] : [{ operation, fault }]));
-    expect(struck.length).toBeGreaterThan(120);
-    expect(struck.length).toBeLessThan(280);
-    expect(new Set(struck.map(({ fault }) => fault))).toEqual(new Set(faults));
-    expect(struck.filter(({ operation, fault }) => !applies(fault, operation))).toEqual([]);
+    const injected = draw(3).flatMap(([operation, { fault }]) => (fault === undefined ? [] : [{ operation, fault }]));
+    expect(injected.length).toBeGreaterThan(120);
+    expect(injected.length).toBeLessThan(280);
+    expect(new Set(injected.map(({ fault }) => fault))).toEqual(new Set(faults));
+    expect(injected.filter(({ operation, fault }) => !applies(fault, operation))).toEqual([]);
     expect(new Set(draw(3).map(([, { delayMs }]) => delayMs)).size).toBeGreaterThan(50);
   });
 

@@ -183,10 +183,10 @@ export class SimObjectStore implements ObjectStore {
     const { delayMs, fault } = this.#faults.next(call.operation, call.name);
     return new Promise((resolve, reject) => {
       const deadline = timers.after(call.timeoutMs, () => {
-        reject(failure('timeout', call, `no answer in ${call.timeoutMs} ms`));
+        reject(failure('timeout', call, `no response within ${call.timeoutMs} ms`));
       });
       // The response is delivered only while the caller is alive.
-      const answer = (settle: () => void): void => {
+      const response = (settle: () => void): void => {
         deadline();
         if (wire === undefined) settle();
         else timers.after(0, settle);
@@ -196,10 +196,10 @@ export class SimObjectStore implements ObjectStore {
         try {
           const result = this.#perform(call, fault, run);
           if (fault === 'timeoutAfter') return;
-          if (fault === 'lostAnswer') throw failure('unavailable', call, 'the connection broke before the answer');
-          answer(() => resolve(result));
+          if (fault === 'lostResponse') throw failure('unavailable', call, 'the connection closed before the response');
+          response(() => resolve(result));
         } catch (error) {
-          answer(() => reject(error instanceof Error ? error : new Error(String(error))));
+          response(() => reject(error instanceof Error ? error : new Error(String(error))));
         }
       };
       if (delayMs === 0) arrive();
@@ -209,7 +209,7 @@ export class SimObjectStore implements ObjectStore {
 
   #perform<T>(call: Call, fault: ObjectFault | undefined, run: (fault: ObjectFault | undefined) => T): T {
     if (this.#closed) throw failure('unavailable', call, 'the store is closed');
-    if (fault === 'torn') throw failure('unavailable', call, 'the connection broke in the middle');
+    if (fault === 'torn') throw failure('unavailable', call, 'the connection closed during the transfer');
     if (fault === 'throttled') throw failure('throttled', call, 'SlowDown');
     if (fault === 'conflict') throw failure('conflict', call, 'ConditionalRequestConflict');
     return run(fault);

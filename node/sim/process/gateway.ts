@@ -55,7 +55,7 @@ export interface GatewayOptions {
   readonly engine: EngineApi;
   readonly timeoutMs: number;
   /** True if every process's serving threads read RocksDB directly and can cache all links. */
-  readonly hasRoomyCaches: boolean;
+  readonly hasLargeCaches: boolean;
   /** Wraps the shard client that watches read from. */
   readonly watchedShards: (shards: Shards) => Shards;
 }
@@ -94,7 +94,7 @@ export class Gateway {
   #recentCodes: readonly string[] = [];
 
   constructor(world: World, process: SimProcess, settings: GatewayOptions) {
-    const { engine, timeoutMs, hasRoomyCaches, watchedShards, region } = settings;
+    const { engine, timeoutMs, hasLargeCaches, watchedShards, region } = settings;
     this.timeoutMs = timeoutMs;
     this.#world = world;
     this.#thread = process.newThread();
@@ -108,10 +108,10 @@ export class Gateway {
     serveEngine(engine, far, soonOf(world, process, random.split('answers')));
     // In half of the processes, serving threads read RocksDB directly; in the others, they send each read to the
     // engine.
-    const reader = random.chance(0.5) || hasRoomyCaches ? store : undefined;
+    const reader = random.chance(0.5) || hasLargeCaches ? store : undefined;
     // Some caches are so small that links are evicted all the time.
     const cacheBytes = random.pick([1_000, 3_000, 1_000_000]);
-    const linkCache = new LinkCache(process.linkVersions, hasRoomyCaches ? 1_000_000 : cacheBytes);
+    const linkCache = new LinkCache(process.linkVersions, hasLargeCaches ? 1_000_000 : cacheBytes);
     const engineThread = new RemoteEngine(near, soon);
     this.#shards = new ShardsClient({
       engine: engineThread,
@@ -202,7 +202,7 @@ export class Gateway {
     this.#recentCodes = [...recent, code];
     const [resolution] = await Promise.all((await this.#redirects.resolve([code, ...recent])).map(async (one) => one));
     if (isCurrent(resolution)) return resolution.url;
-    throw refusalOf(resolution, code);
+    throw rejectionOf(resolution, code);
   }
 
   /** Reads a destination from any one replica, and reports the age of the result to `onAge`. */
@@ -222,7 +222,7 @@ export class Gateway {
     if (known !== undefined) this.leasedCount++;
     const resolution = known ?? (await (await this.#redirects.resolve([code]))[0]);
     if (isCurrent(resolution)) return resolution.url;
-    throw refusalOf(resolution, code);
+    throw rejectionOf(resolution, code);
   }
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
@@ -273,7 +273,7 @@ export class Gateway {
   /** Writes and deletes keys in one request, with a separate result for each. */
   async writeKeys(
     requests: readonly KvWriteRequest[],
-    settle: (index: number, answer: KvWriteResult) => void,
+    settle: (index: number, response: KvWriteResult) => void,
   ): Promise<void> {
     await this.#kv.writeMany(requests, { timeoutMs: this.timeoutMs }, settle);
   }
@@ -293,7 +293,7 @@ function isCurrent(resolution: Resolution | undefined): resolution is Extract<Re
   return (resolution?.kind === 'found' || resolution?.kind === 'conditional') && !('ageMs' in resolution);
 }
 
-function refusalOf(resolution: Resolution | undefined, code: string): ServiceError {
+function rejectionOf(resolution: Resolution | undefined, code: string): ServiceError {
   const kind = resolution?.kind === 'impossibleCode' ? 'notFound' : resolution?.kind;
   const isExpected = kind === 'notFound' || kind === 'gone' || kind === 'unavailable';
   return new ServiceError(isExpected ? kind : 'internal', `following ${code}`);

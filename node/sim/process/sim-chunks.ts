@@ -187,7 +187,7 @@ export class SimChunks {
       crc32: (bytes) => simCodec.crc32(bytes),
       observer: {
         onSize: () => {},
-        switchedOff: (problem) => this.#note(`the disk cache is ${problem ?? 'on again'}`),
+        switchedOff: (problem) => this.#note(`the disk cache is ${problem ?? 'enabled again'}`),
         damaged: () => this.#note('the disk cache is damaged'),
       },
     });

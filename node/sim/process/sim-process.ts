@@ -104,7 +104,7 @@ export class SimProcess implements Endpoint, ProcessParts {
   #isDiskBroken = false;
   #crashPlan: CrashPlan | undefined;
   #chunkStepsLeft: number | undefined;
-  #died: () => void;
+  #resolveExit: () => void;
   readonly #chunks: SimChunks | undefined;
 
   constructor(options: ProcessOptions) {
@@ -117,17 +117,17 @@ export class SimProcess implements Endpoint, ProcessParts {
     this.clock = clock.countingFrom(random.split('clock').int(2 ** 32));
     const { promise, resolve } = Promise.withResolvers<void>();
     this.death = promise;
-    this.#died = resolve;
+    this.#resolveExit = resolve;
     this.timers = new SimTimers(world, this, clock.rate);
     this.#disk = new FakeDisk(options.platter);
     this.store = new SimStore(this.#disk, {
       beforeWrite: (sync) => {
-        this.#meetCrashPlan('before', sync);
+        this.#applyCrashPlan('before', sync);
         if (this.#isDiskBroken) this.#disk.failNextWrite();
       },
       afterWrite: (sync) => {
         if (sync) world.note('sync', this.name);
-        this.#meetCrashPlan('after', sync);
+        this.#applyCrashPlan('after', sync);
       },
       honoursSync: hooks.honoursSync,
     });
@@ -212,7 +212,7 @@ export class SimProcess implements Endpoint, ProcessParts {
    * @returns false if the process has just crashed.
    */
   stepInChunkWork(): boolean {
-    if (this.#chunkStepsLeft !== undefined && this.#chunkStepsLeft-- === 0) this.crash('in work on chunks');
+    if (this.#chunkStepsLeft !== undefined && this.#chunkStepsLeft-- === 0) this.crash('during chunk work');
     return this.#isAlive;
   }
 
@@ -234,7 +234,7 @@ export class SimProcess implements Endpoint, ProcessParts {
     this.#options.world.note('crash', `${this.name} ${why}`);
     this.#disk.crash(this.random);
     this.#options.network.detach(this);
-    this.#died();
+    this.#resolveExit();
   }
 
   /** Shuts down gracefully: transfers leaderships and closes RocksDB. */
@@ -255,7 +255,7 @@ export class SimProcess implements Endpoint, ProcessParts {
     this.#options.hooks.onDefect(this, error);
   }
 
-  #meetCrashPlan(place: CrashPlan['place'], sync: boolean): void {
+  #applyCrashPlan(place: CrashPlan['place'], sync: boolean): void {
     const plan = this.#crashPlan;
     if (plan?.place !== place || plan.sync !== sync || plan.writesLeft-- > 0) return;
     this.crash(`${place} a write`);

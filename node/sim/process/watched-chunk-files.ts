@@ -5,11 +5,11 @@ import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chu
 /** Notifies the checkers of each chunk copy that a simulated node completes. */
 export class WatchedChunkFiles implements ChunkFiles {
   readonly #files: ChunkFiles;
-  readonly #onWhole: (name: string, bytes: Uint8Array) => void;
+  readonly #onComplete: (name: string, bytes: Uint8Array) => void;
 
-  constructor(files: ChunkFiles, onWhole: (name: string, bytes: Uint8Array) => void) {
+  constructor(files: ChunkFiles, onComplete: (name: string, bytes: Uint8Array) => void) {
     this.#files = files;
-    this.#onWhole = onWhole;
+    this.#onComplete = onComplete;
   }
 
   async list(): Promise<readonly ChunkFile[]> {
@@ -31,7 +31,7 @@ export class WatchedChunkFiles implements ChunkFiles {
       read: async (offset, length) => writer.read(offset, length),
       finish: async () => {
         await writer.finish();
-        this.#onWhole(name, concatBytes(...pieces));
+        this.#onComplete(name, concatBytes(...pieces));
       },
       abort: async () => writer.abort(),
     };

@@ -42,10 +42,10 @@ export async function acceptEverything(cluster: Cluster, violations: Violations)
   const members = cluster.live.filter(({ lastNodeId }) => map.nodes.some(({ id }) => id === lastNodeId));
   const accept = async (node: SimNode): Promise<void> => {
     for (let attempt = 1; ; attempt++) {
-      const refusal = await refusalOf(cluster.gatewayOf(node), codesOfAllShards(map, `-${node.name}-${attempt}`));
-      if (refusal === undefined) return;
+      const rejection = await rejectionOf(cluster.gatewayOf(node), codesOfAllShards(map, `-${node.name}-${attempt}`));
+      if (rejection === undefined) return;
       if (world.nowUs > untilUs) {
-        violations.add('liveness', `${node.name} refuses ${refusal}, although all was repaired long ago`);
+        violations.add('liveness', `${node.name} rejects ${rejection} after healing`);
         return;
       }
       await world.sleep(second);
@@ -66,19 +66,19 @@ function codesOfAllShards(map: ClusterMap, rest: string): readonly string[] {
 }
 
 /** Returns the first rejected request and its error, or undefined if all were accepted. */
-async function refusalOf(gateway: Gateway | undefined, codes: readonly string[]): Promise<string | undefined> {
-  if (gateway === undefined) return 'everything: it is down';
+async function rejectionOf(gateway: Gateway | undefined, codes: readonly string[]): Promise<string | undefined> {
+  if (gateway === undefined) return 'all requests: the node is down';
   for (const code of codes) {
     for (const [what, run] of steps) {
-      const answer = gateway.arrival().then(async () => run(gateway, code));
-      const refusal = await Promise.race([
-        answer.then(
+      const response = gateway.arrival().then(async () => run(gateway, code));
+      const rejection = await Promise.race([
+        response.then(
           () => undefined,
           (error: unknown) => `${what} (${code}): ${String(error)}`,
         ),
-        gateway.death.then(() => `${what}: it died`),
+        gateway.death.then(() => `${what}: the node crashed`),
       ]);
-      if (refusal !== undefined) return refusal;
+      if (rejection !== undefined) return rejection;
     }
   }
   return undefined;

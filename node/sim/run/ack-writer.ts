@@ -3,8 +3,8 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { shardOf } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from '../../src/core/cluster/cluster-map.ts';
 import type { SimNode } from '../process/sim-node.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
 
 export interface AckWriterOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -41,13 +41,13 @@ export class AckWriter {
     for (let version = 0; !this.#isStopped; await world.sleep(random.int(thinkUs))) {
       const [gateways, replicas] = [nodes.map(gatewayOf), this.#replicas()];
       const node = random.pick(nodes);
-      const revision = await askNode(this.#options, node, async (gateway) =>
+      const revision = await callNode(this.#options, node, async (gateway) =>
         gateway.putKeyEverywhere(key, `everywhere ${version}`),
       );
       if (revision === undefined) continue;
       version++;
       const reads = replicas.map(async ({ id, nodeId }) => {
-        const found = await askNode(this.#options, node, async (gateway) => gateway.staleRevisionOf(key, nodeId));
+        const found = await callNode(this.#options, node, async (gateway) => gateway.staleRevisionOf(key, nodeId));
         // A restarted replica applies its log again, and a removed one is not waited for.
         const isUndisturbed =
           nodes.every((one, i) => gatewayOf(one) === gateways[i]) && this.#replicas().some((one) => one.id === id);

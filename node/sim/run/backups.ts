@@ -36,7 +36,7 @@ async function run(cluster: Cluster, request: BackupRequest): Promise<string> {
         job = (await backups.status(call)).jobs.find((one) => one.id === id) ?? job;
       }
       if (job.state === 'done') return job.backup;
-      problem = job.message ?? 'it did not end';
+      problem = job.message ?? 'it did not finish';
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error;
       problem = error.message;

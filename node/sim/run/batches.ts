@@ -21,16 +21,17 @@ export class Batch {
     }));
   }
 
-  answered(outcomes: readonly CreateOutcome[]): void {
+  recordOutcomes(outcomes: readonly CreateOutcome[]): void {
     for (const outcome of outcomes) if (outcome.ok) this.#codeByUrl.set(outcome.link.url, outcome.link.code);
   }
 
   /** Describes any mismatch between the stored links and the responses, including a link that a retry created twice. */
   faultOf(found: readonly Link[]): string | undefined {
     const codes = new Map(found.map(({ url, code }) => [url, code]));
-    if (codes.size < found.length) return `${this.creatorId} asked once for each link and has ${describe(found)}`;
+    if (codes.size < found.length) return `${this.creatorId} created each link once, but has ${describe(found)}`;
     for (const [url, code] of this.#codeByUrl) {
-      if (codes.get(url) !== code) return `${url} was answered with code ${code}, and there is ${describe(found)}`;
+      if (codes.get(url) !== code)
+        return `${url} was acknowledged with code ${code}, but the cluster has ${describe(found)}`;
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import { startCacheThread } from '../process/cache-thread.ts';
 import type { CacheThread } from '../process/cache-thread.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimProcess } from '../process/sim-process.ts';
-import type { Connections } from './ask-node.ts';
+import type { Connections } from './call-node.ts';
 
 export interface CacheUsersOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -71,7 +71,7 @@ export class CacheUsers {
       const command = { type: 'putCache', cache: { name: cache, sizeBytes: cacheLimits.minBytes } } as const;
       if (map?.caches === undefined) void this.#threads.get(process)?.node.directory.propose(command);
       const operation = random.chance(0.5) ? random.pick(operations)() : this.#read(node);
-      await operation.catch((error: unknown) => violations.add('answers', `a cache client failed: ${String(error)}`));
+      await operation.catch((error: unknown) => violations.add('responses', `a cache client failed: ${String(error)}`));
     }
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type {
-  CallFate,
+  CallOutcome,
   FaultRates,
   ObjectFault,
   ObjectFaults,
@@ -12,9 +12,9 @@ import type { SimRandom } from '../world/sim-random.ts';
 
 export const chunkFaultNames = [
   'object store fails',
-  'object store away',
+  'object store unavailable',
   'object store slow',
-  'crash in work on chunks',
+  'crash during chunk work',
   'lost copies',
   'damaged copy',
   'disk full of copies',
@@ -26,7 +26,7 @@ const toxics: readonly ObjectFault[] = [
   'timeoutBefore',
   'timeoutAfter',
   'torn',
-  'lostAnswer',
+  'lostResponse',
   'throttled',
   'conflict',
   'existsAfterOwn',
@@ -46,22 +46,22 @@ export type RepairLater = (delayUs: number, repair: () => void) => void;
 export class ChunkFaults implements ObjectFaults {
   readonly #random: SimRandom;
   readonly #rates: SeededFaults;
-  readonly #usual: FaultRates;
+  readonly #defaults: FaultRates;
 
   constructor(random: SimRandom, isFlaky: boolean) {
     this.#random = random;
-    this.#usual = isFlaky ? flaky : { ...flaky, probability: 0 };
-    this.#rates = new SeededFaults(random.split('object store'), this.#usual);
+    this.#defaults = isFlaky ? flaky : { ...flaky, probability: 0 };
+    this.#rates = new SeededFaults(random.split('object store'), this.#defaults);
   }
 
   /**
    * Corrupts uploads only for chunks. In other documents, a checksum detects the corruption and the next version
    * replaces it.
    */
-  next(operation: ObjectOperation, name: string): CallFate {
-    const fate = this.#rates.next(operation);
-    const isHarmless = operation === 'put' && fate.fault === 'flippedByte' && !name.includes('/chunks/');
-    return isHarmless ? { ...fate, fault: undefined } : fate;
+  next(operation: ObjectOperation, name: string): CallOutcome {
+    const outcome = this.#rates.next(operation);
+    const isHarmless = operation === 'put' && outcome.fault === 'flippedByte' && !name.includes('/chunks/');
+    return isHarmless ? { ...outcome, fault: undefined } : outcome;
   }
 
   /**
@@ -78,15 +78,15 @@ export class ChunkFaults implements ObjectFaults {
           faults: random.shuffle(toxics).slice(0, 4),
           maxDelayMs: 200,
         });
-      case 'object store away':
+      case 'object store unavailable':
         return this.#change(repairLater, {
           probability: 1,
           faults: ['timeoutBefore', 'torn', 'throttled'],
           maxDelayMs: 20,
         });
       case 'object store slow':
-        return this.#change(repairLater, { ...this.#usual, maxDelayMs: random.pick([2_000, 12_000]) });
-      case 'crash in work on chunks':
+        return this.#change(repairLater, { ...this.#defaults, maxDelayMs: random.pick([2_000, 12_000]) });
+      case 'crash during chunk work':
         process?.crashInChunkWork(random.int(12));
         return true;
       case 'lost copies':
@@ -108,7 +108,7 @@ export class ChunkFaults implements ObjectFaults {
   #change(repairLater: RepairLater, rates: FaultRates): boolean {
     this.#rates.rates = rates;
     repairLater(this.#random.between(second, 25 * second), () => {
-      if (this.#rates.rates === rates) this.#rates.rates = this.#usual;
+      if (this.#rates.rates === rates) this.#rates.rates = this.#defaults;
     });
     return true;
   }

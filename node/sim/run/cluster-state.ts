@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells which stage a simulated cluster has reached.
+// Reports which stage a simulated cluster has reached.
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import { hotRowsOf } from '../checkers/hot-tier.ts';

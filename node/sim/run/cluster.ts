@@ -176,7 +176,7 @@ export class Cluster {
   #hooks(): ProcessHooks {
     const { mutation, violations, world } = this.#options;
     const base: Turn = mutation.turn ?? turn;
-    const leases = new LeaseWatch(() => this.coverage.leaseLapsed());
+    const leases = new LeaseWatch(() => this.coverage.leaseExpired());
     const checkers = {
       invariants: this.invariants,
       promises: this.promises,
@@ -196,14 +196,14 @@ export class Cluster {
       onDefect: (process, error) => {
         if (error instanceof CrashSignal) return;
         const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-        violations.add('no defects', `the process of ${process.name} ended by itself: ${text}`);
+        violations.add('no defects', `the process of ${process.name} exited unexpectedly: ${text}`);
       },
       onStarted: (process) => {
         const engine = mutation.engineFor?.(process) ?? process.engine;
-        const { hasRoomyCaches, callTimeoutMs } = this.#options.profile;
+        const { hasLargeCaches, callTimeoutMs } = this.#options.profile;
         const watchedShards = mutation.watchedShards ?? ((shards) => shards);
         const region = this.remotes.some(({ name }) => name === process.name) ? 'us' : undefined;
-        const settings = { region, timeoutMs: callTimeoutMs, engine, hasRoomyCaches, watchedShards };
+        const settings = { region, timeoutMs: callTimeoutMs, engine, hasLargeCaches, watchedShards };
         this.#gateways.set(process, new Gateway(world, process, settings));
         for (const replica of process.engine.host.replicasByShard.values()) {
           this.invariants.recovered(replica);

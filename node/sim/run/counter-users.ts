@@ -8,8 +8,8 @@ import { CountLedger, sumsOf } from '../checkers/count-ledger.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
 
 export interface CounterUsersOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -69,7 +69,7 @@ export class CounterUsers {
       for (const resolution of resolutions) {
         const floors = ledger.floors(isMember);
         for (let attempt = 1; ; attempt++) {
-          const values = await askNode(this.#options, node, async ({ seriesReader, timeoutMs }) =>
+          const values = await callNode(this.#options, node, async ({ seriesReader, timeoutMs }) =>
             seriesReader.read(ledger.series, { resolution, fromMs, toMs }, { timeoutMs }),
           );
           if (values !== undefined && values.partial !== 'stale' && values.partial !== 'pendingOnly') {
@@ -96,7 +96,7 @@ export class CounterUsers {
       if (this.#isStopped) return;
       const node = random.pick(nodes);
       if (levelOf(node.process?.engine.volume.map) < recordLevel) continue;
-      await askNode(this.#options, node, async (gateway) => {
+      await callNode(this.#options, node, async (gateway) => {
         if (!this.#processes.includes(gateway)) this.#processes.push(gateway);
         const process = this.#processes.indexOf(gateway);
         const ledger = this.#ledgerOf(`${random.pick(prefixes)}c${Math.floor(process / processesPerSeries)}`);

@@ -7,9 +7,9 @@ import { EventLedger } from '../checkers/event-ledger.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
-import { refusalText } from './refusals.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
+import { rejectionText } from './rejections.ts';
 
 export interface EventUsersOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -70,7 +70,7 @@ export class EventUsers {
   async readThrough(node: SimNode): Promise<void> {
     if (!this.#options.isWanted || this.#ledger.isEmpty) return;
     const query = { creatorId: batchCreator, limit: limits.listMaxLinks };
-    const listed = await this.#insist(node, async ({ links, timeoutMs }) =>
+    const listed = await this.#retry(node, async ({ links, timeoutMs }) =>
       links.list(query, { timeoutMs, consistency: 'linearizable' }),
     );
     for (const { code, revision } of listed?.links ?? []) this.#ledger.expect(code, 'link.created', revision);
@@ -81,7 +81,7 @@ export class EventUsers {
   async #readToEnd(node: SimNode, reader: string, events: AuditEvent[], start: string | undefined): Promise<void> {
     for (let [cursor, more] = [start, true]; more;) {
       const next = { cursor, limit: 200 };
-      const page = await this.#insist(node, async (gateway) => gateway.events.list(next, gateway));
+      const page = await this.#retry(node, async (gateway) => gateway.events.list(next, gateway));
       if (page === undefined) return;
       events.push(...page.events);
       ({ cursor, more } = page);
@@ -105,7 +105,7 @@ export class EventUsers {
     if (this.#batches++ < batchesMax) {
       // Without an idempotency key, the outcome may stay unknown. The links are listed at the end.
       const links = [1, 2, 3].map((i) => ({ url: `https://example.com/${i}`, creatorId: batchCreator }));
-      await askNode(this.#options, random.pick(nodes), async (gateway) => gateway.createBatch(links));
+      await callNode(this.#options, random.pick(nodes), async (gateway) => gateway.createBatch(links));
     }
     const code = `${random.pick(prefixes)}e${random.int(2 ** 30)}`;
     let [type, ifRevision]: [EventType, number] = ['link.created', 0];
@@ -115,8 +115,8 @@ export class EventUsers {
       // Some changes are sent again after their response, as if it had been lost.
       while (outcome === undefined || random.chance(0.2)) {
         await world.sleep(random.int(thinkMaxUs));
-        const attempt = async (gateway: Gateway) => change(gateway, type, step).catch(refusalText);
-        outcome = (await askNode(this.#options, random.pick(nodes), attempt)) ?? outcome;
+        const attempt = async (gateway: Gateway) => change(gateway, type, step).catch(rejectionText);
+        outcome = (await callNode(this.#options, random.pick(nodes), attempt)) ?? outcome;
       }
       // A retry is rejected if wrong clocks have expired its idempotency key.
       if (typeof outcome === 'string') return this.#ledger.abandon(code);
@@ -129,7 +129,7 @@ export class EventUsers {
   async #consume(random: SimRandom): Promise<void> {
     const { nodes, violations } = this.#options;
     const query = { cursor: this.#cursor, limit: random.pick([3, 50, 200]) };
-    const page = await askNode(this.#options, random.pick(nodes), async (gateway) =>
+    const page = await callNode(this.#options, random.pick(nodes), async (gateway) =>
       gateway.events.list(query, gateway),
     );
     if (page === undefined) return;
@@ -138,17 +138,17 @@ export class EventUsers {
     const event = page.events.findLast(({ url }) => stepOf(url) !== undefined);
     if (event === undefined) return;
     for (const node of nodes) {
-      const url = await askNode(this.#options, node, async (gateway) =>
-        gateway.follow(event.subject).catch(refusalText),
+      const url = await callNode(this.#options, node, async (gateway) =>
+        gateway.follow(event.subject).catch(rejectionText),
       );
       if ((stepOf(url) ?? Infinity) < (stepOf(event.url) ?? 0))
         violations.add('linearizability', `${node.name} redirects to ${url} after the event for ${event.url}`);
     }
   }
 
-  async #insist<T>(node: SimNode, work: (gateway: Gateway) => Promise<T>): Promise<T | undefined> {
+  async #retry<T>(node: SimNode, work: (gateway: Gateway) => Promise<T>): Promise<T | undefined> {
     for (let failures = 0; failures < finalFailuresMax; failures++) {
-      const value = await askNode(this.#options, node, work);
+      const value = await callNode(this.#options, node, work);
       if (value !== undefined) return value;
       await this.#options.world.sleep(thinkMaxUs);
     }

@@ -66,12 +66,12 @@ export class ExpiringLinks {
       const gateway = cluster.gatewayOf(node);
       if (gateway === undefined) continue;
       const calledMs = this.#clock.nowMs();
-      const isThere = await Promise.race([isFound(gateway, code), gateway.death]);
-      const answeredMs = this.#clock.nowMs();
-      if (isThere === true && calledMs > expiresAtMs + errorMs)
-        violations.add('expiry', `${node.name} shows link ${code} ${calledMs - expiresAtMs} ms after its end`);
-      if (isThere === false && answeredMs < expiresAtMs - errorMs)
-        violations.add('expiry', `${node.name} hides link ${code} ${expiresAtMs - answeredMs} ms before its end`);
+      const exists = await Promise.race([isFound(gateway, code), gateway.death]);
+      const returnedMs = this.#clock.nowMs();
+      if (exists === true && calledMs > expiresAtMs + errorMs)
+        violations.add('expiry', `${node.name} shows link ${code} ${calledMs - expiresAtMs} ms after its expiry`);
+      if (exists === false && returnedMs < expiresAtMs - errorMs)
+        violations.add('expiry', `${node.name} hides link ${code} ${expiresAtMs - returnedMs} ms before its expiry`);
     }
   }
 }

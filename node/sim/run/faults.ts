@@ -10,7 +10,7 @@ import type { FaultName, Profile } from './profile.ts';
 import { leaderAndReaders, moveShard } from './regions.ts';
 
 const second = 1_000_000;
-const takesNodesAway: ReadonlySet<FaultName> = new Set([
+const disablesNodes: ReadonlySet<FaultName> = new Set([
   'crash',
   'crash in a turn',
   'graceful restart',
@@ -20,7 +20,7 @@ const takesNodesAway: ReadonlySet<FaultName> = new Set([
   'disk full',
   'pause',
   'isolate',
-  'cut off',
+  'disconnect',
   'cut one way',
   'split',
   'bridge',
@@ -93,7 +93,7 @@ export class Faults {
     for (const node of this.#cluster.nodes) {
       node.clock.offsetMs = 0;
       node.process?.disarm();
-      if (node.lastNodeId !== undefined && !this.membership.isGone(node)) node.start();
+      if (node.lastNodeId !== undefined && !this.membership.isRemoved(node)) node.start();
     }
   }
 
@@ -104,7 +104,7 @@ export class Faults {
   #inject(name: FaultName): boolean {
     const random = this.#random;
     const live = this.#cluster.live;
-    if (live.length === 0 || (takesNodesAway.has(name) && this.#isStrained() && !random.chance(0.15))) return false;
+    if (live.length === 0 || (disablesNodes.has(name) && this.#isStrained() && !random.chance(0.15))) return false;
     const node = this.#pickVictim(live);
     switch (name) {
       case 'crash':
@@ -153,7 +153,7 @@ export class Faults {
         return this.#jumpClock(node, random.between(-900, 900));
       default:
         if (!isChunkFault(name)) return this.#disturbNetwork(name, node);
-        if (name === 'crash in work on chunks') this.#restartOnceDead(node);
+        if (name === 'crash during chunk work') this.#restartOnceDead(node);
         return this.#cluster.chunkFaults.inject(name, node, this.#repairLater.bind(this));
     }
   }
@@ -172,12 +172,12 @@ export class Faults {
    */
   #isStrained(): boolean {
     const started = this.#cluster.nodes.filter(
-      (node) => node.lastNodeId !== undefined && !this.membership.isGone(node),
+      (node) => node.lastNodeId !== undefined && !this.membership.isRemoved(node),
     );
-    const away = started.filter(
+    const unavailable = started.filter(
       (node) => node.process === undefined || node.process.pausedUntilUs > this.#cluster.world.nowUs,
     );
-    return this.#partitions > 0 || away.length >= Math.floor((this.#profile.founders - 1) / 2);
+    return this.#partitions > 0 || unavailable.length >= Math.floor((this.#profile.founders - 1) / 2);
   }
 
   #disturbNetwork(name: FaultName, node: SimNode): boolean {
@@ -188,7 +188,7 @@ export class Faults {
     switch (name) {
       case 'isolate':
         return this.#block(between([node], others));
-      case 'cut off':
+      case 'disconnect':
         // Break the connections immediately, so that a new leader is elected while the old one is unaware and still
         // holds its lease.
         for (const { address } of others) network.breakPair(node.address, address);
@@ -268,7 +268,7 @@ export class Faults {
     node.process?.failNextWrite();
     void node.process?.death.then(() =>
       world.after(2 * second, () => {
-        if (this.#isStopped || this.membership.isGone(node)) return;
+        if (this.#isStopped || this.membership.isRemoved(node)) return;
         node.start();
         if (world.nowUs < untilUs) this.#fillDisk(node, untilUs);
       }),
@@ -285,7 +285,7 @@ export class Faults {
 
   #restartLater(node: SimNode, downUs: number): void {
     this.#cluster.world.after(downUs, () => {
-      if (!this.membership.isGone(node)) node.start();
+      if (!this.membership.isRemoved(node)) node.start();
     });
   }
 

@@ -4,9 +4,9 @@ import type { KvWriteResult, KvWriteRequest } from '../../src/services/kv/write-
 import type { SimNode } from '../process/sim-node.ts';
 import type { History, OperationInput, RecordedOperation } from '../world/history.ts';
 import type { SimRandom } from '../world/sim-random.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
-import { refusalOf, retryableKinds } from './refusals.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
+import { rejectionOf, retryableKinds } from './rejections.ts';
 
 export interface KeyWritersOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -85,25 +85,25 @@ export class KeyWriters {
 
   async #write(node: SimNode, operations: readonly RecordedOperation[]): Promise<void> {
     let isOver = false;
-    await askNode(this.#options, node, async (gateway) =>
-      gateway.writeKeys(operations.map(requestOf), (i, answer) => {
+    await callNode(this.#options, node, async (gateway) =>
+      gateway.writeKeys(operations.map(requestOf), (i, response) => {
         const operation = operations[i];
-        if (operation !== undefined && !isOver) this.#answered(operation, answer);
+        if (operation !== undefined && !isOver) this.#recordResult(operation, response);
       }),
     );
     isOver = true;
   }
 
-  #answered(operation: RecordedOperation, answer: KvWriteResult): void {
+  #recordResult(operation: RecordedOperation, response: KvWriteResult): void {
     const { history, violations } = this.#options;
-    if (answer.ok) {
-      const isAbsent = operation.input.f === 'delete' && !answer.written.existed;
-      return history.answer(operation, { result: isAbsent ? 'absent' : 'ok' });
+    if (response.ok) {
+      const isAbsent = operation.input.f === 'delete' && !response.written.existed;
+      return history.response(operation, { result: isAbsent ? 'absent' : 'ok' });
     }
-    const refusal = refusalOf(answer.error);
-    if (refusal !== undefined) history.answer(operation, refusal);
-    else if (!retryableKinds.has(answer.error.kind))
-      violations.add('answers', `a client got an unexpected failure: ${String(answer.error)}`);
+    const rejection = rejectionOf(response.error);
+    if (rejection !== undefined) history.response(operation, rejection);
+    else if (!retryableKinds.has(response.error.kind))
+      violations.add('responses', `a client got an unexpected failure: ${String(response.error)}`);
   }
 }
 

@@ -8,9 +8,9 @@ import type { WatchEvent } from '../../src/services/watch/watch.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
-import { refusalText } from './refusals.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
+import { rejectionText } from './rejections.ts';
 
 interface LinkOwnersOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -67,7 +67,7 @@ export class LinkOwners {
   async readThrough(node: SimNode): Promise<void> {
     if (this.#links.size === 0) return;
     for (const owner of owners) {
-      const links = await askNode(this.#options, node, async (gateway) => gateway.listLinks(owner));
+      const links = await callNode(this.#options, node, async (gateway) => gateway.listLinks(owner));
       const fault = links && this.#faultOf(owner, new Set(links.map(({ code }) => code)));
       if (fault !== undefined) this.#options.violations.add('link owners', `on ${node.name}, the list of ${fault}`);
     }
@@ -129,10 +129,10 @@ export class LinkOwners {
   async #visit(code: string, { owner, isBlocked }: LinkState): Promise<void> {
     const { nodes, violations } = this.#options;
     const visit = async (node: SimNode): Promise<void> =>
-      askNode(this.#options, node, async (gateway) => {
+      callNode(this.#options, node, async (gateway) => {
         const [link, destination] = await Promise.all([
           gateway.links.get(code, { timeoutMs: gateway.timeoutMs, consistency: 'lease' }),
-          gateway.redirect(code).catch(refusalText),
+          gateway.redirect(code).catch(rejectionText),
         ]);
         return { link, destination };
       }).then((seen) => {
@@ -149,7 +149,7 @@ export class LinkOwners {
 
   async #retry<T>(random: SimRandom, work: (gateway: Gateway) => Promise<T>): Promise<T | undefined> {
     for (let tries = 0; tries < maxTries; tries++) {
-      const result = await askNode(this.#options, random.pick(this.#options.nodes), work);
+      const result = await callNode(this.#options, random.pick(this.#options.nodes), work);
       if (result !== undefined) return result;
       await this.#options.world.sleep(random.between(10_000, 400_000));
     }

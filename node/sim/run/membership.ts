@@ -14,7 +14,7 @@ const retryUs = 1_500_000;
  */
 export class Membership {
   readonly #cluster: Cluster;
-  readonly #gone = new Set<SimNode>();
+  readonly #removed = new Set<SimNode>();
   /** True while a change is in progress; only one runs at a time. */
   #isBusy = false;
 
@@ -27,8 +27,8 @@ export class Membership {
   }
 
   /** Returns true if the node was removed. It must not be started with its old disk. */
-  isGone(node: SimNode): boolean {
-    return this.#gone.has(node);
+  isRemoved(node: SimNode): boolean {
+    return this.#removed.has(node);
   }
 
   /**
@@ -70,7 +70,7 @@ export class Membership {
   #add(members: readonly SimNode[]): boolean {
     const spare = this.#cluster.nodes.find((node) => !members.includes(node) && node.process === undefined);
     if (spare === undefined) return false;
-    if (this.#gone.delete(spare)) spare.wipe();
+    if (this.#removed.delete(spare)) spare.wipe();
     spare.start();
     return true;
   }
@@ -89,7 +89,7 @@ export class Membership {
       await world.sleep(retryUs);
     }
     if (what === 'wipe') return;
-    this.#gone.add(node);
+    this.#removed.add(node);
     await world.sleep(retryUs);
     node.crash();
   }
@@ -101,7 +101,7 @@ export class Membership {
   async #order(through: SimNode, request: AdminRequest): Promise<void> {
     const gateway = this.#cluster.gatewayOf(through);
     if (gateway === undefined) return;
-    const patience = this.#cluster.world.sleep(gateway.timeoutMs * 1_000 + 2_000_000);
+    const deadline = this.#cluster.world.sleep(gateway.timeoutMs * 1_000 + 2_000_000);
     // Ignore rejections and timeouts, because the caller retries the admin command if necessary.
     await Promise.race([
       gateway.admin(request).then(
@@ -109,7 +109,7 @@ export class Membership {
         () => {},
       ),
       gateway.death,
-      patience,
+      deadline,
     ]);
   }
 

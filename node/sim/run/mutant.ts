@@ -60,7 +60,7 @@ export interface Mutant {
    * Other invariants that may fail first. The mutant counts as caught only if the run's first violation is `breaks` or
    * one of these.
    */
-  readonly orBreaks?: readonly Invariant[] | undefined;
+  readonly alsoAccepts?: readonly Invariant[] | undefined;
   /** Replacements applied to the production source at load time. */
   readonly source?: readonly SourceChange[] | undefined;
   readonly mutation: Mutation;

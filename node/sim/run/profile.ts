@@ -35,7 +35,7 @@ const nodeFaultNames = [
 ] as const;
 export type FaultName =
   | (typeof nodeFaultNames)[number]
-  | 'cut off'
+  | 'disconnect'
   | 'quick restarts'
   | RegionFaultName
   | ChunkFaultName;
@@ -76,7 +76,7 @@ export interface Profile {
   /** After this many operations clients use new keys, so that the history of each key stays short enough to be checked. */
   readonly operationsPerKeySet: number;
   readonly popularity: Popularity;
-  readonly hasRoomyCaches: boolean;
+  readonly hasLargeCaches: boolean;
   /** True if there are links that expire, besides those that change. */
   readonly hasExpiringLinks: boolean;
   /** True if there are clients that write several keys in one request. */
@@ -128,7 +128,7 @@ const usualRing: RingSettings = {
   outAfterMs: 600_000,
   brakePercent: 34,
 };
-const hastyRing: RingSettings = { suspectAfterMs: 1_000, downAfterMs: 2_500, outAfterMs: 7_000, brakePercent: 34 };
+const fastRing: RingSettings = { suspectAfterMs: 1_000, downAfterMs: 2_500, outAfterMs: 7_000, brakePercent: 34 };
 
 export function profileOf(random: SimRandom): Profile {
   const founders = random.pick([3, 3, 3, 4, 5]);
@@ -152,7 +152,7 @@ export function profileOf(random: SimRandom): Profile {
     faults: [
       'crash in a turn',
       ...some(nodeFaultNames, 3, 8),
-      ...(random.split('cut off').chance(0.3) ? (['cut off'] as const) : []),
+      ...(random.split('cut off').chance(0.3) ? (['disconnect'] as const) : []),
       ...(random.split('quick restarts').chance(0.3) ? (['quick restarts'] as const) : []),
     ],
     chunkFaults: chunks === undefined ? [] : some(chunkFaultNames, 2, chunkFaultNames.length),
@@ -166,7 +166,7 @@ export function profileOf(random: SimRandom): Profile {
       { links: 3, editEveryUs: 250_000, visitEveryUs: 40_000 },
       { links: 12, editEveryUs: 2_000_000, visitEveryUs: 40_000 },
     ]),
-    hasRoomyCaches: random.split('caches').chance(0.3),
+    hasLargeCaches: random.split('caches').chance(0.3),
     hasExpiringLinks: random.split('expiry').chance(0.2),
     watchers: random.split('watchers').pick([0, 0, 2]),
     hasKeyWriters: random.split('key writers').chance(0.3),
@@ -178,7 +178,7 @@ export function profileOf(random: SimRandom): Profile {
     hasSplits: false,
     hasStaleReaders: random.split('stale readers').chance(0.5),
     hasCacheUsers: random.split('cache users').chance(0.25),
-    ring: random.pick([usualRing, hastyRing, hastyRing]),
+    ring: random.pick([usualRing, fastRing, fastRing]),
     // Upgrades often finish too late to exercise streams, which need a newer feature level.
     isUpgraded: random.split('upgrade').chance(hasStreams ? 0.15 : 0.5),
     hasProductionTicks: false,

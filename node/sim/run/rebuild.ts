@@ -66,7 +66,7 @@ export async function loseAndRebuild(
     }
     world.note('phase', 'all machines are lost');
     for (const node of nodes) node.crash();
-    await refuseFormation(cluster, options);
+    await rejectFormation(cluster, options);
     const source = backup === undefined ? undefined : cluster.backups;
     const from = source === undefined ? store : { objects: simulatedObjects(world, source, user), codec: simCodec };
     const { clusterId } = await rebuildCluster(
@@ -123,7 +123,7 @@ async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpoint
 }
 
 /** Starts empty machines, which must not form a cluster beside the backup of the lost one. */
-async function refuseFormation(lost: Cluster, options: ClusterOptions): Promise<void> {
+async function rejectFormation(lost: Cluster, options: ClusterOptions): Promise<void> {
   const platters = lost.founders.map(() => new FakePlatter());
   const clusterId = undefined;
   const { world, founders } = new Cluster({ ...options, successor: { of: lost, clusterId, platters } });

@@ -25,8 +25,8 @@ const slow = { tags: ['slow'], timeout: 300_000 };
 async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
   const world = new World({ seed: 1 });
   const layout = { founders: 3, spares: 3, initialShards: 1, isUpgraded: false, compactEntries: 10_000 };
-  const calm = { delayUs: { least: 50, most: 500 }, snapshotCutChance: 0, hasFlakyStore: false };
-  const profile = { ...productionProfileOf(world.random('profile')), ...layout, ...calm, regions, chunks };
+  const faultFree = { delayUs: { least: 50, most: 500 }, snapshotCutChance: 0, hasFlakyStore: false };
+  const profile = { ...productionProfileOf(world.random('profile')), ...layout, ...faultFree, regions, chunks };
   const violations = new Violations(() => {});
   const cluster = new Cluster({ world, profile, violations, mutation: {} });
   const finish = async <T>(work: Promise<T>): Promise<T> => {
@@ -117,7 +117,7 @@ describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
     expect(run.violations.found).toEqual([]);
   });
 
-  it('an idle reader holds its lease without a gap, and sees each change at once', slow, async () => {
+  it('an idle reader holds its lease without a gap, and sees each change immediately', slow, async () => {
     const { cluster, finish, pass, gatewayOf, visit } = await startRegions({ roundTripUs, hasTwoHomes: false });
     const home = gatewayOf(cluster.founders[0]);
     const code = await finish(home.create({ url }, undefined));

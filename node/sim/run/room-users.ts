@@ -18,7 +18,7 @@ export interface RoomUsersOptions {
 
 const allRooms = ['chat.a', 'chat.b', 'news', 'empty'];
 /** Each process has a subscriber with the first request for its whole life, and others that come and go. */
-const lasting: SubscribeRequest = { rooms: ['news'], patterns: ['chat.*'] };
+const permanent: SubscribeRequest = { rooms: ['news'], patterns: ['chat.*'] };
 const passing: readonly SubscribeRequest[] = [
   { rooms: ['chat.a'], patterns: [], member: 'ann' },
   { rooms: ['news', 'chat.b'], patterns: ['*.b'] },
@@ -74,7 +74,7 @@ export class RoomUsers {
     let first: OpenSubscription | undefined;
     let second: OpenSubscription | undefined;
     while (process.isAlive && !this.#isStopped) {
-      first ??= await this.#subscribe(rooms, lasting, process.name);
+      first ??= await this.#subscribe(rooms, permanent, process.name);
       if (first !== undefined) {
         const room = random.pick(allRooms);
         await rooms.publish([{ room, data: this.#checker.publishing(publisher, room) }]);

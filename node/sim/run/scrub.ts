@@ -21,9 +21,9 @@ export async function scrubEverything(cluster: Cluster, violations: Violations, 
   if (typeof found === 'string') return violations.add('scrub', found);
   const finding = found.find(({ name }) => name === damaged);
   if (finding === undefined && cluster.chunks.isReferred(damaged))
-    return violations.add('scrub', `${damaged} is damaged, and a scrub has not found it`);
+    return violations.add('scrub', `${damaged} is damaged, but the scrub did not detect it`);
   if (finding?.repair !== undefined && finding.repair !== 'repaired')
-    return violations.add('scrub', `${damaged} has a good copy, and its repair ends with: ${finding.repair}`);
+    return violations.add('scrub', `${damaged} has an intact copy, but its repair returned: ${finding.repair}`);
   const rest = await scrub(cluster, random, false);
   if (typeof rest === 'string') return violations.add('scrub', rest);
   for (const { name, problem, detail } of rest)
@@ -51,7 +51,7 @@ async function scrub(cluster: Cluster, random: SimRandom, repair: boolean): Prom
   const { world } = cluster;
   const node = random.pick(cluster.live);
   const maintenance = node.process?.maintenance;
-  if (maintenance === undefined) return `${node.name} does no work on chunks`;
+  if (maintenance === undefined) return `${node.name} has no chunk driver`;
   await maintenance.start({ kind: 'scrub', repair });
   for (const untilUs = world.nowUs + scrubUs; world.nowUs < untilUs;) {
     await world.sleep(second);
@@ -60,5 +60,5 @@ async function scrub(cluster: Cluster, random: SimRandom, repair: boolean): Prom
     if (state?.kind !== 'done' || state.report.kind !== 'scrub') continue;
     return state.report.shards.flatMap(({ findings }) => findings);
   }
-  return `a scrub on ${node.name} has not ended within ${scrubUs / second} simulated seconds`;
+  return `a scrub on ${node.name} did not finish within ${scrubUs / second} simulated seconds`;
 }

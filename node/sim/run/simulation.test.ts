@@ -19,9 +19,9 @@ describe('a simulation', { timeout: 600_000 }, () => {
   });
 
   it('does real work without violations', { tags: ['slow'] }, async () => {
-    const { violations, answered, faults, committedEntries } = await simulate({ seed: 5, faultyUs });
+    const { violations, completed, faults, committedEntries } = await simulate({ seed: 5, faultyUs });
     expect(violations).toEqual([]);
-    expect(answered).toBeGreaterThan(50);
+    expect(completed).toBeGreaterThan(50);
     expect(committedEntries).toBeGreaterThan(50);
     expect(faults.size).toBeGreaterThan(0);
   });
@@ -52,7 +52,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     const { violations, marks } = await simulate({ seed: 2, faultyUs: 60_000_000, profileOf });
     expect(violations).toEqual([]);
     expect(marks.get('a damaged object is repaired')).toBe(1);
-    expect(marks.get('no cluster forms beside another one')).toBeGreaterThan(0);
+    expect(marks.get('the formation guard blocks a new cluster')).toBeGreaterThan(0);
   });
 
   it('restores a backup of a cluster with a retention window', { tags: ['slow'] }, async () => {

@@ -81,7 +81,7 @@ export interface SimulationReport {
   readonly traceHash: string;
   readonly events: number;
   readonly operations: number;
-  readonly answered: number;
+  readonly completed: number;
   readonly committedEntries: number;
   /** Number of redirects served from memory under read leases. */
   readonly leased: number;
@@ -142,7 +142,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     traceHash: world.traceHash,
     events: world.eventCount,
     operations: history.operations.length,
-    answered: history.operations.filter(({ output }) => output !== undefined).length,
+    completed: history.operations.filter(({ output }) => output !== undefined).length,
     committedEntries: cluster.invariants.committedCount,
     leased: cluster.leasedCount,
     retired: cluster.chunks.retiredCount,
@@ -271,14 +271,14 @@ async function play(
   await reach(run, 'recovery', healingUs, () => isServing(cluster) && faults.membership.isSettled() && hasRegions());
   await world.sleep(2 * second);
   for (const some of users) some.stop();
-  await reach(run, 'answers', 60 * second, () => users.every(({ isIdle = true }) => isIdle));
+  await reach(run, 'responses', 60 * second, () => users.every(({ isIdle = true }) => isIdle));
   await acceptEverything(cluster, run.violations);
   await reach(run, 'convergence', 30 * second, () => isConverged(cluster));
   const convergedUs = world.nowUs;
-  await reach(run, 'marks of watchers', 30 * second, () => watchers.haveMarksSince(convergedUs));
+  await reach(run, 'watch bookmarks', 30 * second, () => watchers.haveMarksSince(convergedUs));
   watchers.stop();
   await run.owners.checkWatches();
-  await reach(run, 'ends of streams', 30 * second, () => streams.readers.areAtEnd);
+  await reach(run, 'catch-up of stream readers', 30 * second, () => streams.readers.areAtEnd);
   streams.readers.stop();
   if (cluster.hasChunks) {
     await reach(run, 'retirement', retirementUs, () => isCold(cluster));
@@ -292,14 +292,14 @@ async function play(
     const isWritten = (): boolean => streams.isIdle;
     const rebuilt = await loseAndRebuild(cluster, run.clusterOptions, run.workload, async () => {
       streams.writeLast();
-      await reach(run, 'last words', 60 * second, isWritten);
+      await reach(run, 'final appends', 60 * second, isWritten);
       // A salvage may lose writes during a switch, which the last checks would report.
       if (hasSplits && !isSalvaged) await run.splitter.switchSoon();
     });
     if (rebuilt === undefined) return;
     const after = { ...run, cluster: rebuilt };
     await reach(after, 'service of the rebuilt cluster', healingUs, () => isServing(rebuilt));
-    streams.goOn(rebuilt.nodes);
+    streams.resume(rebuilt.nodes);
     await reach(after, 'appends to streams', 60 * second, isWritten);
     await readEverything(after);
   }
@@ -309,7 +309,7 @@ async function play(
 async function checkOften({ world, history, streams, violations }: Run, everyUs: number): Promise<void> {
   for (;;) {
     await world.sleep(everyUs);
-    streams.judge();
+    streams.verify();
     checkLinearizability(history.operations, violations);
   }
 }
@@ -332,7 +332,7 @@ async function reach(run: Run, what: string, withinUs: number, condition: () => 
 /** Checks that the rows of retired generations were deleted from each replica. */
 function checkHotTier({ cluster, violations }: Run): void {
   for (const place of hotReplicas(cluster, storedRowsOf))
-    violations.add('hot state is bounded', `${place} rows lie in the hot tier after all generations were retired`);
+    violations.add('hot state is bounded', `${place} rows remain in the hot tier after all generations were retired`);
 }
 
 /** Reads all acknowledged data through each node. The linearizability check then evaluates the responses. */
@@ -343,7 +343,7 @@ async function readEverything(run: Run): Promise<void> {
   for (const node of cluster.live.filter(({ lastNodeId }) => map?.nodes.some(({ id }) => id === lastNodeId))) {
     await sideBySide([...keys.values()], async ({ kind, key }) => {
       if (await workload.readThrough(node, kind, key)) return;
-      violations.add('liveness', `${node.name} cannot read ${kind} ${key} after all was repaired`);
+      violations.add('liveness', `${node.name} cannot read ${kind} ${key} after healing`);
     });
     await workload.checkBatches(node);
     await streams.readThrough(node);
@@ -353,7 +353,10 @@ async function readEverything(run: Run): Promise<void> {
     await sideBySide([...workload.generated], async ([code, url]) => {
       const found = await workload.resolveThrough(node, code);
       if (found === url) return;
-      violations.add('durability', `link ${code} was acknowledged to lead to ${url}; ${node.name} finds ${found}`);
+      violations.add(
+        'durability',
+        `link ${code} was acknowledged with destination ${url}; ${node.name} finds ${found}`,
+      );
     });
   }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { SimNode } from '../process/sim-node.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
-import { refusalText } from './refusals.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
+import { rejectionText } from './rejections.ts';
 
 export interface StaleReadersOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -57,7 +57,7 @@ export class StaleReaders {
     while (!this.#isStopped) {
       const version = this.#ackedUs.length;
       const url = `https://example.com/${version}`;
-      const isWritten = await askNode(this.#options, random.pick(nodes), async (gateway) => {
+      const isWritten = await callNode(this.#options, random.pick(nodes), async (gateway) => {
         if (version === 0) await gateway.create({ url, code }, `${code} ${version}`);
         else await gateway.updateLink(code, url, `${code} ${version}`);
         return true;
@@ -75,8 +75,8 @@ export class StaleReaders {
       if (this.#isStopped) return;
       const calledUs = world.nowUs;
       const ages: number[] = [];
-      const found = await askNode(this.#options, node, async (gateway) =>
-        gateway.staleDestinationOf(code, (ageMs) => ages.push(ageMs)).catch(refusalText),
+      const found = await callNode(this.#options, node, async (gateway) =>
+        gateway.staleDestinationOf(code, (ageMs) => ages.push(ageMs)).catch(rejectionText),
       );
       const ageMs = ages.at(-1);
       if (found === undefined || ageMs === undefined) continue;
@@ -86,8 +86,8 @@ export class StaleReaders {
       if (version >= due) continue;
       const late = ((calledUs - (this.#ackedUs[due] ?? 0)) / 1_000).toFixed(0);
       violations.add(
-        'stale answers',
-        `${node.name} says ${found} with an age of ${ageMs} ms; version ${due} was acknowledged ${late} ms ago`,
+        'bounded staleness',
+        `${node.name} returned ${found} with an age of ${ageMs} ms; version ${due} was acknowledged ${late} ms ago`,
       );
     }
   }

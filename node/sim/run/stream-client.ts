@@ -12,8 +12,8 @@ import type { Observation } from '../checkers/stream-checker.ts';
 import type { SentBatch } from '../checkers/stream-order.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
 
 export interface StreamConnections extends Connections {
   readonly nodes: readonly SimNode[];
@@ -76,25 +76,25 @@ export class StreamClient {
       producer,
       fence: fence === undefined ? undefined : `f${fence}`,
     };
-    return this.#ask(random, `append ${texts.join()}`, async (streams, timeoutMs) =>
+    return this.#request(random, `append ${texts.join()}`, async (streams, timeoutMs) =>
       streams.append(this.name, append, { timeoutMs, idempotencyKey }),
     );
   }
 
   /**
-   * Retries an append with one idempotency key until a node responds. `mayRefuse` decides which rejections are
+   * Retries an append with one idempotency key until a node responds. `mayReject` decides which rejections are
    * justified.
    */
   async appendOnce(
     batch: SentBatch,
     random: SimRandom,
-    mayRefuse: (result: StreamResult) => boolean,
+    mayReject: (result: StreamResult) => boolean,
   ): Promise<StreamResult> {
-    const sight = this.checker.look();
+    const observation = this.checker.observe();
     const idempotencyKey = `${this.name} ${batch.texts[0]}`;
     const result = await this.#retry(random, async () => this.append(batch, random, idempotencyKey));
-    if (result.verdict === 'done') this.checker.wrote(batch, result, sight);
-    else this.checker.refused(batch, result, mayRefuse(result));
+    if (result.verdict === 'done') this.checker.wrote(batch, result, observation);
+    else this.checker.rejected(batch, result, mayReject(result));
     return result;
   }
 
@@ -102,7 +102,7 @@ export class StreamClient {
   async change(change: StreamChange, random: SimRandom): Promise<StreamResult> {
     const idempotencyKey = `${this.name} change ${++this.#requests}`;
     return this.#retry(random, async () =>
-      this.#ask(random, JSON.stringify(change), async (streams, timeoutMs) =>
+      this.#request(random, JSON.stringify(change), async (streams, timeoutMs) =>
         streams.change(this.name, change, { timeoutMs, idempotencyKey }),
       ),
     );
@@ -117,7 +117,7 @@ export class StreamClient {
 
   /** Creates the stream and sets its retention. */
   async limit(retention: Partial<Retention>, random: SimRandom): Promise<void> {
-    this.checker.limits.asks(retention);
+    this.checker.limits.requested(retention);
     const empty = { texts: [], sentUs: 0 };
     await this.#retry(random, async () => this.append(empty, random, `${this.name} is created`));
     await this.change({ action: 'keep', retention: { ...keepAll, ...retention } }, random);
@@ -126,15 +126,15 @@ export class StreamClient {
 
   /** Reads the whole stream through one node. Returns false if the node does not respond. */
   async readThrough(node: SimNode): Promise<boolean> {
-    const sight = this.checker.look();
+    const observation = this.checker.observe();
     let triesLeft = finalTries;
     for (let from = 1; triesLeft > 0;) {
-      const page = await askNode(this.#connections, node, async ({ streams, timeoutMs }) => {
+      const page = await callNode(this.#connections, node, async ({ streams, timeoutMs }) => {
         const options = { timeoutMs, consistency: 'linearizable', maxBytes: pageMaxBytes } as const;
         return (await streams.read(this.name, from, options)) ?? 'missing';
       });
       if (page === 'missing') {
-        this.checker.isMissing(sight);
+        this.checker.isMissing(observation);
         return true;
       }
       if (page === undefined) {
@@ -142,7 +142,7 @@ export class StreamClient {
         await this.#connections.world.sleep(500_000);
         continue;
       }
-      this.checker.saw(page, from, sight);
+      this.checker.recordPage(page, from, observation);
       this.#connections.coverage.streamRead(page, from);
       if (page.isAtEnd) return true;
       from = page.next;
@@ -150,10 +150,10 @@ export class StreamClient {
     return false;
   }
 
-  /** Switches to a restored cluster, which must contain at least the messages known in `sight`. */
-  goOn(nodes: readonly SimNode[], sight: Observation): void {
+  /** Switches to a restored cluster, which must contain at least the messages known in `observation`. */
+  resume(nodes: readonly SimNode[], observation: Observation): void {
     this.#nodes = nodes;
-    this.checker.rewound(sight);
+    this.checker.rewound(observation);
   }
 
   async #retry(random: SimRandom, attempt: () => Promise<StreamResult | undefined>): Promise<StreamResult> {
@@ -164,25 +164,25 @@ export class StreamClient {
     }
   }
 
-  async #ask(
+  async #request(
     random: SimRandom,
     what: string,
-    ask: (streams: StreamService, timeoutMs: number) => Promise<StreamResult>,
+    operation: (streams: StreamService, timeoutMs: number) => Promise<StreamResult>,
   ): Promise<StreamResult | undefined> {
     const { world } = this.#connections;
     const node = random.pick(this.#nodes.filter(({ lastNodeId }) => lastNodeId !== undefined));
     world.note('stream', `${this.name} ${node.name} ${what}`);
-    const result = await askNode(this.#connections, node, async ({ streams, timeoutMs }) => {
+    const result = await callNode(this.#connections, node, async ({ streams, timeoutMs }) => {
       try {
-        return await ask(streams, timeoutMs);
+        return await operation(streams, timeoutMs);
       } catch (error) {
         // This node has not yet learned that the feature level supports streams.
         if (error instanceof ServiceError && error.kind === 'preconditionFailed') return undefined;
         throw error;
       }
     });
-    if (result !== undefined) this.#connections.coverage.streamAnswered(result.verdict);
-    world.note('stream answer', `${this.name} ${what} ${JSON.stringify(result)}`);
+    if (result !== undefined) this.#connections.coverage.streamVerdict(result.verdict);
+    world.note('stream response', `${this.name} ${what} ${JSON.stringify(result)}`);
     return result;
   }
 }

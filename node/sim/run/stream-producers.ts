@@ -67,18 +67,18 @@ export class Producers {
     const { checker } = this.#client;
     const { epoch = 0, sequence = 0 } = batch.producer ?? {};
     for (;;) {
-      const sight = checker.look();
+      const observation = checker.observe();
       const before = this.#epoch === epoch ? this.#written : -1;
       const result = await this.#client.append(batch, random);
       if (result?.verdict === 'done' || result?.verdict === 'repeated') {
-        checker.wrote(batch, result, result.verdict === 'done' ? sight : undefined);
+        checker.wrote(batch, result, result.verdict === 'done' ? observation : undefined);
         if (this.#epoch === epoch) this.#written = Math.max(this.#written, sequence);
         return true;
       }
       const isReplaced = this.#epoch > epoch;
       if (result?.verdict === 'staleEpoch' && isReplaced) return false;
       const isEarly = result?.verdict === 'gap' && (isReplaced || before < sequence - 1);
-      if (result !== undefined && !isEarly) checker.refused(batch, result, false);
+      if (result !== undefined && !isEarly) checker.rejected(batch, result, false);
       await this.#client.sleep(second / 5, random);
     }
   }

@@ -66,19 +66,19 @@ export class StreamReaders {
     const followed = await gateway.streamTails.open(name);
     try {
       // Only the first page must be linearizable. Later pages are shared with other readers.
-      let sight = isDone() ? undefined : checker.look();
+      let observation = isDone() ? undefined : checker.observe();
       while (!isDone()) {
         const from = this.#places[reader] ?? 1;
         const page = await followed.read(from);
         this.#ends[reader] = page === undefined ? Infinity : page.isAtEnd ? page.next : 0;
         if (page === undefined) {
-          if (sight !== undefined) checker.isMissing(sight);
+          if (observation !== undefined) checker.isMissing(observation);
           return;
         }
-        checker.saw(page, from, sight);
+        checker.recordPage(page, from, observation);
         coverage.streamRead(page, from);
         this.#places[reader] = page.next;
-        sight = undefined;
+        observation = undefined;
         if (page.isAtEnd) await followed.changed(quietMs);
       }
     } finally {

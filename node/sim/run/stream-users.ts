@@ -9,7 +9,7 @@ import { StreamClient } from './stream-client.ts';
 import type { StreamConnections } from './stream-client.ts';
 import { Producers } from './stream-producers.ts';
 import { StreamReaders } from './stream-readers.ts';
-import { appendAtKnownEnd, appendPlainly, deleteAll, takeOver, tidyUp } from './stream-writers.ts';
+import { appendAtKnownEnd, appendPlainly, deleteAll, takeOver, cleanUp } from './stream-writers.ts';
 import type { Writer } from './stream-writers.ts';
 
 export interface StreamUsersOptions extends StreamConnections {
@@ -27,7 +27,7 @@ interface Stream {
 }
 
 const streams: readonly Stream[] = [
-  { name: 'orders', writers: [produce, tidyUp] },
+  { name: 'orders', writers: [produce, cleanUp] },
   // This stream shares a routing key with a link that other clients update.
   { name: '{hx0-0}.events', keeps: { messages: 30 }, writers: [takeOver, appendAtKnownEnd] },
   { name: 'visits', writers: [appendPlainly, deleteAll] },
@@ -63,29 +63,29 @@ export class StreamUsers {
   }
 
   /** Checks all reads and responses so far. */
-  judge(): void {
-    for (const { checker } of this.#clients) checker.judge();
+  verify(): void {
+    for (const { checker } of this.#clients) checker.verify();
   }
 
   /** Reads all streams through a node, and checks them. */
   async readThrough(node: SimNode): Promise<void> {
     for (const client of this.#clients) {
       if (!(await client.readThrough(node)))
-        this.#options.violations.add('liveness', `${node.name} cannot read ${client.name} after all was repaired`);
+        this.#options.violations.add('liveness', `${node.name} cannot read ${client.name} after healing`);
     }
-    this.judge();
+    this.verify();
   }
 
   /** Starts the final appends, which may be lost with the machines. */
   writeLast(): void {
     if (levelOf(this.#options.newestMap()) < streamLevel) return;
-    this.#secured = this.#clients.map(({ checker }) => checker.look());
+    this.#secured = this.#clients.map(({ checker }) => checker.observe());
     void this.#appendToAll('last words');
   }
 
   /** Continues on the cluster restored from the bucket, whose streams may lack their newest messages. */
-  goOn(nodes: readonly SimNode[]): void {
-    for (const [i, sight] of this.#secured.entries()) this.#clients[i]?.goOn(nodes, sight);
+  resume(nodes: readonly SimNode[]): void {
+    for (const [i, observation] of this.#secured.entries()) this.#clients[i]?.resume(nodes, observation);
     if (this.#secured.length > 0) void this.#appendToAll('after the rebuild');
   }
 

@@ -64,7 +64,7 @@ export const takeOver: Writer = async (client, random) => {
 };
 
 /** Trims old messages and erases individual ones. */
-export const tidyUp: Writer = async (client, random) => {
+export const cleanUp: Writer = async (client, random) => {
   const { checker } = client;
   for (;;) {
     await client.sleep(6 * second, random);

@@ -37,7 +37,7 @@ interface Visit {
 /** A link is replaced after this many changes, so that its history stays short enough to check. */
 const changesPerLink = 60;
 /** The share of changes that the editor undoes. */
-const mistakeChance = 0.2;
+const invalidInputChance = 0.2;
 
 /**
  * Simulates popular links. Each has an editor that updates it constantly, and a visitor on each node requests them
@@ -83,9 +83,9 @@ export class Visitors {
         // Decided once for each update, so that its retries are the same request even if the feature level rises.
         const suffix = hasHistory() && changes % 3 === 1 ? '/titled' : '';
         const update = { f: 'update', key, value: `https://example.com/${key}/${changes}${suffix}` } as const;
-        if (hasHistory() && random.chance(mistakeChance)) {
-          const mistake = random.pick<OperationInput>([update, { f: 'delete', key }]);
-          isKnown = (await edit(mistake)) && (await edit({ f: 'restore', key, value }));
+        if (hasHistory() && random.chance(invalidInputChance)) {
+          const invalidInput = random.pick<OperationInput>([update, { f: 'delete', key }]);
+          isKnown = (await edit(invalidInput)) && (await edit({ f: 'restore', key, value }));
         } else {
           isKnown = await edit(update);
           value = update.value;
@@ -115,10 +115,11 @@ export class Visitors {
     const called = history.now();
     const output = await Promise.race([follow(gateway, code), gateway.death]);
     this.#waiting.delete(visitor);
-    if (output !== undefined && !this.#isStopped) this.#saw(visitor, { output, called, returned: history.now() });
+    if (output !== undefined && !this.#isStopped)
+      this.#recordVisit(visitor, { output, called, returned: history.now() });
   }
 
-  #saw(visitor: string, visit: Visit): void {
+  #recordVisit(visitor: string, visit: Visit): void {
     const last = this.#lastByVisitor.get(visitor);
     this.#lastByVisitor.set(visitor, visit);
     if (last?.output.result === visit.output.result && last.output.value === visit.output.value) return;

@@ -4,10 +4,10 @@ import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { History, HistoryKind, OperationInput, OperationOutput, RecordedOperation } from '../world/history.ts';
 import type { SimRandom } from '../world/sim-random.ts';
-import { askNode } from './ask-node.ts';
-import type { Connections } from './ask-node.ts';
 import { Batch } from './batches.ts';
-import { refusalOf, refusalText } from './refusals.ts';
+import { callNode } from './call-node.ts';
+import type { Connections } from './call-node.ts';
+import { rejectionOf, rejectionText } from './rejections.ts';
 
 export interface WorkloadOptions extends Connections {
   readonly nodes: readonly SimNode[];
@@ -38,7 +38,7 @@ interface Retries {
   readonly next: (node: SimNode) => Promise<SimNode>;
 }
 
-interface Answer<T> {
+interface Completion<T> {
   readonly value: T;
   readonly isFirstTry: boolean;
 }
@@ -91,18 +91,18 @@ export class Workload {
   async readThrough(node: SimNode, kind: HistoryKind, key: string): Promise<boolean> {
     const { history, clients } = this.#options;
     const operation = history.call(kind, clients, { f: 'get', key });
-    const answer = await this.#retry(node, this.#atSameNode(), (at) => this.#attempt(at, operation, undefined));
-    if (answer === undefined) history.giveUp(operation);
-    else history.answer(operation, answer.value);
-    return answer !== undefined;
+    const response = await this.#retry(node, this.#atSameNode(), (at) => this.#attempt(at, operation, undefined));
+    if (response === undefined) history.giveUp(operation);
+    else history.response(operation, response.value);
+    return response !== undefined;
   }
 
   /** Returns the destination of a generated code according to one node. */
   async resolveThrough(node: SimNode, code: string): Promise<string> {
-    const answer = await this.#retry(node, this.#atSameNode(), (at) =>
-      this.#ask(at, (gateway) => gateway.destinationOf(code).catch(refusalText)),
+    const response = await this.#retry(node, this.#atSameNode(), (at) =>
+      this.#request(at, (gateway) => gateway.destinationOf(code).catch(rejectionText)),
     );
-    return answer?.value ?? 'nothing';
+    return response?.value ?? 'nothing';
   }
 
   async #runClient(client: number, random: SimRandom): Promise<void> {
@@ -113,8 +113,8 @@ export class Workload {
       if (this.#isStopped) return;
       this.#started++;
       if (random.chance(0.2)) node = this.#pickNode(random);
-      const isFine = await this.#runNext(client, node, random);
-      if (!isFine) node = this.#pickNode(random);
+      const succeeded = await this.#runNext(client, node, random);
+      if (!succeeded) node = this.#pickNode(random);
     }
   }
 
@@ -151,12 +151,12 @@ export class Workload {
   async #finish(operation: RecordedOperation, first: SimNode, random: SimRandom): Promise<boolean> {
     const { history } = this.#options;
     const idempotencyKey = `${operation.process}-${this.#started}`;
-    const answer = await this.#retry(first, this.#atAnyNode(random), (node) =>
+    const response = await this.#retry(first, this.#atAnyNode(random), (node) =>
       this.#attempt(node, operation, idempotencyKey),
     );
-    if (answer === undefined) history.giveUp(operation);
-    else history.answer(operation, answer.value);
-    return answer?.isFirstTry ?? false;
+    if (response === undefined) history.giveUp(operation);
+    else history.response(operation, response.value);
+    return response?.isFirstTry ?? false;
   }
 
   /** Usually picks the newest key set, and sometimes an old one whose rows have left the hot tier. */
@@ -207,16 +207,16 @@ export class Workload {
   async #createGenerated(first: SimNode, random: SimRandom): Promise<boolean> {
     const url = `https://example.com/generated/${this.#values++}`;
     const idempotencyKey = `generated-${this.#started}`;
-    const answer = await this.#retry(first, this.#atAnyNode(random), (node) =>
-      this.#ask(node, (gateway) => gateway.create({ url }, idempotencyKey)),
+    const response = await this.#retry(first, this.#atAnyNode(random), (node) =>
+      this.#request(node, (gateway) => gateway.create({ url }, idempotencyKey)),
     );
-    if (answer === undefined) return false;
-    const code = answer.value;
+    if (response === undefined) return false;
+    const code = response.value;
     const other = this.generated.get(code);
     if (other !== undefined)
       this.#options.violations.add('unique codes', `code ${code} was given to ${other} and to ${url}`);
     this.generated.set(code, url);
-    return answer.isFirstTry;
+    return response.isFirstTry;
   }
 
   /** Checks a link that is never changed: its destination stays the same, and its code cannot be taken, in any tier. */
@@ -226,17 +226,20 @@ export class Workload {
     if (known.length === 0) return true;
     const [code, url] = random.pick(known);
     if (random.chance(0.6)) {
-      const found = await this.#ask(node, async (gateway) => gateway.destinationOf(code).catch(refusalText));
+      const found = await this.#request(node, async (gateway) => gateway.destinationOf(code).catch(rejectionText));
       if (found !== undefined && found !== url)
-        violations.add('durability', `link ${code} was acknowledged to lead to ${url}; ${node.name} finds ${found}`);
+        violations.add(
+          'durability',
+          `link ${code} was acknowledged with destination ${url}; ${node.name} finds ${found}`,
+        );
       return found !== undefined;
     }
     const link = { url: `https://example.com/${this.#values++}`, code };
-    const outcome = await this.#ask(node, async (gateway) => gateway.create(link, undefined).catch(refusalText));
+    const outcome = await this.#request(node, async (gateway) => gateway.create(link, undefined).catch(rejectionText));
     if (outcome !== undefined && outcome !== 'conflict')
       violations.add(
         'unique codes',
-        `code ${code} leads to ${url}; asked to create it again, ${node.name} says ${outcome}`,
+        `code ${code} leads to ${url}; a second create on ${node.name} returned ${outcome}`,
       );
     return outcome !== undefined;
   }
@@ -248,22 +251,22 @@ export class Workload {
   async #createBatch(node: SimNode, random: SimRandom): Promise<boolean> {
     const batch = new Batch(this.#batches.length, 1 + random.int(batchMaxLinks));
     this.#batches.push(batch);
-    const outcomes = await this.#ask(node, (gateway) => gateway.createBatch(batch.links));
+    const outcomes = await this.#request(node, (gateway) => gateway.createBatch(batch.links));
     if (outcomes === undefined) return false;
-    batch.answered(outcomes);
+    batch.recordOutcomes(outcomes);
     return outcomes.every(({ ok }) => ok);
   }
 
   /** Checks the links of all batches, as one node lists them. */
   async checkBatches(node: SimNode): Promise<void> {
     for (const batch of this.#batches) {
-      const answer = await this.#retry(node, this.#atSameNode(), (at) =>
-        this.#ask(at, (gateway) => gateway.listLinks(batch.creatorId)),
+      const response = await this.#retry(node, this.#atSameNode(), (at) =>
+        this.#request(at, (gateway) => gateway.listLinks(batch.creatorId)),
       );
       const fault =
-        answer === undefined
-          ? `${node.name} cannot list ${batch.creatorId} after all was repaired`
-          : batch.faultOf(answer.value);
+        response === undefined
+          ? `${node.name} cannot list ${batch.creatorId} after healing`
+          : batch.faultOf(response.value);
       if (fault !== undefined) this.#options.violations.add('batches', fault);
     }
   }
@@ -273,7 +276,7 @@ export class Workload {
     first: SimNode,
     { max, next }: Retries,
     attempt: (node: SimNode) => Promise<T | undefined>,
-  ): Promise<Answer<T> | undefined> {
+  ): Promise<Completion<T> | undefined> {
     let node = first;
     for (let tries = 0; tries < max; tries++) {
       const value = await attempt(node);
@@ -307,11 +310,11 @@ export class Workload {
     operation: RecordedOperation,
     idempotencyKey: string | undefined,
   ): Promise<OperationOutput | undefined> {
-    return this.#ask(node, async (gateway) => {
+    return this.#request(node, async (gateway) => {
       try {
         return await this.#perform(gateway, operation, idempotencyKey);
       } catch (error) {
-        const output = refusalOf(error);
+        const output = rejectionOf(error);
         if (output === undefined) throw error;
         return output;
       }
@@ -330,7 +333,7 @@ export class Workload {
         const row = await gateway.getKey(utf8(key));
         if (row === undefined) return { result: 'absent' };
         const value = fromUtf8(row.value);
-        this.#sawValue(key, { value, revision: row.revision });
+        this.#recordValue(key, { value, revision: row.revision });
         return { result: 'ok', value };
       }
       case 'create':
@@ -359,7 +362,7 @@ export class Workload {
   }
 
   /** Stores a value that was read, and checks that it always has the same revision. */
-  #sawValue(key: string, seen: Seen): void {
+  #recordValue(key: string, seen: Seen): void {
     this.#seen.set(key, seen);
     const name = `${key} ${seen.value}`;
     const known = this.#revisions.get(name) ?? seen.revision;
@@ -375,7 +378,7 @@ export class Workload {
     return this.#revisions.get(`${key} ${value}`) ?? 0;
   }
 
-  async #ask<T>(node: SimNode, work: (gateway: Gateway) => Promise<T>): Promise<T | undefined> {
-    return askNode(this.#options, node, work);
+  async #request<T>(node: SimNode, work: (gateway: Gateway) => Promise<T>): Promise<T | undefined> {
+    return callNode(this.#options, node, work);
   }
 }

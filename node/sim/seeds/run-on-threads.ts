@@ -2,7 +2,7 @@
 import { Worker } from 'node:worker_threads';
 import type { SeedResult, SeedSettings } from './seed.ts';
 
-export interface Crew {
+export interface WorkerPool {
   readonly threads: number;
   /** The time limit for starting new seeds. */
   readonly minutes: number;
@@ -17,10 +17,10 @@ export type PostedResult = Pick<SeedResult, 'text' | 'totals'>;
 const resourceLimits = { maxYoungGenerationSizeMb: 96 };
 
 /** Runs consecutive seeds on several threads until the time limit. */
-export async function runOnThreads(crew: Crew, onResult: (result: PostedResult) => void): Promise<void> {
-  const untilMs = performance.now() + crew.minutes * 60_000;
-  const { seconds, isProduction } = crew.settings;
-  let seed = crew.firstSeed;
+export async function runOnThreads(pool: WorkerPool, onResult: (result: PostedResult) => void): Promise<void> {
+  const untilMs = performance.now() + pool.minutes * 60_000;
+  const { seconds, isProduction } = pool.settings;
+  let seed = pool.firstSeed;
   const next = (): number | undefined => (performance.now() < untilMs ? seed++ : undefined);
   const work = async (): Promise<void> => {
     const workerData: SeedSettings = { seconds, isProduction };
@@ -35,5 +35,5 @@ export async function runOnThreads(crew: Crew, onResult: (result: PostedResult) 
     thread.postMessage(next());
     await promise;
   };
-  await Promise.all(Array.from({ length: crew.threads }, work));
+  await Promise.all(Array.from({ length: pool.threads }, work));
 }

@@ -69,9 +69,9 @@ function withSplits(profile: Profile, random: SimRandom): Profile {
 }
 
 function describe(report: SimulationReport, { simulatedUs, events, faults, operations }: SeedTotals): string {
-  const { seed, traceHash, answered, committedEntries, retired } = report;
+  const { seed, traceHash, completed, committedEntries, retired } = report;
   const [merged, collected] = (['merged', 'collected'] as const).map((event) => report.chunkEvents.get(event) ?? 0);
-  const successions = reshardingMarks.reduce((sum, mark) => sum + (report.marks.get(mark) ?? 0), 0);
+  const reshardings = reshardingMarks.reduce((sum, mark) => sum + (report.marks.get(mark) ?? 0), 0);
   const seconds = Math.round(simulatedUs / 1_000_000);
-  return `seed ${seed}: trace ${traceHash}, ${seconds} simulated s, ${events} events, ${faults} faults, ${answered} of ${operations} operations answered, ${report.leased} by leases, ${committedEntries} entries, ${retired} generations retired, ${merged} merges, ${collected} objects deleted, ${successions} splits and merges of shards`;
+  return `seed ${seed}: trace ${traceHash}, ${seconds} simulated s, ${events} events, ${faults} faults, ${completed} of ${operations} operations completed, ${report.leased} by leases, ${committedEntries} entries, ${retired} generations retired, ${merged} merges, ${collected} objects deleted, ${reshardings} splits and merges of shards`;
 }

@@ -57,7 +57,7 @@ export class History {
   readonly #world: World;
   readonly #events: Event[] = [];
   /** Number of calls to `now` since the last event. */
-  #moments = 0;
+  #ticks = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -79,7 +79,7 @@ export class History {
 
   /** Returns the present moment, which is later than all events and moments before it. */
   now(): Position {
-    return this.#events.length - 0.5 + ++this.#moments / 1_000_000;
+    return this.#events.length - 0.5 + ++this.#ticks / 1_000_000;
   }
 
   /** Adds a read of a link that was not recorded while it took place. */
@@ -88,7 +88,7 @@ export class History {
     this.operations.push({ kind: 'link', process, input, output, calledAt: called, returnedAt: returned });
   }
 
-  answer(operation: RecordedOperation, output: OperationOutput): void {
+  response(operation: RecordedOperation, output: OperationOutput): void {
     operation.output = output;
     operation.returnedAt = this.#events.length;
     this.#record('ok', operation);
@@ -115,7 +115,7 @@ export class History {
 
   #record(type: Event['type'], operation: RecordedOperation): void {
     this.#events.push({ type, operation, timeUs: this.#world.nowUs });
-    this.#moments = 0;
+    this.#ticks = 0;
     const { process, input, output } = operation;
     const what = type === 'invoke' ? JSON.stringify(input) : type === 'ok' ? JSON.stringify(output) : '';
     this.#world.note(type, `${process} ${input.f} ${input.key} ${what}`);

@@ -46,8 +46,8 @@ export class World {
     return this.#hashHigh.toString(16).padStart(8, '0') + this.#hashLow.toString(16).padStart(8, '0');
   }
 
-  random(concern: string): SimRandom {
-    return this.#root.split(concern);
+  random(label: string): SimRandom {
+    return this.#root.split(label);
   }
 
   /** Adds a line to the trace. */

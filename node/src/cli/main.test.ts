@@ -62,12 +62,12 @@ test.runIf(process.platform === 'linux')(
 );
 
 test('an unusable data directory is reported in one line', { tags: ['slow'] }, async () => {
-  const folder = `${main}/data`;
+  const directory = `${main}/data`;
   const ports = ['redirect', 'api', 'grpc', 'peer', 'ops'].map((name, i) => `--${name}.address=127.0.0.1:${9000 + i}`);
-  const ran = await run(
-    ['node', '--node.name=a', '--data.dir', folder, '--cluster.initialNodes=a=127.0.0.1:9003', ...ports],
+  const result = await run(
+    ['node', '--node.name=a', '--data.dir', directory, '--cluster.initialNodes=a=127.0.0.1:9003', ...ports],
     1,
   );
-  expect(ran.code).toBe(1);
-  expect(ran.err).toMatch(/^shortlink: cannot use data directory .*ENOTDIR.*check the path and its ownership\n$/);
+  expect(result.code).toBe(1);
+  expect(result.err).toMatch(/^shortlink: cannot use data directory .*ENOTDIR.*check the path and its ownership\n$/);
 });

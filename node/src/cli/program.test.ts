@@ -31,24 +31,24 @@ describe('a usage error exits with code 2 and explains the problem', () => {
     [['node', '--log.level', 'loud'], 'log.level (from --log.level): "loud" must be one of'],
     [['--json'], '--json must follow a command'],
   ])('%j', async (argv, message) => {
-    const ran = await runCli(argv);
-    expect(ran.err).toContain(message);
-    expect(ran).toMatchObject({ exitCode: 2, out: '' });
+    const result = await runCli(argv);
+    expect(result.err).toContain(message);
+    expect(result).toMatchObject({ exitCode: 2, out: '' });
   });
 
   test('a secret passed to a misspelt flag is not shown', async () => {
     const dev = ['dev', '--set', 'auth.token=geheim'];
     expect((await runCli(dev)).err).toBe('shortlink: --set auth.token: must be option=value with a known option');
     for (const argv of [['-token', 'geheim'], ['-token=geheim'], ['--tokne', 'geheim'], ['--tokne=geheim']]) {
-      const ran = await runCli(['info', ...argv]);
-      expect(ran).toMatchObject({ exitCode: 2, out: '' });
-      expect(ran.err).not.toContain('geheim');
+      const result = await runCli(['info', ...argv]);
+      expect(result).toMatchObject({ exitCode: 2, out: '' });
+      expect(result.err).not.toContain('geheim');
     }
   });
 
   test('all problems are reported at once', async () => {
-    const ran = await runCli(['link', 'list', '--limit', '0', '--output', 'xml']);
-    expect(ran.err.split('\n')).toHaveLength(3);
+    const result = await runCli(['link', 'list', '--limit', '0', '--output', 'xml']);
+    expect(result.err.split('\n')).toHaveLength(3);
   });
 });
 
@@ -56,30 +56,30 @@ describe('help', () => {
   test.each(shortlink.commands.map((command) => [command.path.join(' '), command] as const))(
     'of %s',
     async (_, command) => {
-      const ran = await runCli([...command.path, '--help']);
-      expect(ran).toMatchObject({ exitCode: 0, err: '' });
-      for (const flag of Object.keys(command.flags)) expect(ran.out).toContain(`--${flag}`);
-      expect((await runCli(['help', ...command.path])).out).toBe(ran.out);
+      const result = await runCli([...command.path, '--help']);
+      expect(result).toMatchObject({ exitCode: 0, err: '' });
+      for (const flag of Object.keys(command.flags)) expect(result.out).toContain(`--${flag}`);
+      expect((await runCli(['help', ...command.path])).out).toBe(result.out);
     },
   );
 
   test('lists every command and every exit code', async () => {
-    const ran = await runCli(['--help']);
-    for (const command of shortlink.commands) expect(ran.out).toContain(`  ${command.path.join(' ')} `);
-    expect(ran.out).toMatch(/^ {2}5 {2}/m);
+    const result = await runCli(['--help']);
+    for (const command of shortlink.commands) expect(result.out).toContain(`  ${command.path.join(' ')} `);
+    expect(result.out).toMatch(/^ {2}5 {2}/m);
   });
 });
 
 test('a configuration may be UTF-16, and undecodable characters produce a warning', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'config-'));
-  const file = join(folder, 'config.yaml');
+  const directory = mkdtempSync(join(tmpdir(), 'config-'));
+  const file = join(directory, 'config.yaml');
   const text = '\uFEFFnode: { name: a }\r\ndata: { dir: d } # für a\r\ncluster: { initialNodes: a=127.0.0.1:1 }\r\n';
   writeFileSync(file, text, 'utf16le');
   expect(await runCli(['node', '--check', '--config', file])).toMatchObject({ exitCode: 0, err: '' });
   writeFileSync(file, text.slice(1), 'latin1');
-  const ran = await runCli(['node', '--check', '--config', file]);
-  expect(ran).toMatchObject({ exitCode: 0, err: expect.stringContaining('save the file as UTF-8') });
-  rmSync(folder, { recursive: true });
+  const result = await runCli(['node', '--check', '--config', file]);
+  expect(result).toMatchObject({ exitCode: 0, err: expect.stringContaining('save the file as UTF-8') });
+  rmSync(directory, { recursive: true });
 });
 
 test('a valid configuration can be checked without starting a node', async () => {

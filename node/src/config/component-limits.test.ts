@@ -13,7 +13,7 @@ import { loadConfig } from './load.ts';
 import type { Config } from './options.ts';
 
 const gib = 2 ** 30;
-const roomy: ComponentLimits = {
+const generous: ComponentLimits = {
   rocksCacheBytes: 4 * gib,
   heapBytes: 4 * gib,
   openFiles: Number.POSITIVE_INFINITY,
@@ -36,11 +36,11 @@ test('options within the limits are unchanged and produce no warning', () => {
     '--chunks.blockCacheBytes',
     '8GiB',
   );
-  expect(fitToComponents(config, roomy)).toEqual({ config, warnings: [] });
+  expect(fitToComponents(config, generous)).toEqual({ config, warnings: [] });
 });
 
 test('an oversized cache is reduced, with a warning that gives the new size', () => {
-  const { config, warnings } = fitToComponents(configOf('--redirect.cacheBytes', '8GiB'), roomy);
+  const { config, warnings } = fitToComponents(configOf('--redirect.cacheBytes', '8GiB'), generous);
   expect(config.redirect.cacheBytes).toBe(2 * gib);
   expect(warnings).toEqual([expect.stringMatching(/^redirect.cacheBytes was reduced from 8GiB to 2GiB: /)]);
 });
@@ -52,13 +52,16 @@ test('connection limits reserve files for the store, and are split among redirec
   expect(files.map(apiConnections)).toEqual([32, 128, 768, 12_288]);
   expect(files.map(visitorConnections)).toEqual([96, 384, 2304, 36_864]);
   expect([256, 1024, 4096, 65_536].map(opsConnections)).toEqual([16, 64, 128, 256]);
-  const { config, warnings } = fitToComponents(configOf('--redirect.threads', '2'), { ...roomy, openFiles: 4096 });
+  const { config, warnings } = fitToComponents(configOf('--redirect.threads', '2'), { ...generous, openFiles: 4096 });
   expect(config.redirect.maxConnections).toBe(1152);
   expect(warnings).toEqual([expect.stringContaining('limited to 4096 open files')]);
 });
 
 test('a system whose threads cannot share a port gets one redirect thread', () => {
-  const { config, warnings } = fitToComponents(configOf('--redirect.threads', '4'), { ...roomy, canSharePorts: false });
+  const { config, warnings } = fitToComponents(configOf('--redirect.threads', '4'), {
+    ...generous,
+    canSharePorts: false,
+  });
   expect(config.redirect.threads).toBe(1);
   expect(warnings).toEqual([expect.stringMatching(/^redirect.threads was reduced from 4 to 1: /)]);
 });

@@ -130,15 +130,15 @@ describe('cached links (H-I12)', () => {
       return result?.kind === 'link' ? result.link.url : 'nothing';
     };
     const seen: string[] = [];
-    const see = (when: string): void => void seen.push(`${when}: ${urlInStore()} ${linkVersions.at(place) - first}`);
+    const record = (when: string): void => void seen.push(`${when}: ${urlInStore()} ${linkVersions.at(place) - first}`);
     const storeWrite = kv.write.bind(kv);
     kv.write = (batch, options) => {
       storeWrite(batch, options);
-      if (seen.length === 0 && urlInStore() !== 'https://a.example/0') see('in the store');
+      if (seen.length === 0 && urlInStore() !== 'https://a.example/0') record('in the store');
     };
-    const answered = write(cluster, engine, update('a', 'https://a.example/1')).then(() => see('answered'));
-    engine.barrier(shard, timeoutMs, () => see('view'));
-    await answered;
+    const acknowledged = write(cluster, engine, update('a', 'https://a.example/1')).then(() => record('answered'));
+    engine.barrier(shard, timeoutMs, () => record('view'));
+    await acknowledged;
     expect(seen[0]).toBe('in the store: https://a.example/1 0');
     expect(seen.slice(1).toSorted()).toEqual(['answered: https://a.example/1 1', 'view: https://a.example/1 1']);
   });
@@ -193,16 +193,16 @@ describe('cached links (H-I12)', () => {
   it('are invalidated when a snapshot replaces the slot', async () => {
     const cluster = await formedCluster(3);
     await write(cluster, engineAt(cluster, 0), create('a', 'https://a.example/0'));
-    const away = cluster.engines.findIndex((engine) => engine.host.replicasByShard.get(shard)?.isLeader !== true);
-    const thread = servingThread(cluster, engineAt(cluster, away));
+    const offline = cluster.engines.findIndex((engine) => engine.host.replicasByShard.get(shard)?.isLeader !== true);
+    const thread = servingThread(cluster, engineAt(cluster, offline));
     expect(await thread.resolve('a')).toEqual([found('https://a.example/0')]);
-    const slotBefore = viewOf(engineAt(cluster, away)).slot;
-    cluster.network.cut(engineAt(cluster, away).nodeId);
-    const other = engineAt(cluster, (away + 1) % 3);
+    const slotBefore = viewOf(engineAt(cluster, offline)).slot;
+    cluster.network.cut(engineAt(cluster, offline).nodeId);
+    const other = engineAt(cluster, (offline + 1) % 3);
     await write(cluster, other, update('a', 'https://a.example/1'));
     for (let i = 0; i < 300; i++) await write(cluster, other, create(`s${i}`, 'https://s.example/'));
-    cluster.network.heal(engineAt(cluster, away).nodeId);
+    cluster.network.heal(engineAt(cluster, offline).nodeId);
     expect(await thread.resolve('a')).toEqual([found('https://a.example/1')]);
-    expect(viewOf(engineAt(cluster, away)).slot).not.toBe(slotBefore);
+    expect(viewOf(engineAt(cluster, offline)).slot).not.toBe(slotBefore);
   });
 });

@@ -24,12 +24,12 @@ class TestChunks {
   readonly #chunks = new MemoryChunks();
   #runs: readonly ChunkRun[] = [];
   readonly queries: ColdQuery[] = [];
-  readonly answers: ColdResponse[] = [];
+  readonly responses: ColdResponse[] = [];
 
   async query(query: ColdQuery): Promise<ColdResponse> {
     this.queries.push(query);
-    const next = this.answers.shift();
-    return next ?? { kind: 'found', found: query.needs.map((need) => this.#chunks.answer(this.#runs, need)) };
+    const next = this.responses.shift();
+    return next ?? { kind: 'found', found: query.needs.map((need) => this.#chunks.response(this.#runs, need)) };
   }
 
   /** Seals the active generation and moves it to the cold tier, as nodes with an object store do. */
@@ -89,10 +89,12 @@ it('returns unavailable instead of notFound while chunks are unreachable', async
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);
-  chunks.answers.push({ kind: 'unavailable', message: 'the object store is away' });
-  await expect(read(cluster, engineAt(cluster, 0), 'a')).rejects.toThrow('unavailable: the object store is away');
-  chunks.answers.push({ kind: 'unavailable', message: 'the object store is away' });
-  await expect(write(cluster, engineAt(cluster, 0), create('x', 'https://x/'))).rejects.toThrow('away');
+  chunks.responses.push({ kind: 'unavailable', message: 'the object store is unavailable' });
+  await expect(read(cluster, engineAt(cluster, 0), 'a')).rejects.toThrow(
+    'unavailable: the object store is unavailable',
+  );
+  chunks.responses.push({ kind: 'unavailable', message: 'the object store is unavailable' });
+  await expect(write(cluster, engineAt(cluster, 0), create('x', 'https://x/'))).rejects.toThrow('unavailable');
   expect(await read(cluster, engineAt(cluster, 0), 'a')).toMatchObject({ kind: 'link' });
 });
 
@@ -100,15 +102,15 @@ it('redraws only those codes of a batch that a chunk may contain', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);
-  const asked = chunks.queries.length;
+  const requestCount = chunks.queries.length;
   const free = (isFree: boolean) => ({ kind: 'free', isFree }) as const;
-  chunks.answers.push({ kind: 'found', found: [free(false), free(true), free(false)] });
+  chunks.responses.push({ kind: 'found', found: [free(false), free(true), free(false)] });
   const command = createLinks([undefined, undefined, undefined], { codes: undefined });
   const made = await write(cluster, engineAt(cluster, 1), command);
   const [first, second] = chunks.queries
-    .slice(asked)
+    .slice(requestCount)
     .map(({ needs }) => needs.map((need) => (need.kind === 'free' ? fromUtf8(need.suffix) : '')));
-  expect(chunks.queries).toHaveLength(asked + 2);
+  expect(chunks.queries).toHaveLength(requestCount + 2);
   expect(createdCodes(made)).toEqual(second);
   expect(second?.[1]).toBe(first?.[1]);
   expect([second?.[0], second?.[2]]).not.toContain(first?.[0]);
@@ -121,7 +123,7 @@ it('applies batched writes while chunks are unavailable, except for keys that ne
   await chunks.retire(cluster, 1);
   await write(cluster, engineAt(cluster, 0), kvPut('hot', '1'));
   const shared = (): Command => kvWrites(operation('hot', '2'), operation('cold', '2', 1));
-  chunks.answers.push({ kind: 'unavailable', message: 'the object store is away' });
+  chunks.responses.push({ kind: 'unavailable', message: 'the object store is unavailable' });
   const apart = await write(cluster, engineAt(cluster, 1), shared());
   expect(apart).toMatchObject({ outcomes: [{ verdict: 'done' }, { verdict: 'lookAgain' }] });
   expect(await write(cluster, engineAt(cluster, 1), shared())).toMatchObject({
@@ -140,7 +142,7 @@ it('a hot-only read reports rows as cold, on nodes with and without a replica', 
   await write(cluster, engineAt(cluster, 0), create('cold', 'https://cold/'));
   await chunks.retire(cluster, 1);
   await write(cluster, engineAt(cluster, 0), create('hot', 'https://hot/'));
-  const asked = chunks.queries.length;
+  const requestCount = chunks.queries.length;
   for (const engine of cluster.engines) {
     const { kv: reader, clock, timers, random } = engine.deps;
     const shards = new ShardsClient({ engine, clock, timers, random, reader, coldTier: chunks });
@@ -149,20 +151,20 @@ it('a hot-only read reports rows as cold, on nodes with and without a replica', 
     void shards
       .read(1, operations, { consistency: 'linearizable', timeoutMs: 20_000, isHot: true })
       .then((found) => (results = found));
-    await cluster.until('the answer', () => results !== undefined);
+    await cluster.until('the response', () => results !== undefined);
     expect(results).toMatchObject([{ kind: 'cold' }, { kind: 'link', link: { url: 'https://hot/' } }]);
   }
-  expect(chunks.queries).toHaveLength(asked);
+  expect(chunks.queries).toHaveLength(requestCount);
 });
 
 it('retries a read when the chunk set has changed', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);
-  const asked = chunks.queries.length;
-  chunks.answers.push({ kind: 'stale' }, { kind: 'stale' });
+  const requestCount = chunks.queries.length;
+  chunks.responses.push({ kind: 'stale' }, { kind: 'stale' });
   expect(await read(cluster, engineAt(cluster, 0), 'a')).toMatchObject({ kind: 'link' });
-  expect(chunks.queries.length).toBe(asked + 3);
+  expect(chunks.queries.length).toBe(requestCount + 3);
 });
 
 it('redraws a code that a chunk may contain, and reads the row after eight draws', async () => {
@@ -170,15 +172,15 @@ it('redraws a code that a chunk may contain, and reads the row after eight draws
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);
   const draw: Command = { ...create('', 'https://x/'), code: undefined, generated: true } as Command;
-  const asked = chunks.queries.length;
-  const perhaps: ColdResponse = { kind: 'found', found: [{ kind: 'free', isFree: false }] };
-  chunks.answers.push(perhaps);
+  const requestCount = chunks.queries.length;
+  const uncertain: ColdResponse = { kind: 'found', found: [{ kind: 'free', isFree: false }] };
+  chunks.responses.push(uncertain);
   expect(await write(cluster, engineAt(cluster, 0), draw)).toMatchObject({ kind: 'link' });
-  const needs = chunks.queries.slice(asked).map((query) => query.needs[0]);
+  const needs = chunks.queries.slice(requestCount).map((query) => query.needs[0]);
   expect(needs.map((need) => need?.kind)).toEqual(['free', 'free']);
   expect(needs[0]).not.toEqual(needs[1]);
   const again = { ...draw, dedup: { key: new Uint8Array(16).fill(9), fingerprint: new Uint8Array(8) } } as Command;
-  chunks.answers.push(...Array.from({ length: 8 }, () => perhaps));
+  chunks.responses.push(...Array.from({ length: 8 }, () => uncertain));
   const before = chunks.queries.length;
   expect(await write(cluster, engineAt(cluster, 0), again)).toMatchObject({ kind: 'link' });
   const kinds = chunks.queries.slice(before).map((query) => query.needs[0]?.kind);

@@ -18,7 +18,7 @@ describe('engine', () => {
         statuses.push(status),
       );
     }
-    await cluster.until('the answers', () => statuses.length === 2);
+    await cluster.until('the responses', () => statuses.length === 2);
     expect(statuses).toEqual(['refused', 'refused']);
     expect((await write(cluster, engineAt(cluster, 0), create('a', 'https://a.example/'))).kind).toBe('link');
   });
@@ -58,19 +58,19 @@ describe('engine', () => {
 
   it('catches up a long-unavailable replica by snapshot while the others keep serving', async () => {
     const cluster = await formedCluster(3);
-    const away = cluster.engines.findIndex((engine) => engine.host.replicasByShard.get(1)?.isLeader !== true);
-    cluster.network.cut(engineAt(cluster, away).nodeId);
-    const other = (away + 1) % 3;
+    const offline = cluster.engines.findIndex((engine) => engine.host.replicasByShard.get(1)?.isLeader !== true);
+    cluster.network.cut(engineAt(cluster, offline).nodeId);
+    const other = (offline + 1) % 3;
     for (let i = 0; i < 300; i++) await write(cluster, engineAt(cluster, other), create(`s${i}`, 'https://s.example/'));
     expect(engineAt(cluster, other).host.replicasByShard.get(1)?.log.firstIndex()).toBeGreaterThan(100);
-    cluster.network.heal(engineAt(cluster, away).nodeId);
+    cluster.network.heal(engineAt(cluster, offline).nodeId);
     const applied = (i: number): number => engineAt(cluster, i).host.replicasByShard.get(1)?.machine.appliedIndex ?? 0;
-    await cluster.until('the replica to catch up', () => applied(away) >= applied(other));
-    expect((await read(cluster, engineAt(cluster, away), 's299')).kind).toBe('link');
+    await cluster.until('the replica to catch up', () => applied(offline) >= applied(other));
+    expect((await read(cluster, engineAt(cluster, offline), 's299')).kind).toBe('link');
     const hash = (i: number): string | undefined =>
       engineAt(cluster, i).host.replicasByShard.get(1)?.machine.status().stateHash;
-    await cluster.until('equal state', () => applied(away) === applied(other));
-    expect(hash(away)).toBe(hash(other));
+    await cluster.until('equal state', () => applied(offline) === applied(other));
+    expect(hash(offline)).toBe(hash(other));
   });
 
   it('compacts the log by size, including entries from before a restart', async () => {
@@ -92,9 +92,9 @@ describe('engine', () => {
     const noticeMs = 15_000;
     const cluster = await formedCluster(4, { removalNoticeMs: noticeMs });
     const last = engineAt(cluster, 3);
-    const gone = last.nodeId;
-    engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: gone }, () => {});
-    const isMember = (): boolean => engineAt(cluster, 1).volume.map?.nodes.some(({ id }) => id === gone) === true;
+    const removedId = last.nodeId;
+    engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: removedId }, () => {});
+    const isMember = (): boolean => engineAt(cluster, 1).volume.map?.nodes.some(({ id }) => id === removedId) === true;
     await cluster.until('the beginning', () => !last.health().ready);
     const beganMs = cluster.nowMs;
     await cluster.until('nothing to be left on it', () => last.host.replicasByShard.size === 0, 1000);
@@ -109,14 +109,14 @@ describe('engine', () => {
     await write(cluster, engineAt(cluster, 0), create('before', 'https://b.example/'));
     cluster.start(3);
     await cluster.until('the join', () => engineAt(cluster, 3).health().ready);
-    const gone = engineAt(cluster, 0).nodeId;
+    const removedId = engineAt(cluster, 0).nodeId;
     let accepted = false;
-    engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: gone }, (response) => {
+    engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: removedId }, (response) => {
       accepted = response.type === 'accepted';
     });
     await cluster.until(
       'the drain',
-      () => engineAt(cluster, 1).volume.map?.nodes.every((node) => node.id !== gone) === true,
+      () => engineAt(cluster, 1).volume.map?.nodes.every((node) => node.id !== removedId) === true,
       1000,
     );
     expect(accepted).toBe(true);

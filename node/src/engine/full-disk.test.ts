@@ -16,7 +16,7 @@ beforeEach(async () => {
 });
 
 /** Lets the next heartbeats arrive. */
-async function heard(): Promise<void> {
+async function awaitHeartbeats(): Promise<void> {
   await cluster.run(60);
 }
 
@@ -24,11 +24,11 @@ test.each([0, 1, 2])(
   'while the disk of node %i is nearly full, appends are rejected but links are created',
   async (short) => {
     cluster.shortagesByNode.set(short, 'streams');
-    await heard();
+    await awaitHeartbeats();
     for (const node of [0, 1, 2]) {
-      const refusal = /^overloaded: shard 1 is rejecting stream appends: .*streams\.minFreeBytes.*retry after 10 s/;
-      await expect(proposed(appendStream('log', ['4']), node)).rejects.toThrow(refusal);
-      await expect(proposed(appendStream('new', []), node)).rejects.toThrow(refusal);
+      const rejection = /^overloaded: shard 1 is rejecting stream appends: .*streams\.minFreeBytes.*retry after 10 s/;
+      await expect(proposed(appendStream('log', ['4']), node)).rejects.toThrow(rejection);
+      await expect(proposed(appendStream('new', []), node)).rejects.toThrow(rejection);
       expect(await proposed(create(`new-${node}`, 'https://example.com/'), node)).toMatchObject({ kind: 'link' });
     }
     const keep = { retention: { messages: 5, seconds: undefined, bytes: undefined } };
@@ -37,19 +37,19 @@ test.each([0, 1, 2])(
     expect(await proposed(changeStream('log', 'delete'))).toMatchObject({ verdict: 'done' });
 
     cluster.shortagesByNode.clear();
-    await heard();
+    await awaitHeartbeats();
     expect(await proposed(appendStream('log', ['4']))).toMatchObject({ verdict: 'done', first: 4 });
   },
 );
 
 test('links are rejected only once no quorum has disk space, while deletes and reads continue', async () => {
   cluster.shortagesByNode.set(1, 'rows');
-  await heard();
+  await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
   expect(await proposed(create('new', 'https://example.com/'))).toMatchObject({ kind: 'link' });
 
   cluster.shortagesByNode.set(2, 'rows');
-  await heard();
+  await awaitHeartbeats();
   await expect(proposed(create('newer', 'https://example.com/'))).rejects.toThrow(/^overloaded: .*data\.minFreeBytes/);
   const deletion = { type: 'deleteLink', dedup: dedup(), code: 'new', ifRevision: undefined } as const;
   expect(await proposed(deletion)).toMatchObject({ kind: 'deleted' });
@@ -58,7 +58,7 @@ test('links are rejected only once no quorum has disk space, while deletes and r
 
 test('the disk shortage of a stopped node no longer blocks appends', async () => {
   cluster.shortagesByNode.set(2, 'streams');
-  await heard();
+  await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
   await cluster.stop(2);
   await cluster.run(200);
@@ -67,12 +67,12 @@ test('the disk shortage of a stopped node no longer blocks appends', async () =>
 
 test('links are rejected before the last quorum fills up, long after a full node has stopped', async () => {
   cluster.shortagesByNode.set(2, 'rows');
-  await heard();
+  await awaitHeartbeats();
   await cluster.stop(2);
   await cluster.run(400);
   expect(await proposed(create('new', 'https://example.com/'))).toMatchObject({ kind: 'link' });
   cluster.shortagesByNode.set(1, 'rows');
-  await heard();
+  await awaitHeartbeats();
   for (const node of [0, 1])
     await expect(proposed(create('newer', 'https://example.com/'), node)).rejects.toThrow(/data\.minFreeBytes/);
 
@@ -88,6 +88,6 @@ test('a node that is down for any other reason does not count as having disk spa
   await cluster.run(400);
   expect(await proposed(create('new', 'https://example.com/'))).toMatchObject({ kind: 'link' });
   cluster.shortagesByNode.set(1, 'rows');
-  await heard();
+  await awaitHeartbeats();
   await expect(proposed(create('newer', 'https://example.com/'))).rejects.toThrow(/data\.minFreeBytes/);
 });

@@ -40,8 +40,8 @@ test('every node rejects writes with an explanation while reads continue', async
   await seal(waitingGenerationsMax);
   await written('last', maxHotBytes);
   for (const node of [0, 1, 2]) {
-    const refused = written(`refused-${node}`, 1, node);
-    await expect(refused).rejects.toThrow(
+    const rejected = written(`refused-${node}`, 1, node);
+    await expect(rejected).rejects.toThrow(
       /^overloaded: shard 1 is rejecting writes: 16 generations .*chunks\.maxHotBytes \(7000\).* object store/,
     );
   }
@@ -55,16 +55,16 @@ test('every node rejects writes with an explanation while reads continue', async
 test('rejects stream appends before links, and never rejects commands that free space', async () => {
   await proposed(appendStream('log', ['1', '2']));
   await seal(waitingGenerationsMax);
-  let refusal: unknown;
-  for (let i = 0; refusal === undefined; i++) {
+  let rejection: unknown;
+  for (let i = 0; rejection === undefined; i++) {
     // This write throws if links are rejected before stream appends are.
     await written(`link-${i}`);
-    await proposed(appendStream('log', ['3'])).catch((error: unknown) => (refusal = error));
+    await proposed(appendStream('log', ['3'])).catch((error: unknown) => (rejection = error));
   }
   const message = expect.stringMatching(
     /overloaded: shard 1 is rejecting stream appends: .*chunks\.maxHotBytes \(7000\)/,
   );
-  expect(refusal).toMatchObject({ message });
+  expect(rejection).toMatchObject({ message });
   expect(await written('last', maxHotBytes)).toMatchObject({ kind: 'link' });
   await expect(written('refused')).rejects.toThrow(/^overloaded: /);
   expect(await proposed(changeStream('log', 'trim', { number: 2 }))).toMatchObject({ verdict: 'done' });
@@ -82,7 +82,7 @@ test('lifecycle commands are accepted, and retiring a generation unblocks writes
   expect(await proposed(retire)).toEqual({ kind: 'lifecycle', verdict: 'done' });
   const chunks = new MemoryChunks();
   cluster.coldTier = {
-    query: async ({ needs }) => ({ kind: 'found', found: needs.map((need) => chunks.answer([], need)) }),
+    query: async ({ needs }) => ({ kind: 'found', found: needs.map((need) => chunks.response([], need)) }),
   };
   expect(await written('next')).toMatchObject({ kind: 'link' });
   expect(await proposed(oneMore)).toEqual({ kind: 'lifecycle', verdict: 'done' });

@@ -106,9 +106,9 @@ it('a follower that is always an entry behind the quorum keeps its lease', async
 
 /** Transfers the leadership as an administrator does. */
 async function transferTo(cluster: TestCluster, from: Engine, to: Engine): Promise<void> {
-  const answers: string[] = [];
-  from.admin({ type: 'transferLeadership', shard, toNodeId: to.nodeId }, ({ type }) => answers.push(type));
-  await cluster.until('a new leader', () => answers.length > 0 && to.replicas.leads(shard));
+  const responses: string[] = [];
+  from.admin({ type: 'transferLeadership', shard, toNodeId: to.nodeId }, ({ type }) => responses.push(type));
+  await cluster.until('a new leader', () => responses.length > 0 && to.replicas.leads(shard));
 }
 
 describe('read leases', () => {
@@ -136,10 +136,10 @@ describe('read leases', () => {
     // While one replica has not acknowledged a change, the others have it in their logs and serve neither the old nor
     // the new link.
     cluster.network.cut(other.nodeId);
-    const answer = write(cluster, leader, update('a', next));
+    const response = write(cluster, leader, update('a', next));
     await cluster.run(2);
     expect(visitor?.first()).toBeUndefined();
-    await answer;
+    await response;
     await cluster.until(
       'a lease',
       () => follower.deps.leaseBoard.read(shard) !== undefined && visitor?.first() === next,
@@ -151,15 +151,15 @@ describe('read leases', () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     expect(await tookMs(cluster, async () => write(cluster, leader, create('b', old)))).toBeLessThan(500);
-    let isAnswered = false;
-    const answer = write(cluster, leader, update('a', next)).then(() => (isAnswered = true));
+    let isSettled = false;
+    const response = write(cluster, leader, update('a', next)).then(() => (isSettled = true));
     const startMs = cluster.nowMs;
     while (visitors[2]?.now() === old) {
-      expect(isAnswered).toBe(false);
+      expect(isSettled).toBe(false);
       expect(visitors.slice(0, 2).map(({ now }) => now())).not.toContain(next);
       await cluster.run(1);
     }
-    await answer;
+    await response;
     expect(cluster.nowMs - startMs).toBeLessThanOrEqual(leaseLengthMs + 300);
     expect(await visitors[0]?.follow()).toBe(next);
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', old)))).toBeLessThan(500);
@@ -173,12 +173,12 @@ describe('read leases', () => {
     const parts = [update('a', next), { type: 'kvPut', dedup, key, value, ifRevision: undefined }] as const;
     void write(cluster, leader, { type: 'atomicChange', dedup, parts });
     await cluster.run(2);
-    const answers = [leader, follower].map(async (engine) => {
+    const responses = [leader, follower].map(async (engine) => {
       const result = await readOne(cluster, engine, { type: 'kvGet', key });
       expect(visitors[2]?.now()).not.toBe(old);
       return result;
     });
-    expect(await Promise.all(answers)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
+    expect(await Promise.all(responses)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
   });
 
   it('delay a rejection caused by a pending change, but no write to another key (L-I3)', async () => {
@@ -251,11 +251,11 @@ describe('read leases', () => {
     // A replica that has not acknowledged a change may still have a lease of the old leader.
     await transferTo(cluster, follower, leader);
     cluster.network.cut(other.nodeId);
-    const answer = write(cluster, leader, update('a', old));
+    const response = write(cluster, leader, update('a', old));
     await cluster.run(5);
     expect(visitors[2]?.now()).toBe(next);
     expect(visitors[0]?.now()).toBeUndefined();
-    await answer;
+    await response;
     expect(visitors[2]?.now()).toBeUndefined();
   });
 

@@ -34,13 +34,13 @@ function leaderOf(cluster: TestCluster): Engine {
   return cluster.engines.find((engine) => engine.ring.view() !== undefined) ?? expect.fail('no leader');
 }
 
-async function ask(cluster: TestCluster, request: AdminRequest): Promise<AdminResponse> {
-  let answer: AdminResponse | undefined;
+async function sendAdmin(cluster: TestCluster, request: AdminRequest): Promise<AdminResponse> {
+  let result: AdminResponse | undefined;
   cluster.engines[0]?.admin(request, (response) => {
-    answer = response;
+    result = response;
   });
-  await cluster.until('an answer', () => answer !== undefined);
-  return answer ?? expect.fail('no answer');
+  await cluster.until('a response', () => result !== undefined);
+  return result ?? expect.fail('no response');
 }
 
 async function replace(cluster: TestCluster, i: number, more: Partial<EngineConfig>): Promise<void> {
@@ -93,7 +93,7 @@ describe('the level of a cluster', () => {
       await cluster.run(200);
     };
     await raise(signedTokenLevel - 1);
-    expect(await ask(cluster, { type: 'denyTokens', ids: [], nowMs: 0 })).toMatchObject({ type: 'unavailable' });
+    expect(await sendAdmin(cluster, { type: 'denyTokens', ids: [], nowMs: 0 })).toMatchObject({ type: 'unavailable' });
     expect(keys()).toEqual(Array(3).fill(Array(3).fill(undefined)));
     await raise(signedTokenLevel);
     expect(keys()).toEqual([0, 1, 2].map(() => ['key 0', 'key 1', 'key 2']));
@@ -101,39 +101,39 @@ describe('the level of a cluster', () => {
 
   it('is decided by the operator once there is one', async () => {
     const cluster = await oldCluster(0);
-    expect(await ask(cluster, { type: 'takeOperatorEpoch' })).toMatchObject({ type: 'operatorEpoch' });
+    expect(await sendAdmin(cluster, { type: 'takeOperatorEpoch' })).toMatchObject({ type: 'operatorEpoch' });
     for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 0 });
     await cluster.run(200);
     expect(levelsOf(cluster)).toEqual([1, 1, 1]);
-    expect(await ask(cluster, { type: 'raiseLevel', to: 2 })).toEqual({ type: 'accepted' });
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 2 })).toEqual({ type: 'accepted' });
     await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === 2));
   });
 
   it('is not raised while a node lacks support, and the rejection names that node', async () => {
     const cluster = await oldCluster();
     for (const i of [0, 1]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: soakMs });
-    const answer = await ask(cluster, { type: 'raiseLevel', to: 2 });
-    expect(answer).toEqual({
+    const response = await sendAdmin(cluster, { type: 'raiseLevel', to: 2 });
+    expect(response).toEqual({
       type: 'refused',
       message: 'level 2 requires release 0.2 or later on every node that is not OUT; waiting for: n2 (level 1)',
     });
-    expect(await ask(cluster, { type: 'raiseLevel', to: 3 })).toMatchObject({ type: 'refused' });
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 3 })).toMatchObject({ type: 'refused' });
   });
 
   it('is not raised, with a retryable error, while a node is unresponsive', async () => {
     const cluster = await oldCluster(60_000);
     for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 60_000 });
-    const away = cluster.engines[2]?.nodeId ?? expect.fail('no node');
+    const offline = cluster.engines[2]?.nodeId ?? expect.fail('no node');
     await cluster.stop(2);
-    for (const engine of cluster.engines.slice(0, 2)) engine.onDisconnect(away);
+    for (const engine of cluster.engines.slice(0, 2)) engine.onDisconnect(offline);
     await cluster.run(60);
-    expect(await ask(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
       type: 'unavailable',
       message: 'level 2 requires release 0.2 or later on every node that is not OUT; waiting for: n2 (not responding)',
     });
     await cluster.stop(1);
     await cluster.run(60);
-    expect(await ask(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
+    expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 2 })).toEqual({
       type: 'unavailable',
       message: 'the meta group has no leader at the moment; try again',
     });
@@ -164,7 +164,7 @@ describe('a newly formed cluster', () => {
   /** Starts all nodes with the current release. Returns their levels a few seconds after a raise became possible. */
   async function levelsAfterStart(cluster: TestCluster): Promise<number[]> {
     for (const i of [0, 1, 2]) cluster.start(i, { supportedLevel: newestLevel });
-    await cluster.until('all nodes to be heard', () =>
+    await cluster.until('heartbeats from all nodes', () =>
       cluster.engines.some(({ ring }) => ring.report()?.level?.possible === newestLevel),
     );
     await cluster.run(50);
@@ -204,10 +204,12 @@ describe('an entry that raises the level', () => {
 
   /** Proposes a command to the meta group. Returns an array that collects the responses. */
   function propose(leader: Engine, command: MetaCommand): readonly ForwardStatus[] {
-    const answers: ForwardStatus[] = [];
+    const responses: ForwardStatus[] = [];
     const payload = encodeJson([command]);
-    leader.submit({ kind: 'write', shard: metaShardId, payload, timeoutMs: 20_000 }, (status) => answers.push(status));
-    return answers;
+    leader.submit({ kind: 'write', shard: metaShardId, payload, timeoutMs: 20_000 }, (status) =>
+      responses.push(status),
+    );
+    return responses;
   }
 
   /** Returns the versions of all entries in the log of the meta group, which release 0.1 has to read. */
@@ -234,7 +236,7 @@ describe('an entry that raises the level', () => {
     const raised = propose(leader, raise);
     await cluster.pass(10);
     cluster.network.heal(leader.nodeId);
-    await cluster.until('both answers', () => joined.length > 0 && raised.length > 0);
+    await cluster.until('both responses', () => joined.length > 0 && raised.length > 0);
     expect([joined, raised]).toEqual([['ok'], ['unavailable']]);
     expect(versionsOf(leader)).toEqual(new Set([2]));
   });
@@ -242,7 +244,7 @@ describe('an entry that raises the level', () => {
   it('is not batched with another command', async () => {
     const { cluster, leader, raise } = await leaderOfOldCluster();
     const [joined, raised] = [propose(leader, join), propose(leader, raise)];
-    await cluster.until('both answers', () => joined.length > 0 && raised.length > 0);
+    await cluster.until('both responses', () => joined.length > 0 && raised.length > 0);
     expect([joined, raised]).toEqual([['ok'], ['unavailable']]);
     expect(versionsOf(leader)).toEqual(new Set([2]));
   });
@@ -250,7 +252,7 @@ describe('an entry that raises the level', () => {
   it('is not written for a level that this release does not support', async () => {
     const { cluster, leader, raise } = await leaderOfOldCluster();
     const raised = propose(leader, { ...raise, to: newestLevel + 1 } as MetaCommand);
-    await cluster.until('an answer', () => raised.length > 0);
+    await cluster.until('a response', () => raised.length > 0);
     expect(raised).toEqual(['refused']);
     expect(versionsOf(leader)).toEqual(new Set([2]));
   });

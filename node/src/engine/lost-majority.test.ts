@@ -67,8 +67,8 @@ it('without a quorum, writes and linearizable reads fail fast, and recover when 
   await cluster.run(60);
   for (const engine of [leader, follower]) {
     const client = clientOf(cluster, engine);
-    for (const ask of [() => client.write('b'), client.read]) {
-      const { outcome, message, tookMs } = await settled(cluster, ask());
+    for (const operation of [() => client.write('b'), client.read]) {
+      const { outcome, message, tookMs } = await settled(cluster, operation());
       expect([outcome, message]).toEqual(['unavailable', expect.stringContaining('cannot reach a quorum of shard 1')]);
       expect(tookMs).toBeLessThanOrEqual(100);
     }
@@ -87,8 +87,8 @@ it('requests wait for the election once a quorum is reachable again', async () =
   await cluster.run(100);
   for (const engine of cluster.engines) cluster.network.heal(engine.nodeId);
   await cluster.run(1);
-  const asked = [leader, follower, other].map((engine, i) => clientOf(cluster, engine).write(`after${i}`));
-  const outcomes = await settled(cluster, Promise.all(asked));
+  const writes = [leader, follower, other].map((engine, i) => clientOf(cluster, engine).write(`after${i}`));
+  const outcomes = await settled(cluster, Promise.all(writes));
   expect(outcomes.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok']);
 });
 
@@ -103,12 +103,12 @@ it('requests wait through an election', async () => {
 it('pending requests fail once the quorum is lost, and a proposed write reports a timeout', async () => {
   const { cluster, leader, follower, other } = await threeNodes();
   for (const engine of [follower, other]) cluster.network.cut(engine.nodeId);
-  const asked = [
+  const writes = [
     clientOf(cluster, leader).write('b'),
     clientOf(cluster, follower).write('c'),
     clientOf(cluster, follower).read(),
   ];
-  const outcomes = await settled(cluster, Promise.all(asked));
+  const outcomes = await settled(cluster, Promise.all(writes));
   expect(outcomes.map(({ outcome }) => outcome)).toEqual(['timeout', 'unavailable', 'unavailable']);
   expect(outcomes[0]?.message).toContain('may have succeeded');
   for (const { tookMs } of outcomes) expect(tookMs).toBeLessThanOrEqual(6000);
@@ -142,14 +142,14 @@ it('a node without the shard tries the other replicas when one is partitioned fr
   const { cluster, members, outsider, client } = await outsideClient({ ring });
   expect(await settled(cluster, client.write('a'))).toMatchObject({ outcome: 'ok' });
   // The next request goes first to the node that sent the last response.
-  const answered = outsider.router.leaderOf(shard) ?? '';
-  const others = members.filter(({ nodeId }) => nodeId !== answered);
-  for (const other of others) cluster.network.cutPair(answered, other.nodeId);
+  const knownLeader = outsider.router.leaderOf(shard) ?? '';
+  const others = members.filter(({ nodeId }) => nodeId !== knownLeader);
+  for (const other of others) cluster.network.cutPair(knownLeader, other.nodeId);
   await cluster.run(60);
   expect(others.some(({ replicas }) => replicas.leads(shard))).toBe(true);
   for (let i = 0; i < 10; i++) {
-    const ask = i % 2 === 0 ? client.read() : client.write(`b${i}`);
-    expect(await settled(cluster, ask)).toMatchObject({ outcome: 'ok' });
+    const operation = i % 2 === 0 ? client.read() : client.write(`b${i}`);
+    expect(await settled(cluster, operation)).toMatchObject({ outcome: 'ok' });
   }
   // Once the other two are partitioned as well, no replica has a quorum.
   cluster.network.cutPair(others[0]?.nodeId ?? '', others[1]?.nodeId ?? '');

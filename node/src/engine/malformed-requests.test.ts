@@ -48,21 +48,23 @@ it('rejects malformed requests from other nodes and keeps serving', async () => 
   const cluster = await formedCluster(1);
   const engine = engineAt(cluster, 0);
   for (const [what, kind, shard, payload] of requests) {
-    const answers: string[] = [];
+    const responses: string[] = [];
     engine.router.route({ kind, shard, payload, timeoutMs: 5_000, hops: 0 }, (status, message) =>
-      answers.push(status === 'refused' ? status : `${status}: ${fromUtf8(message)}`),
+      responses.push(status === 'refused' ? status : `${status}: ${fromUtf8(message)}`),
     );
-    await cluster.until(what, () => answers.length > 0);
-    expect(answers, what).toEqual(['refused']);
+    await cluster.until(what, () => responses.length > 0);
+    expect(responses, what).toEqual(['refused']);
   }
   // A read that may reveal an unreleased change is inspected a second time, which must also tolerate malformed input.
   const leases = engine.replicas.byShard.get(1)?.leases;
   Object.defineProperty(leases, 'isWaiting', { get: () => true });
-  const answers: string[] = [];
+  const responses: string[] = [];
   const payload = Uint8Array.of(0, 1, 1, 9);
-  engine.router.route({ kind: 'read', shard: 1, payload, timeoutMs: 5_000, hops: 0 }, (status) => answers.push(status));
-  await cluster.until('an answer', () => answers.length > 0);
-  expect(answers).toEqual(['refused']);
+  engine.router.route({ kind: 'read', shard: 1, payload, timeoutMs: 5_000, hops: 0 }, (status) =>
+    responses.push(status),
+  );
+  await cluster.until('a response', () => responses.length > 0);
+  expect(responses).toEqual(['refused']);
   await expect(write(cluster, engine, create('abc', 'https://a.b/'))).resolves.toMatchObject({ kind: 'link' });
   expect(cluster.fatal).toEqual([]);
 });
@@ -96,8 +98,8 @@ it('makes no promise to a formation that it could not start', async () => {
     ],
   });
   const founders = [nodeInfo(engine.nodeId)];
-  const answer = await engine.onCall(encodeJson({ kind: 'promise', record: { ...record, founders } }));
-  expect(decodeJson(answer)).toMatchObject({ kind: 'refused' });
+  const response = await engine.onCall(encodeJson({ kind: 'promise', record: { ...record, founders } }));
+  expect(decodeJson(response)).toMatchObject({ kind: 'refused' });
   expect(engine.volume.promise).toBeUndefined();
   await engine.onCall(encodeJson({ kind: 'promise', record: { ...record, founders, initialShards: 1 } }));
   expect(engine.volume.promise).toMatchObject({ initialShards: 1 });

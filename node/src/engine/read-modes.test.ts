@@ -30,11 +30,11 @@ function apiAt(cluster: TestCluster, engine: Engine, whileReading: () => void = 
       return kv.get(...where);
     },
   });
-  let asked = 0;
+  let requestCount = 0;
   const barrier = engine.barrier.bind(engine);
-  engine.barrier = (...question) => {
-    asked++;
-    barrier(...question);
+  engine.barrier = (...args) => {
+    requestCount++;
+    barrier(...args);
   };
   const shards = new ShardsClient({
     engine,
@@ -49,11 +49,11 @@ function apiAt(cluster: TestCluster, engine: Engine, whileReading: () => void = 
   const read = async (consistency: Consistency, operation: ReadOp = { type: 'link', code: 'a' }) => {
     let ageMs: number | undefined;
     let result: ReadResult | undefined;
-    const before = asked;
+    const before = requestCount;
     const options = { consistency, timeoutMs: 10_000, onAge: (oneMs: number) => void (ageMs = oneMs) };
     void shards.read(shard, [operation], options).then(([one]) => (result = one));
-    await cluster.until('an answer', () => result !== undefined);
-    return { result, ageMs, hasAsked: asked > before };
+    await cluster.until('a response', () => result !== undefined);
+    return { result, ageMs, hasAsked: requestCount > before };
   };
   return { read };
 }
@@ -111,13 +111,13 @@ it('lease: a change or a lease withdrawal during the read forces a barrier', asy
   const { linkVersions, leaseBoard } = follower.deps;
   const place = linkVersions.bucketOf(shard, 'a');
   let isChanging = false;
-  const noting = apiAt(cluster, follower, () => {
+  const recording = apiAt(cluster, follower, () => {
     if (!isChanging) linkVersions.changing(place);
     isChanging = true;
   });
-  expect(await noting.read('lease')).toMatchObject({ hasAsked: true });
+  expect(await recording.read('lease')).toMatchObject({ hasAsked: true });
   linkVersions.changed(place);
-  expect(await noting.read('lease')).toMatchObject({ hasAsked: false });
+  expect(await recording.read('lease')).toMatchObject({ hasAsked: false });
   const ending = apiAt(cluster, follower, () => leaseBoard.withdraw(shard));
   expect(await ending.read('lease')).toMatchObject({ hasAsked: true });
 });

@@ -18,7 +18,7 @@ describe('the loss of a node', () => {
       const victim = round === 0 ? fleet.leader : fleet.other;
       await fleet.kill(victim);
       await cluster.until('OUT', () => fleet.view !== undefined && fleet.node(victim)?.isOut === true, outTicks);
-      await cluster.until('repair', () => fleet.isWhole(3), 400);
+      await cluster.until('repair', () => fleet.isFullyReplicated(3), 400);
       expect(fleet.map.nodes).toHaveLength(5);
       for (const engine of fleet.living)
         for (let i = 0; i <= round; i++) expect((await read(cluster, engine, `0kept${i}`)).kind).toBe('link');
@@ -48,7 +48,7 @@ describe('the loss of a node', () => {
     const before = victim.host.replicasByShard.get(1)?.key.replicaId ?? 0;
     const index = fleet.index(victim);
     await fleet.kill(victim);
-    await cluster.until('repair', () => fleet.node(victim)?.isOut === true && fleet.isWhole(3), 600);
+    await cluster.until('repair', () => fleet.node(victim)?.isOut === true && fleet.isFullyReplicated(3), 600);
     await write(cluster, fleet.leader, create('meanwhile', 'https://a.example/'));
     const again = cluster.start(index);
     expect(again.nodeId).toBe(victim.nodeId);
@@ -84,7 +84,7 @@ describe('the loss of a node', () => {
     await fleet.kill(victim);
     await cluster.until('OUT', () => fleet.node(victim)?.isOut === true, outTicks);
     const fresh = cluster.start(3);
-    await cluster.until('repair', () => fresh.volume.map !== undefined && fleet.isWhole(3), 600);
+    await cluster.until('repair', () => fresh.volume.map !== undefined && fleet.isFullyReplicated(3), 600);
     expect(fresh.host.replicasByShard.has(metaShardId)).toBe(true);
   });
 });
@@ -124,10 +124,10 @@ describe('the brake', () => {
       [fleet.map.meta, ...fleet.map.shards.map(({ replicas }) => replicas)].every(
         (replicas) => new Set(replicas.map(({ nodeId }) => machineOf(nodeId))).size === 3,
       );
-    await cluster.until('one voter on each machine', () => isSpread() && fleet.isWhole(3), 2000);
+    await cluster.until('one voter on each machine', () => isSpread() && fleet.isFullyReplicated(3), 2000);
 
     for (const engine of fleet.living.filter(({ nodeId }) => machineOf(nodeId) === lost)) await fleet.kill(engine);
-    await cluster.until('repair', () => fleet.isWhole(3), 1000);
+    await cluster.until('repair', () => fleet.isFullyReplicated(3), 1000);
     for (const engine of fleet.living) expect((await read(cluster, engine, '0kept')).kind).toBe('link');
   });
 
@@ -169,11 +169,11 @@ describe('an operator', () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.other;
-    const order = { type: 'hold', nodeId: victim.nodeId, durationMs: 30_000 } as const;
+    const command = { type: 'hold', nodeId: victim.nodeId, durationMs: 30_000 } as const;
     const taken = await fleet.propose({ type: 'takeOperatorEpoch' });
     expect(taken).toMatchObject({ ok: true, operatorEpoch: 1 });
-    expect((await fleet.propose({ type: 'order', operatorEpoch: 0, order })).ok).toBe(false);
-    expect((await fleet.propose({ type: 'order', operatorEpoch: 1, order })).ok).toBe(true);
+    expect((await fleet.propose({ type: 'order', operatorEpoch: 0, order: command })).ok).toBe(false);
+    expect((await fleet.propose({ type: 'order', operatorEpoch: 1, order: command })).ok).toBe(true);
     await fleet.kill(victim);
     await cluster.run(200);
     expect(fleet.stateOf(victim)).toBe('DOWN');
@@ -196,11 +196,11 @@ describe('a node that restarts with a different weight or zone', () => {
 });
 
 describe('any node', () => {
-  async function ask(fleet: RingFleet, through: Engine, request: AdminRequest): Promise<AdminResponse> {
+  async function sendAdmin(fleet: RingFleet, through: Engine, request: AdminRequest): Promise<AdminResponse> {
     let response: AdminResponse | undefined;
-    through.admin(request, (answer) => (response = answer));
-    await fleet.cluster.until('an answer', () => response !== undefined);
-    return response ?? expect.fail('no answer');
+    through.admin(request, (result) => (response = result));
+    await fleet.cluster.until('a response', () => response !== undefined);
+    return response ?? expect.fail('no response');
   }
 
   it('forwards ring reports and admin commands to the meta group leader', async () => {
@@ -214,46 +214,48 @@ describe('any node', () => {
       chunkBytes: 600,
       diskFreeBytes: 1,
       chunkProblem: 'the disk is full',
-      objectStoreProblem: 'the store is away',
+      objectStoreProblem: 'the store is unavailable',
     });
     await cluster.run(20);
-    const asked = await ask(fleet, through, { type: 'ring' });
-    if (asked.type !== 'ring') expect.fail(asked.type);
-    expect(asked.report).toMatchObject({
+    const response = await sendAdmin(fleet, through, { type: 'ring' });
+    if (response.type !== 'ring') expect.fail(response.type);
+    expect(response.report).toMatchObject({
       epoch: 1,
       operatorEpoch: 0,
       chunks: { total: 9 },
       leaderNodeId: fleet.leader.nodeId,
     });
-    expect(asked.report.brake).toBeUndefined();
-    expect(asked.report.nodes.map(({ state }) => state)).toEqual(['ALIVE', 'ALIVE', 'ALIVE', 'ALIVE']);
-    const reported = asked.report.nodes.find(({ id }) => id === victim.nodeId);
+    expect(response.report.brake).toBeUndefined();
+    expect(response.report.nodes.map(({ state }) => state)).toEqual(['ALIVE', 'ALIVE', 'ALIVE', 'ALIVE']);
+    const reported = response.report.nodes.find(({ id }) => id === victim.nodeId);
     expect(reported).toMatchObject({
       chunksHeld: 6,
       chunkBytes: 600,
       diskFreeBytes: 1,
       chunkProblem: 'the disk is full',
-      storeProblem: 'the store is away',
+      storeProblem: 'the store is unavailable',
     });
 
-    expect(await ask(fleet, through, { type: 'takeOperatorEpoch' })).toEqual({
+    expect(await sendAdmin(fleet, through, { type: 'takeOperatorEpoch' })).toEqual({
       type: 'operatorEpoch',
       operatorEpoch: 1,
     });
     const markOut: AdminRequest = { type: 'order', operatorEpoch: 1, order: { type: 'hasten', nodeId: victim.nodeId } };
-    expect(await ask(fleet, through, markOut)).toEqual({
+    expect(await sendAdmin(fleet, through, markOut)).toEqual({
       type: 'refused',
       message: `node ${victim.nodeId} is ALIVE; stop it first, or remove it`,
     });
     const hold = { type: 'hold', nodeId: victim.nodeId, durationMs: 60_000 } as const;
-    expect(await ask(fleet, through, { type: 'order', operatorEpoch: 0, order: hold })).toMatchObject({
+    expect(await sendAdmin(fleet, through, { type: 'order', operatorEpoch: 0, order: hold })).toMatchObject({
       type: 'refused',
     });
-    expect(await ask(fleet, through, { type: 'order', operatorEpoch: 1, order: hold })).toEqual({ type: 'accepted' });
+    expect(await sendAdmin(fleet, through, { type: 'order', operatorEpoch: 1, order: hold })).toEqual({
+      type: 'accepted',
+    });
     await fleet.kill(victim);
     await cluster.until('SUSPECT', () => fleet.stateOf(victim) === 'SUSPECT');
-    expect(await ask(fleet, through, markOut)).toEqual({ type: 'accepted' });
-    const after = await ask(fleet, through, { type: 'ring' });
+    expect(await sendAdmin(fleet, through, markOut)).toEqual({ type: 'accepted' });
+    const after = await sendAdmin(fleet, through, { type: 'ring' });
     if (after.type !== 'ring') expect.fail(after.type);
     expect(after.report.nodes.find(({ id }) => id === victim.nodeId)?.state).toBe('OUT');
     expect(after.report.events.map(({ kind }) => kind)).toEqual(['formed', 'operatorEpoch', 'held', 'nodeOut']);
@@ -262,18 +264,18 @@ describe('any node', () => {
   });
 });
 
-describe('a sick node', () => {
+describe('an unhealthy node', () => {
   it('is DOWN although it is connected and its messages arrive', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
-    const sick = fleet.other;
-    const disk = vi.spyOn(sick.host.disk, 'isFresh').mockReturnValue(false);
-    await cluster.until('DOWN', () => fleet.stateOf(sick) === 'DOWN', outTicks);
-    expect(fleet.leader.deps.peers.isConnected(sick.nodeId)).toBe(true);
-    expect(sick.member.heartbeats.problem).toBe('waiting for the disk');
-    await cluster.until('OUT', () => fleet.node(sick)?.isOut === true, outTicks);
+    const unhealthy = fleet.other;
+    const disk = vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
+    await cluster.until('DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
+    expect(fleet.leader.deps.peers.isConnected(unhealthy.nodeId)).toBe(true);
+    expect(unhealthy.member.heartbeats.problem).toBe('waiting for the disk');
+    await cluster.until('OUT', () => fleet.node(unhealthy)?.isOut === true, outTicks);
     disk.mockRestore();
-    await cluster.until('it is back', () => fleet.node(sick)?.isOut === false, outTicks);
+    await cluster.until('it is back', () => fleet.node(unhealthy)?.isOut === false, outTicks);
   });
 
   it('is avoided by nodes without a replica, which can choose any replica', async () => {
@@ -281,48 +283,52 @@ describe('a sick node', () => {
     const { cluster } = fleet;
     const idle = fleet.living.find((engine) => !engine.host.replicasByShard.has(1)) ?? fleet.other;
     const follows = (e: Engine): boolean => e.host.replicasByShard.get(1)?.isLeader === false;
-    const sick = fleet.living.find((e) => e !== fleet.leader && follows(e)) ?? fleet.other;
+    const unhealthy = fleet.living.find((e) => e !== fleet.leader && follows(e)) ?? fleet.other;
     await write(cluster, idle, create('seen', 'https://seen.example/'));
-    const disk = vi.spyOn(sick.host.disk, 'isFresh').mockReturnValue(false);
-    await cluster.until('all nodes to know', () => idle.ring.isSilent(sick.nodeId), outTicks);
-    const asked = vi.spyOn(sick.router, 'route');
+    const disk = vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
+    await cluster.until('all nodes to know', () => idle.ring.isSilent(unhealthy.nodeId), outTicks);
+    const response = vi.spyOn(unhealthy.router, 'route');
     for (let i = 0; i < 20; i++) {
       // Requests go to the node that responded last, until it becomes unreachable.
-      const away = vi.spyOn(idle.deps.peers, 'isConnected').mockReturnValue(false);
+      const disconnected = vi.spyOn(idle.deps.peers, 'isConnected').mockReturnValue(false);
       await expect(read(cluster, idle, 'seen')).rejects.toThrow('unavailable');
-      away.mockRestore();
+      disconnected.mockRestore();
       expect((await read(cluster, idle, 'seen')).kind).toBe('link');
     }
-    const reads = asked.mock.calls.filter(([{ kind, from }]) => kind === 'read' && from === idle.nodeId);
+    const reads = response.mock.calls.filter(([{ kind, from }]) => kind === 'read' && from === idle.nodeId);
     expect(reads).toEqual([]);
     disk.mockRestore();
-    await cluster.until('all nodes to know', () => !idle.ring.isSilent(sick.nodeId), outTicks);
+    await cluster.until('all nodes to know', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
   });
 
   it('fails chunk copy requests to it immediately', async () => {
     const fleet = await RingFleet.of(3);
-    const { leader, other: sick } = fleet;
-    vi.spyOn(sick.host.disk, 'isFresh').mockReturnValue(false);
-    await fleet.cluster.until('all nodes to know', () => leader.ring.isSilent(sick.nodeId), outTicks);
+    const { leader, other: unhealthy } = fleet;
+    vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
+    await fleet.cluster.until('all nodes to know', () => leader.ring.isSilent(unhealthy.nodeId), outTicks);
     const statuses: string[] = [];
     const payload = encodeChunkCopyRange({ name: 'one', offset: 0, length: 1 });
-    leader.sendToNode(sick.nodeId, { kind: 'copy', payload, timeoutMs: 1500 }, (status) => void statuses.push(status));
+    leader.sendToNode(
+      unhealthy.nodeId,
+      { kind: 'copy', payload, timeoutMs: 1500 },
+      (status) => void statuses.push(status),
+    );
     expect(statuses).toEqual(['unavailable']);
   });
 
   it('loses its leaderships soon after it is DOWN', async () => {
     const fleet = await RingFleet.of(5, { initialShards: 5 });
     const { cluster } = fleet;
-    const sick = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.size > 0) ?? fleet.other;
-    const shard = [...sick.host.replicasByShard.values()].find((replica) => !replica.isMeta);
+    const unhealthy = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.size > 0) ?? fleet.other;
+    const shard = [...unhealthy.host.replicasByShard.values()].find((replica) => !replica.isMeta);
     const leaderOf = () => fleet.living.find((e) => e.host.replicasByShard.get(shard?.shard ?? 1)?.isLeader);
     leaderOf()
       ?.host.replicasByShard.get(shard?.shard ?? 1)
       ?.raw.transferLeader(shard?.key.replicaId ?? 0);
-    vi.spyOn(sick.host.disk, 'isFresh').mockReturnValue(false);
-    await cluster.until('DOWN', () => fleet.stateOf(sick) === 'DOWN', outTicks);
-    const leads = (): boolean => [...sick.host.replicasByShard.values()].some((replica) => replica.isLeader);
+    vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
+    await cluster.until('DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
+    const leads = (): boolean => [...unhealthy.host.replicasByShard.values()].some((replica) => replica.isLeader);
     await cluster.until('it leads nothing', () => !leads(), outTicks);
-    expect(fleet.node(sick)?.isOut).toBe(false);
+    expect(fleet.node(unhealthy)?.isOut).toBe(false);
   });
 });

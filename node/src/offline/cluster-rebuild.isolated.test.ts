@@ -12,21 +12,21 @@ import { rebuildClusterAt } from './cluster-rebuild.ts';
 vi.mock('../threads/shared/open-retrying-store.ts');
 vi.mock('../adapters/system/data-dir.ts', () => ({
   prepareDataDir: () => {
-    throw new Error('the rebuild has come to its volumes');
+    throw new Error('the rebuild reached the volume step');
   },
 }));
 
 it.each([
-  { refused: 'list', message: 'refused by the test', marks: 0 },
-  { refused: 'put', message: 'refused by the test', marks: 0 },
-  { refused: undefined, message: 'has come to its volumes', marks: 1 },
-] as const)('a rebuild marks the old cluster only when the new store works; refused: $refused', async (test) => {
+  { failing: 'list', message: 'injected failure', marks: 0 },
+  { failing: 'put', message: 'injected failure', marks: 0 },
+  { failing: undefined, message: 'reached the volume step', marks: 1 },
+] as const)('a rebuild marks the old cluster only when the new store works; failing call: $failing', async (test) => {
   const old = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(old, 'a');
   const from = rebuildContext(old.bucket, old.cluster.nowMs).from.objects;
   const to = rebuildContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
-  if (test.refused !== undefined)
-    vi.spyOn(to, test.refused).mockRejectedValue(new ObjectStoreError('unavailable', 'refused by the test'));
+  if (test.failing !== undefined)
+    vi.spyOn(to, test.failing).mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
   vi.mocked(openRetryingStore).mockImplementation(async ({ url }) => (url === 's3://old' ? from : to));
   const self = ['--node.name=a', '--data.dir=/data', '--cluster.initialNodes=a=127.0.0.1:8083'];
   const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });

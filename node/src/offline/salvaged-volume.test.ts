@@ -22,9 +22,9 @@ import { clusterOfVolume } from './unused-volume.ts';
 const clusterId = '96d2f0a4-5a92-4c1e-9d3b-0123456789ab';
 
 it('sets a survivor’s data aside only once the salvage is complete', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-salvaged-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const data = join(folder, 'data');
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-salvaged-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const data = join(directory, 'data');
   const paths = prepareDataDir(data);
   const kv = await RocksKvEngine.open({ path: paths.store });
   const batch = kv.batch();
@@ -33,7 +33,7 @@ it('sets a survivor’s data aside only once the salvage is complete', async () 
   kv.write(batch, { sync: false });
   await kv.close();
   writeNodeIdFile(paths, 'a');
-  const url = pathToFileURL(join(folder, 'objects')).href;
+  const url = pathToFileURL(join(directory, 'objects')).href;
   const from = { url, endpoint: '', region: '', pathStyle: 'auto', credentialsFile: '' } as const;
   const store = { objects: await openObjectStore(from), codec: zlibChunkCodec, clusterId, yieldThread: async () => {} };
 

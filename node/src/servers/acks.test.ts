@@ -6,7 +6,7 @@ import { KvService, MutateRequestSchema, PutRequestSchema } from '@shortlink/pro
 import { AppendRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { FakeShards } from '../services/testing/fake-shards.ts';
-import { hear, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
+import { collectResponses, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
 import { serveStreams } from './live/streams/testing/stream-server.ts';
 import { apiToken, startApi } from './testing/api-fixture.ts';
 
@@ -33,8 +33,8 @@ describe('the HTTP API', () => {
   async function start() {
     const api = await startApi();
     onTestFinished(async () => api.server.close());
-    await api.ask('POST', '/api/v1/links', { body: { code: 'old', url: 'https://example.com/' } });
-    await api.ask('POST', '/api/v1/changes', {
+    await api.request('POST', '/api/v1/links', { body: { code: 'old', url: 'https://example.com/' } });
+    await api.request('POST', '/api/v1/changes', {
       body: [{ appendStream: { stream: 'log', create: true, messages: [1, 2] } }],
     });
     withReplicaDown(api.shards);
@@ -54,9 +54,9 @@ describe('the HTTP API', () => {
     ['DELETE', '/api/v1/streams/log/messages/1', undefined],
     ['DELETE', '/api/v1/streams/log', undefined],
   ])('%s %s waits for the replicas, also when it is retried', async (method, path, body) => {
-    const { ask, shards } = await start();
+    const { request, shards } = await start();
     const send = async (ack: string) =>
-      ask(method, path, { body, headers: { 'x-shortlink-ack': ack, 'idempotency-key': 'once' } });
+      request(method, path, { body, headers: { 'x-shortlink-ack': ack, 'idempotency-key': 'once' } });
     for (const ack of ['all', '3']) {
       const late = await send(ack);
       expect(late.status).toBe(503);
@@ -69,14 +69,17 @@ describe('the HTTP API', () => {
   });
 
   test.each(['4', '0', 'none', 'majority', ''])('rejects the level "%s" before it writes', async (ack) => {
-    const { ask } = await start();
-    const response = await ask('PUT', '/api/v1/keys/k', { body: { value: 'v' }, headers: { 'x-shortlink-ack': ack } });
+    const { request } = await start();
+    const response = await request('PUT', '/api/v1/keys/k', {
+      body: { value: 'v' },
+      headers: { 'x-shortlink-ack': ack },
+    });
     expect(response).toMatchObject({ status: 422, body: { field: 'X-Shortlink-Ack' } });
-    expect((await ask('GET', '/api/v1/keys/k')).status).toBe(404);
+    expect((await request('GET', '/api/v1/keys/k')).status).toBe(404);
   });
 
   test('names the number of replicas if a shard has fewer than the policy allows', async () => {
-    const { ask, shards } = await start();
+    const { request, shards } = await start();
     const map = shards.map();
     const limitReplicas = (...counts: number[]) =>
       vi.spyOn(shards, 'map').mockReturnValue(
@@ -85,13 +88,14 @@ describe('the HTTP API', () => {
           shards: map.shards.map((one, i) => ({ ...one, replicas: one.replicas.slice(0, counts[i]) })),
         },
       );
-    const put = async () => ask('PUT', '/api/v1/keys/z', { body: { value: 'v' }, headers: { 'x-shortlink-ack': '3' } });
+    const put = async () =>
+      request('PUT', '/api/v1/keys/z', { body: { value: 'v' }, headers: { 'x-shortlink-ack': '3' } });
     limitReplicas(2, 2);
     expect((await put()).body).toMatchObject({
       retryable: false,
       detail: expect.stringContaining('more than 2 replicas') as string,
     });
-    expect((await ask('GET', '/api/v1/keys/z')).status).toBe(404);
+    expect((await request('GET', '/api/v1/keys/z')).status).toBe(404);
     limitReplicas(3, 2);
     expect((await put()).body).toMatchObject({
       committed: true,
@@ -100,9 +104,9 @@ describe('the HTTP API', () => {
   });
 
   test('waits only for the shard that was written', async () => {
-    const { ask, shards } = await start();
+    const { request, shards } = await start();
     shards.calls.length = 0;
-    await ask('PUT', '/api/v1/keys/z', { body: { value: 'v' }, headers: { 'x-shortlink-ack': '2' } });
+    await request('PUT', '/api/v1/keys/z', { body: { value: 'v' }, headers: { 'x-shortlink-ack': '2' } });
     expect(new Set(shards.calls.map(({ shard }) => shard))).toEqual(new Set([2]));
   });
 });
@@ -133,7 +137,7 @@ describe('gRPC', () => {
   ])('applies the level %s to each request of a stream', async (ack, outcome) => {
     const { kvClient, options } = await start(ack);
     const call = kvClient.mutate(options);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     call.end(create(MutateRequestSchema, { requestId: 1n, mutation: { case: 'put', value: put } }));
     await ended;
     expect(replies).toMatchObject([{ outcome }]);
@@ -161,29 +165,29 @@ describe('the live listener', () => {
 
   test.each([10, 3 * 1024 * 1024])('waits for all replicas of a message of %i bytes', async (bytes) => {
     await using live = await serveStreams();
-    await live.ask('PUT', 'log', append('quorum', ''));
+    await live.request('PUT', 'log', append('quorum', ''));
     withReplicaDown(live.shards);
-    const response = await live.ask('POST', 'log', append('all', 'a'.repeat(bytes)));
+    const response = await live.request('POST', 'log', append('all', 'a'.repeat(bytes)));
     expect(await response.json()).toMatchObject({ status: 503, committed: true });
   });
 
   test('responds to none before the commit, and rejects appends when the queue is full', async () => {
     await using live = await serveStreams();
-    await live.ask('PUT', 'log', append('quorum', ''));
+    await live.request('PUT', 'log', append('quorum', ''));
     const { promise, resolve } = Promise.withResolvers<void>();
     live.shards.gate = promise;
     const statuses = [];
     for (let i = 0; i < 17; i++)
-      statuses.push((await live.ask('POST', 'log', append('none', 'a'.repeat(1_000_000)))).status);
+      statuses.push((await live.request('POST', 'log', append('none', 'a'.repeat(1_000_000)))).status);
     expect(statuses).toEqual([...Array.from({ length: 16 }, () => 202), 503]);
     resolve();
     await expect.poll(async () => (await live.streams.head('log', reading))?.next).toBe(17);
-    expect((await live.ask('POST', 'log', append('none'))).status).toBe(202);
+    expect((await live.request('POST', 'log', append('none'))).status).toBe(202);
   });
 
   test('counts an unacknowledged append that is rejected later', async () => {
     await using live = await serveStreams();
-    expect((await live.ask('POST', 'missing', append('none'))).status).toBe(202);
+    expect((await live.request('POST', 'missing', append('none'))).status).toBe(202);
     await expect.poll(() => live.lostAppends).toMatchObject([{ kind: 'notFound' }]);
   });
 });

@@ -13,7 +13,7 @@ import { SystemRandom } from '../adapters/system/system-random.ts';
 import { ApiKeys } from '../services/access/api-keys.ts';
 import { graceMs } from '../services/access/record-cache.ts';
 import { fakeDependencies } from '../services/testing/fake-shards.ts';
-import { hear, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
+import { collectResponses, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
 import { startLive } from './live/testing/live-fixture.ts';
 
 const url = 'https://example.com/';
@@ -54,7 +54,7 @@ test('unary gRPC calls confine a member to its own links', async () => {
 test('pipelined gRPC calls confine a member to its own links', async () => {
   const { links, asMember } = await startWithMember();
   const [reads, writes] = [links.read(asMember), links.mutate(asMember)];
-  const [read, written] = [hear(reads), hear(writes)];
+  const [read, written] = [collectResponses(reads), collectResponses(writes)];
   reads.end(create(ReadRequestSchema, { read: { case: 'get', value: { code: 'bob' } } }));
   writes.write(create(MutateRequestSchema, { requestId: 1n, mutation: { case: 'delete', value: { code: 'bob' } } }));
   writes.end(create(MutateRequestSchema, { requestId: 2n, mutation: { case: 'create', value: { link: { url } } } }));
@@ -69,7 +69,7 @@ test('pipelined gRPC calls confine a member to its own links', async () => {
 test('a token without a scope may use gRPC reflection', async () => {
   const { grpc, asMember } = await startWithMember();
   const call = serviceClient(ServerReflection, grpc.client).serverReflectionInfo(asMember);
-  const { replies, ended } = hear(call);
+  const { replies, ended } = collectResponses(call);
   call.end(create(ServerReflectionRequestSchema, { messageRequest: { case: 'listServices', value: '' } }));
   expect([await ended, replies.length]).toEqual([undefined, 1]);
 });
@@ -81,7 +81,7 @@ test.each([
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const { grpc, key, asMember } = await startWithMember();
   const call = serviceClient(WatchService, grpc.client).watch(asMember);
-  const { ended } = hear(call);
+  const { ended } = collectResponses(call);
   call.write(create(WatchRequestSchema, { watchId: 1n, request: { case: 'add', value: { creators: ['ann'] } } }));
   await new Promise((resolve) => call.once('data', resolve));
   if (code === status.UNAUTHENTICATED)
@@ -100,7 +100,7 @@ test.each([
   const live = await startLive();
   onTestFinished(async () => live.server.close());
   const { token } = await live.apiKeys.create(member, options);
-  const response = await live.ask(`${query}&access_token=${token}`, { headers: { authorization: 'Basic YTpi' } });
+  const response = await live.request(`${query}&access_token=${token}`, { headers: { authorization: 'Basic YTpi' } });
   await response.body?.cancel();
   expect(response.status).toBe(expected);
 });

@@ -17,33 +17,34 @@ describe('caches over HTTP', () => {
   async function start() {
     const api = await startApi({ authenticator });
     onTestFinished(async () => api.server.close());
-    await api.ask('PUT', path, { token: adminToken, body: { database: 0 } });
+    await api.request('PUT', path, { token: adminToken, body: { database: 0 } });
     return api;
   }
 
   it('stores, increments, scans and deletes values', async () => {
-    const { ask } = await start();
-    await ask('PUT', `${path}/keys/é/1`, { body: { valueBase64: '/w==', ttlMs: 500 } });
-    expect((await ask('PUT', `${path}/keys/é/1`, { body: { value: '', ifAbsent: true } })).body).toEqual({
+    const { request } = await start();
+    await request('PUT', `${path}/keys/é/1`, { body: { valueBase64: '/w==', ttlMs: 500 } });
+    expect((await request('PUT', `${path}/keys/é/1`, { body: { value: '', ifAbsent: true } })).body).toEqual({
       stored: false,
     });
-    for (const key of ['a', 'é/2', 'é/2']) await ask('POST', `${path}:increment`, { body: { key, by: 2, ttlMs: 900 } });
-    const first = (await ask('GET', `${path}/keys?prefix=é&limit=1`)).body as { readonly cursor: string };
+    for (const key of ['a', 'é/2', 'é/2'])
+      await request('POST', `${path}:increment`, { body: { key, by: 2, ttlMs: 900 } });
+    const first = (await request('GET', `${path}/keys?prefix=é&limit=1`)).body as { readonly cursor: string };
     expect(first).toMatchObject({ entries: [{ key: 'é/1', valueBase64: '/w==', ttlMs: 500 }] });
-    expect((await ask('GET', `${path}/keys?prefix=é&cursor=${first.cursor}`)).body).toEqual({
+    expect((await request('GET', `${path}/keys?prefix=é&cursor=${first.cursor}`)).body).toEqual({
       entries: [{ key: 'é/2', value: '4', ttlMs: 900 }],
       cursor: null,
     });
-    expect((await ask('DELETE', `${path}/keys/a`)).body).toEqual({ existed: true });
-    expect((await ask('GET', `${path}/keys/a`)).status).toBe(404);
+    expect((await request('DELETE', `${path}/keys/a`)).body).toEqual({ existed: true });
+    expect((await request('GET', `${path}/keys/a`)).status).toBe(404);
     for (const attempt of ['first', 'repeated'])
-      expect((await ask('DELETE', path, { token: adminToken })).status, attempt).toBe(204);
-    expect((await ask('GET', `${path}/keys/a`)).body).toMatchObject({ status: 404, field: 'cache' });
+      expect((await request('DELETE', path, { token: adminToken })).status, attempt).toBe(204);
+    expect((await request('GET', `${path}/keys/a`)).body).toMatchObject({ status: 404, field: 'cache' });
   });
 
   it('rejects invalid requests, and names the cause', async () => {
-    const { ask } = await start();
-    await ask('PUT', `${path}/keys/a`, { body: { value: 'text' } });
+    const { request } = await start();
+    await request('PUT', `${path}/keys/a`, { body: { value: 'text' } });
     const large = 'x'.repeat(cacheLimits.valueMaxBytes + 1);
     const cases = [
       ['PUT', '/api/v1/caches/Big', { token: adminToken, body: {} }, 422, /lowercase/],
@@ -58,11 +59,11 @@ describe('caches over HTTP', () => {
       ['GET', '/api/v1/caches/d/keys', { token: pageToken }, 403, /"read cache=d"/],
     ] as const;
     for (const [method, target, init, code, detail] of cases)
-      expect((await ask(method, target, init)).body).toMatchObject({
+      expect((await request(method, target, init)).body).toMatchObject({
         status: code,
         detail: expect.stringMatching(detail) as unknown,
       });
-    expect((await ask('GET', `${path}/keys/a`, { token: pageToken })).body).toEqual({ key: 'a', value: 'text' });
+    expect((await request('GET', `${path}/keys/a`, { token: pageToken })).body).toEqual({ key: 'a', value: 'text' });
   });
 });
 

@@ -11,7 +11,7 @@ import { newTransferService } from '../services/import-export/transfer.ts';
 import { HostLists } from '../services/links/host-lists.ts';
 import { newLinksService } from '../services/links/links.ts';
 import { FakeShards, fakeDependencies } from '../services/testing/fake-shards.ts';
-import { asApp, hear, startGrpc } from './grpc/testing/grpc-fixture.ts';
+import { asApp, collectResponses, startGrpc } from './grpc/testing/grpc-fixture.ts';
 import type { GrpcFixture } from './grpc/testing/grpc-fixture.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
 import type { ApiFixture } from './testing/api-fixture.ts';
@@ -40,7 +40,7 @@ beforeAll(async () => {
 afterAll(async () => void (await Promise.all([api.server.close(), grpc.close()])));
 
 async function responseText(method: string, path: string, body?: unknown): Promise<string> {
-  return JSON.stringify((await api.ask(method, `/api/v1/${path}`, { body, token: adminToken })).body);
+  return JSON.stringify((await api.request(method, `/api/v1/${path}`, { body, token: adminToken })).body);
 }
 
 describe.each([
@@ -72,10 +72,10 @@ describe.each([
       client.updateLink(create(UpdateLinkRequestSchema, { code: 'kept', ...fields }), asApp),
     ).rejects.toMatchObject({ code: status.INVALID_ARGUMENT, details: expect.stringContaining(reason) });
     const call = client.mutate(asApp);
-    const heard = hear(call);
+    const received = collectResponses(call);
     call.end(create(MutateRequestSchema, { mutation: { case: 'create', value: { link: fields } } }));
-    await heard.ended;
-    expect(heard.replies[0]?.outcome.value).toMatchObject({ message: expect.stringContaining(reason) });
+    await received.ended;
+    expect(received.replies[0]?.outcome.value).toMatchObject({ message: expect.stringContaining(reason) });
   });
 
   test.each(settings)('cannot be restored as %s', async (_, fields) => {

@@ -73,10 +73,10 @@ test('a node whose listeners are not open yet is not ready', async () => {
     onError: (error) => expect.fail(String(error)),
   });
   const { port } = await early.listen({ host: '127.0.0.1', port: 0 });
-  const ask = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
-  expect(await ask()).toBe('{"ready":false,"waitingFor":"its listeners to open","writable":false}\n');
+  const request = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
+  expect(await request()).toBe('{"ready":false,"waitingFor":"its listeners to open","writable":false}\n');
   early.open();
-  expect(await ask()).toBe('{"ready":true,"waitingFor":null,"writable":true}\n');
+  expect(await request()).toBe('{"ready":true,"waitingFor":null,"writable":true}\n');
   await early.close();
 });
 
@@ -125,14 +125,14 @@ test('connections beyond the limit are closed', async () => {
     onError: (error) => expect.fail(String(error)),
   });
   const { port } = await small.listen({ host: '127.0.0.1', port: 0 });
-  const ask = async () => fetch(`http://127.0.0.1:${port}/livez`);
+  const request = async () => fetch(`http://127.0.0.1:${port}/livez`);
   const idle = connect(port, '127.0.0.1');
   await once(idle, 'connect');
-  await expect(ask()).rejects.toThrow('fetch failed');
+  await expect(request()).rejects.toThrow('fetch failed');
   idle.destroy();
   await expect
     .poll(async () =>
-      ask().then(
+      request().then(
         ({ status }) => status,
         () => undefined,
       ),

@@ -5,7 +5,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { KvService, MutateRequestSchema, PutRequestSchema } from '@shortlink/proto/kv.ts';
 import { AppendRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { hear, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
+import { collectResponses, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
 import { adminToken, apiToken, forApp, pageToken, startApi } from './testing/api-fixture.ts';
 
 const url = 'https://example.com/';
@@ -17,7 +17,7 @@ async function start() {
   const api = await startApi();
   onTestFinished(async () => api.server.close());
   const put = async (token: string, key: string, value = 'v') =>
-    api.ask('PUT', `/api/v1/keys/${key}`, { token, headers, body: { value } });
+    api.request('PUT', `/api/v1/keys/${key}`, { token, headers, body: { value } });
   const sign = (grants: readonly string[], ttlMs = 60_000): string =>
     api.signed.keys.sign({ ...forApp, grants, expiresAtMs: Date.now() + ttlMs });
   return { ...api, put, sign };
@@ -32,10 +32,10 @@ test.each([
   [204, 'DELETE', 'links/hello'],
   [200, 'POST', 'changes', [{ deleteKey: { key: 'colour/red' } }]],
 ])('a token with grants has its own idempotency keys: %d for %s %s', async (status, method, path, body?: unknown) => {
-  const { ask, put } = await start();
-  await ask('POST', '/api/v1/links', { body: { url, code: 'hello' } });
+  const { request, put } = await start();
+  await request('POST', '/api/v1/links', { body: { url, code: 'hello' } });
   for (const key of keysOfApp) await put(apiToken, key);
-  const send = async (token: string) => ask(method, `/api/v1/${path}`, { token, headers, body });
+  const send = async (token: string) => request(method, `/api/v1/${path}`, { token, headers, body });
   const first = await send(pageToken);
   expect(first.status).toBe(status);
   expect(JSON.stringify(first.body ?? '')).not.toContain('idempotency');
@@ -66,7 +66,7 @@ test('idempotency keys are also separate over gRPC, in unary and streaming calls
   await kv.put(putOf('colour/red', 'a'), asPage);
   await streams.append(create(AppendRequestSchema, { stream: 'news.a', create: {}, idempotencyKey: 'b' }), asPage);
   const call = kv.mutate(asPage);
-  const { replies, ended } = hear(call);
+  const { replies, ended } = collectResponses(call);
   call.end(create(MutateRequestSchema, { requestId: 1n, mutation: { case: 'put', value: putOf('colour/red', 'c') } }));
   await ended;
   expect(replies.map(({ outcome }) => outcome.case)).toEqual(['put']);

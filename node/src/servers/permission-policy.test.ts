@@ -167,7 +167,7 @@ test.each(operations)(
     const allowed = { http: new Set(), grpc: new Set() };
     for (const grant of grants) {
       const token = tokenOf(grant);
-      const response = await api.ask(method, `/api/v1/${path}`, { body, token });
+      const response = await api.request(method, `/api/v1/${path}`, { body, token });
       if (response.status !== 403) allowed.http.add(grant);
       const result = await client[rpc.localName]?.(create(rpc.input, request as never), withToken(token)).catch(
         (error: unknown) => (error as { readonly code: status }).code,

@@ -39,15 +39,15 @@ async function start() {
   await append('one');
   const app = scopedPrincipal({ name: forApp.name, id: forApp.issuerId }, 'admin');
   const issue = () => issueToken(signed, app, { grants: ['read stream=a', 'watch stream=a'], ttlSeconds: 900 });
-  const [denied, other] = [issue(), issue()];
-  const deny = (): void => {
+  const [revoked, other] = [issue(), issue()];
+  const revoke = (): void => {
     const raised = run(formed({ nodes: 1, shards: 1 }), { type: 'raiseLevel', to: signedTokenLevel, members: ['n0'] });
     signed.keys.useRevocations(
-      mapOf(run(raised, { type: 'denyTokens', ids: [denied.id], nowMs: 0 })).deniedTokens ?? [],
+      mapOf(run(raised, { type: 'denyTokens', ids: [revoked.id], nowMs: 0 })).deniedTokens ?? [],
     );
     vi.advanceTimersByTime(5000);
   };
-  return { grpc, authenticator, append, deny, denied: denied.token, other: other.token };
+  return { grpc, authenticator, append, deny: revoke, denied: revoked.token, other: other.token };
 }
 
 function watch({ client }: GrpcFixture, token: string) {
@@ -64,7 +64,7 @@ function follow({ client }: GrpcFixture, token: string) {
 it.each([
   ['watch', watch],
   ['follower', follow],
-] as const)('a denial ends a gRPC %s, and that of another token goes on', async (_, open) => {
+] as const)('a revocation closes a gRPC %s, and does not affect other tokens', async (_, open) => {
   const { grpc, append, deny, denied, other } = await start();
   const [ending, staying] = [open(grpc, denied), open(grpc, other)];
   await Promise.all([once(ending, 'data'), once(staying, 'data')]);
@@ -75,7 +75,7 @@ it.each([
   expect(await once(staying, 'error')).toMatchObject([{ code: status.CANCELLED }]);
 });
 
-it('a denial ends an idle follower over HTTP, and that of another token goes on', async () => {
+it('a revocation disconnects an idle HTTP consumer, and does not affect other tokens', async () => {
   const { grpc, authenticator, append, deny, denied, other } = await start();
   const tools = { clock: grpc.signed.clock, timers: systemTimers, random: new SystemRandom(), timeoutMs: 5000 };
   const server = new LiveServer({

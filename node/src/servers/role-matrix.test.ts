@@ -91,7 +91,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
     for (const [id, { method, path, body, access }] of Object.entries<Operation>(operations)) {
       if (isCovered(id) || access === 'public' || access === 'authenticated') continue;
       const filled = path.replaceAll(/\{\w+\}/g, '1') + (id === 'trimStream' ? '?before=1' : '');
-      const response = await api.ask(method, filled, { token: caller.token, body: body && (bodies[id] ?? {}) });
+      const response = await api.request(method, filled, { token: caller.token, body: body && (bodies[id] ?? {}) });
       expect.soft(response.status === 403, `${id}: ${JSON.stringify(response.body)}`).toBe(role !== 'admin');
     }
     for (const method of contracts.flatMap(({ methods }) => methods)) {

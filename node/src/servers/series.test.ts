@@ -29,11 +29,11 @@ const cli = async (line: string) =>
 
 it('adds, reads and configures over HTTP', async () => {
   const body = { sums: { items: 3, constructor: -1 }, time: '2029-12-31T23:30:00-01:00' };
-  expect((await api.ask('POST', path, { body })).body).toEqual({ state: 'buffered' });
-  expect((await api.ask('POST', path, { body: { ...body, wait: true } })).body).toEqual({ state: 'committed' });
-  expect((await api.ask('PATCH', path, { body: { keepSeconds: 60 } })).body).toEqual({ keepSeconds: 60 });
+  expect((await api.request('POST', path, { body })).body).toEqual({ state: 'buffered' });
+  expect((await api.request('POST', path, { body: { ...body, wait: true } })).body).toEqual({ state: 'committed' });
+  expect((await api.request('PATCH', path, { body: { keepSeconds: 60 } })).body).toEqual({ keepSeconds: 60 });
   const sums = { items: 6, constructor: -2 };
-  expect((await api.ask('GET', `${path}?resolution=hour`)).body).toEqual({
+  expect((await api.request('GET', `${path}?resolution=hour`)).body).toEqual({
     name: 'shop/orders',
     totals: sums,
     buckets: [{ start: '2030-01-01T00:00:00.000Z', sums }],
@@ -56,15 +56,17 @@ it.each([
   ['GET', `${path}?resolution=minute&from=2020-01-01T00:00:00Z`, undefined, 'coarser resolution'],
   ['PATCH', path, { keepSeconds: 1e10 }, '100 years'],
 ])('%s %s rejects %j', async (method, target, body, cause) => {
-  const response = await api.ask(method, target, { body });
+  const response = await api.request(method, target, { body });
   expect([response.status < 500, JSON.stringify(response.body)]).toEqual([true, expect.stringContaining(cause)]);
 });
 
 it('series grants cover patterns, and append does not allow reading or configuring', async () => {
   const body = { name: 'app', grants: ['append series=app.*', 'read series=public.>', 'write stream=>'] };
-  const { token } = (await api.ask('POST', '/api/v1/api-keys', { body, token: adminToken })).body as { token: string };
+  const { token } = (await api.request('POST', '/api/v1/api-keys', { body, token: adminToken })).body as {
+    token: string;
+  };
   const statusOf = async (method: string, name: string, sent?: object) =>
-    (await api.ask(method, `/api/v1/series/${name}`, { body: sent, token })).status;
+    (await api.request(method, `/api/v1/series/${name}`, { body: sent, token })).status;
   const sums = { sums: { a: 1 } };
   expect([await statusOf('POST', 'app.a', sums), await statusOf('GET', 'public.a.b')]).toEqual([200, 200]);
   expect([

@@ -65,20 +65,20 @@ it('listings that meet a replaced shard start again with the new map', async () 
   const { shards, dependencies, links, create, put } = setUp();
   for (const name of ['a', 'z']) await Promise.all([put(name), create(name)]);
   await links.delete('z', options);
-  const meetingReplacement = async <T>(list: () => Promise<T>): Promise<T> => {
+  const duringReplacement = async <T>(list: () => Promise<T>): Promise<T> => {
     Object.assign(shards, { isReplaced: false, isReplacedOnRead: true });
     const result = await list();
     expect(shards.isReplaced).toBe(true);
     return result;
   };
   const range = { reverse: false, keysOnly: true, limit: 10 };
-  const { rows } = await meetingReplacement(async () => rangePage(dependencies, range, options));
+  const { rows } = await duringReplacement(async () => rangePage(dependencies, range, options));
   expect(rows.map(({ key }) => fromUtf8(key))).toEqual(['a', 'z']);
-  expect((await meetingReplacement(async () => links.trash({ limit: 10 }, options))).removals).toHaveLength(1);
-  expect((await meetingReplacement(async () => listAllStreams(dependencies, { prefix: '' }, options))).names).toEqual(
+  expect((await duringReplacement(async () => links.trash({ limit: 10 }, options))).removals).toHaveLength(1);
+  expect((await duringReplacement(async () => listAllStreams(dependencies, { prefix: '' }, options))).names).toEqual(
     [],
   );
-  expect(await meetingReplacement(async () => listRecords(dependencies, 'apiKey', { limit: 10 }, options))).toEqual([]);
+  expect(await duringReplacement(async () => listRecords(dependencies, 'apiKey', { limit: 10 }, options))).toEqual([]);
 });
 
 it('an idle watch resets when its shard is replaced, and then follows the new one', async () => {

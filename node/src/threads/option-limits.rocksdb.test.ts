@@ -62,21 +62,21 @@ interface Component {
   readonly use: (config: Config, extreme: Extreme) => Promise<void>;
 }
 
-let folder: string;
+let directory: string;
 const closers: (() => Promise<void> | void)[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-limits-'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-limits-'));
 });
 afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Returns a configuration with all numeric options at their minimum or all at their maximum. */
 function configAt(extreme: Extreme): Config {
   const values = Object.fromEntries(numericOptions.map((option) => [option.name, option[extreme]]));
-  const given: Partial<Record<keyof FlatConfig, string | number>> = { ...values, 'data.dir': folder };
-  return fitToComponents(configWith({ ...given, 'objectStore.url': `file://${folder}/objects` }), measureLimits())
+  const given: Partial<Record<keyof FlatConfig, string | number>> = { ...values, 'data.dir': directory };
+  return fitToComponents(configWith({ ...given, 'objectStore.url': `file://${directory}/objects` }), measureLimits())
     .config;
 }
 
@@ -122,7 +122,7 @@ const components: Readonly<Record<string, Component>> = {
       const tails = new ByteCache<Uint8Array>(chunks.tailCacheBytes, (tail) => tail.length);
       await tails.get('a', async () => new Uint8Array(1000));
       expect(tails.bytes).toBe(1000);
-      const files = await DiskCacheFiles.open(join(folder, 'cache'));
+      const files = await DiskCacheFiles.open(join(directory, 'cache'));
       closers.push(async () => files.close());
       const observer = { onSize: () => {}, switchedOff: () => {}, damaged: () => expect.fail('damaged') };
       const crc32 = (bytes: Uint8Array): number => zlibChunkCodec.crc32(bytes);
@@ -237,8 +237,8 @@ const components: Readonly<Record<string, Component>> = {
         expiresAtMs: undefined,
         startsClosed: false,
       };
-      const asked = { messages: [{ headers: [], value: utf8('message') }], create: settings };
-      expect(await streams.append('log', asked, { timeoutMs: 1000 })).toMatchObject({ verdict: 'done' });
+      const request = { messages: [{ headers: [], value: utf8('message') }], create: settings };
+      expect(await streams.append('log', request, { timeoutMs: 1000 })).toMatchObject({ verdict: 'done' });
       const { maxMessageBytes } = config.streams;
       const tools = {
         ...fakeDependencies(new FakeShards()),
@@ -332,7 +332,8 @@ const components: Readonly<Record<string, Component>> = {
     use: async ({ connections: { idleTimeoutMs }, request: { timeoutMs } }) => {
       const api = await startApi({ idleTimeoutMs, timeoutMs });
       closers.push(async () => api.server.close());
-      for (const path of ['/openapi.json', '/api/v1/cluster']) expect((await api.ask('GET', path)).status).toBe(200);
+      for (const path of ['/openapi.json', '/api/v1/cluster'])
+        expect((await api.request('GET', path)).status).toBe(200);
     },
   },
   'timers of Node.js': {

@@ -30,18 +30,18 @@ let clusterApi: GrpcClusterApi;
 const { signal } = new AbortController();
 const inPlainText = async (target: string): Promise<Route> => ({ target, credentials: credentials.createInsecure() });
 
-function handler(name: string, answer: () => object) {
+function handler(name: string, response: () => object) {
   return (call: ServerUnaryCall<never, never>, reply: (error: object | null, message?: never) => void): void => {
     const request = call.request as { readonly operatorEpoch?: bigint };
     calls.push({ name, token: String(call.metadata.get('authorization')[0]), request });
     if (request.operatorEpoch === 1n)
       reply({ code: status.FAILED_PRECONDITION, details: 'another operator is in charge' });
-    else reply(null, answer() as never);
+    else reply(null, response() as never);
   };
 }
 
 const chunks = { total: 5n, underReplicated: 1n, moving: 0n };
-const usualAnswers: Readonly<Record<string, object>> = {
+const usualResponses: Readonly<Record<string, object>> = {
   getStatus: create(GetStatusResponseSchema, {
     nodeId: 'aaaaaaaaaaaaaaaa',
     name: 'links-0',
@@ -67,7 +67,7 @@ const usualAnswers: Readonly<Record<string, object>> = {
           heldUntilMs: 5n,
           chunksHeld: 4n,
           diskFreeBytes: 100n,
-          storeProblem: 'away',
+          storeProblem: 'unavailable',
         },
         { id: 'bbbbbbbbbbbbbbbb', state: 99 as Liveness },
       ],
@@ -103,16 +103,16 @@ const usualAnswers: Readonly<Record<string, object>> = {
   takeOperatorEpoch: create(TakeOperatorEpochResponseSchema, { operatorEpoch: 8n }),
 };
 
-let answers: Readonly<Record<string, object>>;
+let responses: Readonly<Record<string, object>>;
 
 beforeEach(async () => {
   calls.length = 0;
-  answers = usualAnswers;
+  responses = usualResponses;
   server = new Server();
   for (const service of [AdminService, CacheAdminService]) {
     const handlers = service.methods.map(({ localName, output }) => [
       localName,
-      handler(localName, () => answers[localName] ?? create(output)),
+      handler(localName, () => responses[localName] ?? create(output)),
     ]);
     addService(server, service, Object.fromEntries(handlers));
   }
@@ -131,17 +131,17 @@ afterEach(() => {
   server.forceShutdown();
 });
 
-/** Routes every address to the test server. `asked` lists the addresses that were resolved. */
+/** Routes every address to the test server. `requests` lists the addresses that were resolved. */
 function newRouted() {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const routed = new GrpcClusterApi(
     async () => 'secret',
     async (to) => {
-      asked.push(to);
+      requests.push(to);
       return inPlainText(address);
     },
   );
-  return { asked, routed };
+  return { requests, routed };
 }
 
 describe("the operator's admin service client", () => {
@@ -177,7 +177,7 @@ describe("the operator's admin service client", () => {
             chunksHeld: 4,
             chunkBytes: undefined,
             diskFreeBytes: 100,
-            objectStoreProblem: 'away',
+            objectStoreProblem: 'unavailable',
           },
         ],
         chunks: { total: 5, underReplicated: 1, moving: 0 },
@@ -211,7 +211,7 @@ describe("the operator's admin service client", () => {
       { shardId: 9, sealedGeneration: 4n },
       { shardId: 1, error },
     ];
-    answers = { ...usualAnswers, upload: create(UploadResponseSchema, { results }) };
+    responses = { ...usualResponses, upload: create(UploadResponseSchema, { results }) };
     const ordered = clusterApi.command(address, { kind: 'upload' }, 8, signal);
     await expect(ordered).rejects.toMatchObject({ name: 'ClusterError', isRejection: false });
     await expect(ordered).rejects.toThrow('shard 1: no leader');
@@ -228,14 +228,14 @@ describe("the operator's admin service client", () => {
 
   it('acquires an epoch and sends it with each command that needs one', async () => {
     expect(await clusterApi.takeEpoch(address, signal)).toBe(8);
-    const orders: readonly ClusterCommand[] = [
+    const commands: readonly ClusterCommand[] = [
       { kind: 'holdNode', nodeId: 'n', durationMs: 5 },
       { kind: 'releaseNode', nodeId: 'n' },
       { kind: 'markNodeOut', nodeId: 'n' },
       { kind: 'removeNode', nodeId: 'n' },
       { kind: 'cancelRemoveNode', nodeId: 'n' },
     ];
-    for (const order of orders) await clusterApi.command(address, order, 8, signal);
+    for (const command of commands) await clusterApi.command(address, command, 8, signal);
     await clusterApi.command(address, { kind: 'transferLeadership', shard: 4, toNodeId: 'n' }, 8, signal);
     await clusterApi.command(address, { kind: 'raiseLevel', level: 2 }, 8, signal);
     await clusterApi.command(address, { kind: 'upload' }, 8, signal);
@@ -250,46 +250,46 @@ describe("the operator's admin service client", () => {
       'raiseLevel',
       'upload',
     ]);
-    for (const { request } of sent.slice(0, orders.length))
+    for (const { request } of sent.slice(0, commands.length))
       expect(request).toMatchObject({ nodeId: 'n', operatorEpoch: 8n });
     expect(sent.at(-3)?.request).toMatchObject({ shardId: 4, toNodeId: 'n' });
     expect(sent.at(-2)?.request).toMatchObject({ level: 2 });
   });
 
   it('resolves the route to an address only once', async () => {
-    const { asked, routed } = newRouted();
+    const { requests, routed } = newRouted();
     expect((await routed.report('10.0.0.1:8082', signal)).name).toBe('links-0');
     await routed.uploads('10.0.0.1:8082', signal);
-    expect(asked).toEqual(['10.0.0.1:8082']);
+    expect(requests).toEqual(['10.0.0.1:8082']);
     routed.close();
   });
 
   it('keeps the most recently used connections', async () => {
-    const { asked, routed } = newRouted();
+    const { requests, routed } = newRouted();
     const pod = (i: number): string => `10.0.0.${i}:8082`;
     for (let i = 0; i < 128; i++) await routed.report(pod(i), signal);
     await routed.report(pod(0), signal);
     await routed.report(pod(128), signal);
-    asked.length = 0;
+    requests.length = 0;
     for (const i of [0, 2, 128, 1]) await routed.report(pod(i), signal);
-    expect(asked).toEqual([pod(1)]);
+    expect(requests).toEqual([pod(1)]);
     routed.close();
   });
 
   it('does not leak an invalid token in the error', async () => {
     const other = new GrpcClusterApi(async () => 'geh\reim', inPlainText);
-    const asked = other.report(address, signal);
-    await expect(asked).rejects.toMatchObject({ name: 'ClusterError', message: expect.not.stringContaining('geh') });
+    const requests = other.report(address, signal);
+    await expect(requests).rejects.toMatchObject({ name: 'ClusterError', message: expect.not.stringContaining('geh') });
     other.close();
   });
 
   it('reconnects after a connection stops responding', { tags: ['slow'] }, async () => {
     const joined: Socket[] = [];
     const relay = createServer((socket) => {
-      const onward = connect(Number(address.split(':')[1]), '127.0.0.1');
-      for (const one of [socket, onward]) one.on('error', () => undefined);
-      socket.pipe(onward).pipe(socket);
-      joined.push(socket, onward);
+      const upstream = connect(Number(address.split(':')[1]), '127.0.0.1');
+      for (const one of [socket, upstream]) one.on('error', () => undefined);
+      socket.pipe(upstream).pipe(socket);
+      joined.push(socket, upstream);
     }).listen(0, '127.0.0.1');
     await once(relay, 'listening');
     const target = `127.0.0.1:${(relay.address() as AddressInfo).port}`;
@@ -317,10 +317,10 @@ describe("the operator's admin service client", () => {
   });
 
   it('distinguishes a rejection by the cluster from a failed call', async () => {
-    const refused = clusterApi.command(address, { kind: 'removeNode', nodeId: 'n' }, 1, signal);
-    await expect(refused).rejects.toMatchObject({ name: 'ClusterError', isRejection: true });
-    await expect(refused).rejects.toThrow('another operator is in charge');
-    const nowhere = clusterApi.report('127.0.0.1:1', signal);
-    await expect(nowhere).rejects.toMatchObject({ name: 'ClusterError', isRejection: false });
+    const rejected = clusterApi.command(address, { kind: 'removeNode', nodeId: 'n' }, 1, signal);
+    await expect(rejected).rejects.toMatchObject({ name: 'ClusterError', isRejection: true });
+    await expect(rejected).rejects.toThrow('another operator is in charge');
+    const unreachable = clusterApi.report('127.0.0.1:1', signal);
+    await expect(unreachable).rejects.toMatchObject({ name: 'ClusterError', isRejection: false });
   });
 });

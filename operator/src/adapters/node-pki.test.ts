@@ -10,7 +10,7 @@ import { nodePki } from './node-pki.ts';
 const dayMs = 86_400_000;
 const names = ['*.links-nodes.web.svc', 'links-nodes.web.svc'];
 
-function lasting(days: number): Validity {
+function validFor(days: number): Validity {
   const nowMs = Date.now();
   return { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + days * dayMs };
 }
@@ -20,11 +20,11 @@ interface Side extends KeyedCertificate {
 }
 
 function side(authority: KeyedCertificate, ca = authority.certificate): Side {
-  return { ...nodePki.issue(authority, 'links nodes', names, lasting(1)), ca };
+  return { ...nodePki.issue(authority, 'links nodes', names, validFor(1)), ca };
 }
 
 /** Connects a client and a server with mutual TLS. Returns `welcome` on success, or the error message. */
-async function meet(server: Side, client: Side, servername = 'links-0.links-nodes.web.svc'): Promise<string> {
+async function handshake(server: Side, client: Side, servername = 'links-0.links-nodes.web.svc'): Promise<string> {
   const listener = createServer({
     cert: server.certificate,
     key: server.key,
@@ -48,12 +48,12 @@ async function meet(server: Side, client: Side, servername = 'links-0.links-node
     key: client.key,
     ca: client.ca,
   });
-  const heard = new Promise<string>((resolve) => {
+  const received = new Promise<string>((resolve) => {
     socket.once('data', (data: Buffer) => resolve(data.toString()));
     socket.once('error', (error) => resolve(error.message));
   });
   try {
-    return await Promise.race([accepted, heard]);
+    return await Promise.race([accepted, received]);
   } finally {
     socket.destroy();
     listener.close();
@@ -61,8 +61,8 @@ async function meet(server: Side, client: Side, servername = 'links-0.links-node
 }
 
 describe('certificates', () => {
-  const ours = nodePki.newAuthority('links CA', lasting(3650));
-  const theirs = nodePki.newAuthority('links CA', lasting(3650));
+  const ours = nodePki.newAuthority('links CA', validFor(3650));
+  const theirs = nodePki.newAuthority('links CA', validFor(3650));
 
   it('contain the requested validity, names and CA flag', () => {
     const validity = { notBeforeMs: Date.UTC(2030, 0, 1), notAfterMs: Date.UTC(2060, 0, 1) };
@@ -94,19 +94,19 @@ describe('certificates', () => {
 });
 
 describe('mutual TLS', () => {
-  const ours = nodePki.newAuthority('links CA', lasting(3650));
-  const theirs = nodePki.newAuthority('links CA', lasting(3650));
+  const ours = nodePki.newAuthority('links CA', validFor(3650));
+  const theirs = nodePki.newAuthority('links CA', validFor(3650));
 
   it('connects the nodes of a cluster by their pod names', async () => {
-    expect(await meet(side(ours), side(ours))).toBe('welcome');
-    expect(await meet(side(ours), side(ours), 'links-nodes.web.svc')).toBe('welcome');
-    expect(await meet(side(ours), side(ours), 'links-0.other-nodes.web.svc')).toContain('does not match');
+    expect(await handshake(side(ours), side(ours))).toBe('welcome');
+    expect(await handshake(side(ours), side(ours), 'links-nodes.web.svc')).toBe('welcome');
+    expect(await handshake(side(ours), side(ours), 'links-0.other-nodes.web.svc')).toContain('does not match');
   });
 
   it('rejects a certificate from another CA on either side', async () => {
-    expect(await meet(side(theirs), side(ours))).toMatch(/unable to (?:get|verify)|self-signed|certificate/);
+    expect(await handshake(side(theirs), side(ours))).toMatch(/unable to (?:get|verify)|self-signed|certificate/);
     // The server rejects the handshake after the client has completed it, so the client's error depends on timing.
-    expect(await meet(side(ours), side(theirs, ours.certificate))).not.toBe('welcome');
+    expect(await handshake(side(ours), side(theirs, ours.certificate))).not.toBe('welcome');
   });
 
   it('keeps working at every step of a CA rotation', async () => {
@@ -116,8 +116,8 @@ describe('mutual TLS', () => {
     for (const [i, step] of steps.entries()) {
       const next = steps[i + 1] ?? step;
       for (const server of [step, next])
-        for (const client of [step, next]) expect(await meet(server, client)).toBe('welcome');
+        for (const client of [step, next]) expect(await handshake(server, client)).toBe('welcome');
     }
-    expect(await meet(defined(steps[3], 'last'), defined(steps[0], 'first'))).not.toBe('welcome');
+    expect(await handshake(defined(steps[3], 'last'), defined(steps[0], 'first'))).not.toBe('welcome');
   });
 });

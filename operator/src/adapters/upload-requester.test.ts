@@ -11,16 +11,16 @@ const options = { metadata: new Metadata(), deadline: 0 };
 function newRig(shards: readonly number[]) {
   const clock = { nowMs: 0 };
   const failing = new Set(shards);
-  const asked: (number | 'all')[] = [];
+  const requests: (number | 'all')[] = [];
   const upload = async ({ shardId }: { readonly shardId?: number | undefined }) => {
-    asked.push(shardId ?? 'all');
+    requests.push(shardId ?? 'all');
     if (shardId !== undefined && failing.has(shardId)) throw new Error('still no leader');
     const all = shardId === undefined ? [1, 2, 3, 4, 5, 6] : [shardId];
     const results = all.map((shard) => ({ shardId: shard, ...(failing.has(shard) ? { error } : {}) }));
     return create(UploadResponseSchema, { results });
   };
-  const order = new UploadRequester(() => clock.nowMs);
-  return { clock, failing, asked, give: async () => order.request({ upload }, options) };
+  const requester = new UploadRequester(() => clock.nowMs);
+  return { clock, failing, requests, give: async () => requester.request({ upload }, options) };
 }
 
 it('retries the upload only for the shards that failed', async () => {
@@ -30,9 +30,9 @@ it('retries the upload only for the shards that failed', async () => {
   await expect(rig.give()).rejects.toThrow('failed for 1 shard: shard 4: still no leader');
   rig.failing.delete(4);
   await rig.give();
-  expect(rig.asked).toEqual(['all', 2, 4, 4]);
+  expect(rig.requests).toEqual(['all', 2, 4, 4]);
   await rig.give();
-  expect(rig.asked.at(-1)).toBe('all');
+  expect(rig.requests.at(-1)).toBe('all');
 });
 
 it('requests an upload from all shards again after a minute', async () => {
@@ -42,7 +42,7 @@ it('requests an upload from all shards again after a minute', async () => {
   await expect(rig.give()).rejects.toThrow('shard 2');
   rig.clock.nowMs = 60_000;
   await expect(rig.give()).rejects.toThrow('shard 2');
-  expect(rig.asked).toEqual(['all', 2, 'all']);
+  expect(rig.requests).toEqual(['all', 2, 'all']);
 });
 
 it('names the first few failed shards', async () => {

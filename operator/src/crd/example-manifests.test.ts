@@ -6,14 +6,14 @@ import { parse } from 'yaml';
 import { readCrd } from '../../../tools/gen/crd-source.ts';
 import { storedCluster } from './read-cluster.ts';
 import type { Fields } from './schema.ts';
-import { celJudge } from './testing/cel-judge.ts';
+import { celValidator } from './testing/cel-validator.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const judge = celJudge(readCrd(root));
+const validate = celValidator(readCrd(root));
 const read = (file: string) => parse(readFileSync(join(root, 'examples', file), 'utf8')) as Fields;
 
 test.each(globSync('**/*.yaml', { cwd: join(root, 'examples') }))('the example %s is valid', async (file) => {
-  expect(await judge(undefined, read(file))).toEqual([]);
+  expect(await validate(undefined, read(file))).toEqual([]);
 });
 
 test('the regions of the example agree, and the second one joins pods of the first', () => {

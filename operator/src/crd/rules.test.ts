@@ -6,13 +6,13 @@ import { withDefaults } from './defaults.ts';
 import { readCluster } from './read-cluster.ts';
 import { isFields } from './schema.ts';
 import type { DescribedSchema } from './schema.ts';
-import { celJudge } from './testing/cel-judge.ts';
+import { celValidator } from './testing/cel-validator.ts';
 import { caseProblem, readFixture, readRuleCases } from './testing/rule-cases.ts';
 
 const root = dirname(dirname(dirname(import.meta.dirname)));
 const crd = readCrd(root);
 const cases = readRuleCases(root);
-const judge = celJudge(crd);
+const validate = celValidator(crd);
 
 interface At {
   readonly path: string;
@@ -32,7 +32,7 @@ function everySchema({ path, schema }: At): At[] {
 
 const schemas = everySchema({ path: '', schema: crd });
 /** Fields that exist only so that a rule can reject them. */
-const refused = schemas
+const rejected = schemas
   .filter(({ schema }) => schema.description?.startsWith('Not allowed') === true)
   .map(({ path }) => path);
 const rules = schemas.flatMap(({ path, schema }) =>
@@ -52,7 +52,7 @@ describe('the rules of the CustomResourceDefinition', () => {
   });
 
   test.each(cases)('$isAccepted $name', async (one) => {
-    expect(await caseProblem(one, judge)).toBeUndefined();
+    expect(await caseProblem(one, validate)).toBeUndefined();
   });
 
   test('that use oldSelf are exactly those tested with update cases', () => {
@@ -92,7 +92,7 @@ describe('the schema', () => {
     const silent = schemas.filter(
       ({ schema }) => schema.type === 'array' && schema['x-kubernetes-list-type'] === undefined,
     );
-    expect(silent.map(({ path }) => path).filter((path) => !refused.includes(path))).toEqual([]);
+    expect(silent.map(({ path }) => path).filter((path) => !rejected.includes(path))).toEqual([]);
   });
 
   // The API server validates a default before it applies nested defaults, so a rule sees only the fields in the default
@@ -107,15 +107,15 @@ describe('the schema', () => {
 
 describe('the fixtures', () => {
   test('include a valid minimal object', async () => {
-    expect(await judge(undefined, readFixture(root, 'minimal.yaml'))).toEqual([]);
+    expect(await validate(undefined, readFixture(root, 'minimal.yaml'))).toEqual([]);
     expect(readCluster(readFixture(root, 'minimal.yaml'))).toHaveProperty('cluster');
   });
 
   test('include a valid object that sets every spec field', async () => {
     const full = readFixture(root, 'full.yaml');
-    expect(await judge(undefined, full)).toEqual([]);
+    expect(await validate(undefined, full)).toEqual([]);
     const absent = schemas.filter(
-      ({ path }) => path.startsWith('spec.') && !refused.some((one) => path.startsWith(one)) && !isSet(full, path),
+      ({ path }) => path.startsWith('spec.') && !rejected.some((one) => path.startsWith(one)) && !isSet(full, path),
     );
     // The rules allow only one source of certificates and one source of data. Only additional regions use
     // `region.join`.

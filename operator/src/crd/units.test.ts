@@ -40,8 +40,8 @@ test.each([
   ['1000', '1000'],
   ['1.5Gi', '1610612736'],
   ['1.7Gi', '1825361101'],
-])('a volume of %s requests %s', (text, asked) => {
-  expect(wholeBytes(text)).toBe(asked);
+])('a volume of %s requests %s', (text, requested) => {
+  expect(wholeBytes(text)).toBe(requested);
 });
 
 test.each([

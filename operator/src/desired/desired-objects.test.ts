@@ -19,8 +19,8 @@ function render(cluster: ClusterInput, facts: Facts): string {
   const documents = present.map(({ object }) =>
     stringify(object, { lineWidth: 0, aliasDuplicateObjects: false, singleQuote: true }),
   );
-  const gone = absent.map(({ resource, name }) => `# none: ${resource.kind} ${name}\n`);
-  return `# SPDX-License-Identifier: Apache-2.0\n${gone.join('')}---\n${documents.join('---\n')}`;
+  const absentLines = absent.map(({ resource, name }) => `# none: ${resource.kind} ${name}\n`);
+  return `# SPDX-License-Identifier: Apache-2.0\n${absentLines.join('')}---\n${documents.join('---\n')}`;
 }
 
 describe('the objects of a cluster', () => {
@@ -68,15 +68,15 @@ describe('the objects of a cluster', () => {
   });
 
   it('include a PodMonitor if it is enabled and its CRD is installed', () => {
-    const asking = { ...minimalCluster, podMonitor: { interval: '15s', labels: { release: 'prometheus' } } };
+    const monitored = { ...minimalCluster, podMonitor: { interval: '15s', labels: { release: 'prometheus' } } };
     const of = (cluster: ClusterInput, servesPodMonitors?: boolean) => {
       const { present, absent } = desiredObjects(cluster, { ...formedFacts, servesPodMonitors });
       return [present, absent].map((all) => all.filter(({ resource }) => resource.kind === 'PodMonitor'));
     };
-    expect(of(asking)).toEqual([[], []]);
-    expect(of(asking, false)).toEqual([[], []]);
+    expect(of(monitored)).toEqual([[], []]);
+    expect(of(monitored, false)).toEqual([[], []]);
     expect(of(minimalCluster, true)).toMatchObject([[], [{ name: 'links-nodes' }]]);
-    const [[made] = [], absent] = of(asking, true);
+    const [[made] = [], absent] = of(monitored, true);
     expect(absent).toEqual([]);
     expect(made).toMatchObject({
       object: {

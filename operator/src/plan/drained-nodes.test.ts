@@ -27,15 +27,15 @@ describe('nodes in spec.drainedNodes', () => {
   });
 
   it('are not removed without enough redundancy or disk space', () => {
-    const refused = plan(observe(3), { drainedPods: ['links-1'] });
-    expect(refused.steps).toEqual([]);
-    expect(refused.rejections).toEqual([
+    const rejected = plan(observe(3), { drainedPods: ['links-1'] });
+    expect(rejected.steps).toEqual([]);
+    expect(rejected.rejections).toEqual([
       expect.stringContaining('node links-1 cannot be removed: only 2 nodes would remain'),
     ]);
     const full = [0, 1, 2, 3].map((i) => node(i, { chunkBytes: 5000, diskFreeBytes: 1000 }));
     expect(plan(observe(4, {}, { nodes: full }), four).rejections[0]).toContain('need 5.9 KiB on other nodes');
-    const sick = observe(4, { pods: [pod(0, { isReady: false }), pod(1), pod(2), pod(3)] });
-    expect(plan(sick, four)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('links-0') });
+    const unhealthy = observe(4, { pods: [pod(0, { isReady: false }), pod(1), pod(2), pod(3)] });
+    expect(plan(unhealthy, four)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('links-0') });
   });
 
   it('return unchanged if undrained while still members, or else with an empty volume', () => {

@@ -27,10 +27,10 @@ describe('a plan', () => {
   });
 
   it("explains why a cluster does not form on another cluster's bucket", () => {
-    const refused = 'formation is refused: the object store s3://b holds cluster c';
-    const pods = [pod(0, { isReady: false, waitsFor: refused }), pod(1), pod(2)];
+    const rejected = 'formation is refused: the object store s3://b holds cluster c';
+    const pods = [pod(0, { isReady: false, waitsFor: rejected }), pod(1), pod(2)];
     const { waitingFor } = plan(observe(3, { pods, clusterState: undefined }));
-    expect(waitingFor).toBe(`pod links-0 to be ready, but ${refused}`);
+    expect(waitingFor).toBe(`pod links-0 to be ready, but ${rejected}`);
   });
 
   it('has no steps while the cluster is paused, and explains why', () => {
@@ -42,16 +42,16 @@ describe('pod annotations', () => {
   it('set the zone and the fenced flag together', () => {
     const pods = [pod(0, { zone: 'other', isFenced: true }), pod(1, { zone: undefined }), pod(2)];
     const observed = observe(3, { pods });
-    const told = (change: Partial<Intent>) =>
+    const planWith = (change: Partial<Intent>) =>
       plan(observed, change).steps.flatMap(({ action, reason }) =>
         action.kind === 'annotatePod' ? [[action.pod, action.zone, action.isFenced, reason]] : [],
       );
-    expect(told({ fencedPods: ['links-0', 'links-2'] })).toEqual([
+    expect(planWith({ fencedPods: ['links-0', 'links-2'] })).toEqual([
       ['links-0', 'z', true, 'its machine m0 is in zone z'],
       ['links-1', 'z', false, 'its machine m1 is in zone z'],
       ['links-2', 'z', true, 'it is listed in spec.fencedNodes'],
     ]);
-    expect(told({})[0]).toEqual([
+    expect(planWith({})[0]).toEqual([
       'links-0',
       'z',
       false,
@@ -118,9 +118,9 @@ describe('a rolling update', () => {
     ],
     [
       'a node says what it waits for',
-      { pods: [pod(0, { isReady: false, waitsFor: 'initial nodes that do not answer' }), ...outdated.slice(1)] },
+      { pods: [pod(0, { isReady: false, waitsFor: 'initial nodes that do not respond' }), ...outdated.slice(1)] },
       {},
-      'pod links-0 to be ready (it is waiting for initial nodes that do not answer), before pod links-2 is replaced',
+      'pod links-0 to be ready (it is waiting for initial nodes that do not respond), before pod links-2 is replaced',
     ],
     [
       'a node is suspect',
@@ -141,7 +141,7 @@ describe('a rolling update', () => {
       { shards: [shard(1, 'n0', [0, 0])] },
       'shard 1 to have 3 voters (it has 2)',
     ],
-    ['none answers', { pods: outdated, clusterState: undefined }, {}, 'a node to report the cluster state'],
+    ['none responds', { pods: outdated, clusterState: undefined }, {}, 'a node to report the cluster state'],
   ] as const)('waits while %s', (_, change, clusterState, waitingFor) => {
     const made = plan(observe(3, change, clusterState));
     expect(made.steps).toEqual([]);
@@ -271,8 +271,8 @@ describe('scaling down', () => {
     expect(actions(plan(observe(5, { pods, claims }, three)))).toEqual(['setReplicas 4']);
     expect(actions(plan(observe(4, { pods: pods.slice(0, 4), claims }, three)))).toEqual(['setReplicas 3']);
     // The remaining volumes were never used, so no pods are created for them.
-    const anew = observe(3, { claims, statefulSet: undefined, pods: pods.slice(0, 3) }, three);
-    expect(actions(plan(anew))).toEqual(['setReplicas 3']);
+    const recreated = observe(3, { claims, statefulSet: undefined, pods: pods.slice(0, 3) }, three);
+    expect(actions(plan(recreated))).toEqual(['setReplicas 3']);
   });
 
   it('is cancelled by restoring the replica count, except for a replaced node', () => {

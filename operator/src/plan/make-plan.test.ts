@@ -82,7 +82,7 @@ function settle(world: World, intent: Intent, chance: () => number): Plan {
   throw new Error(`still ${JSON.stringify(steps)}, waiting for ${waitingFor}`);
 }
 
-function expectWhole(world: World, { replicas, templateHash }: Intent): void {
+function expectConverged(world: World, { replicas, templateHash }: Intent): void {
   const ordinals = Array.from({ length: replicas }, (_, i) => i);
   expect([...world.pods.keys()].toSorted()).toEqual(ordinals);
   // A volume that no node has ever used may remain.
@@ -101,7 +101,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     const world = new World(base, chance);
     let intent = base;
     settle(world, intent, chance);
-    expectWhole(world, intent);
+    expectConverged(world, intent);
     for (let change = 0; change < 6; change++) {
       const replicas = 3 + Math.floor(chance() * 4);
       const templateHash = ['a', 'b', 'c'][Math.floor(chance() * 3)] ?? 'a';
@@ -111,7 +111,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
       wander(world, intent, { rounds, chance });
     }
     settle(world, intent, chance);
-    expectWhole(world, intent);
+    expectConverged(world, intent);
   });
 
   it.each(seeds)('converge after nodes are drained and undrained at any time: seed %i', (seed) => {
@@ -130,7 +130,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     }
     intent = { ...intent, drainedPods: [] };
     settle(world, intent, chance);
-    expectWhole(world, intent);
+    expectConverged(world, intent);
     const volumes = new Map([...world.claims].map(([ordinal, { uid }]) => [ordinal, uid]));
     const drainedPods = ['links-0', 'links-3'].slice(0, intent.replicas - 3);
     settle(world, { ...intent, drainedPods }, chance);
@@ -150,7 +150,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     claim.isLost = true;
     const lost = claim.data;
     settle(world, { ...intent, templateHash: 'b' }, chance);
-    expectWhole(world, { ...intent, templateHash: 'b' });
+    expectConverged(world, { ...intent, templateHash: 'b' });
     expect(world.cluster.nodes.some(({ id }) => id === lost)).toBe(false);
   });
 
@@ -172,7 +172,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     world.crashes = false;
     intent = { ...intent, templateHash: 'a' };
     settle(world, intent, chance);
-    expectWhole(world, intent);
+    expectConverged(world, intent);
   });
 
   it.each(seeds.slice(0, 40))('remove all pods but no volumes on suspension, and resume: seed %i', (seed) => {
@@ -183,7 +183,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     settle(world, { ...base, replicas: 5, isSuspended: true }, chance);
     expect([world.pods.size, world.claims.size]).toEqual([0, 5]);
     settle(world, { ...base, replicas: 4 }, chance);
-    expectWhole(world, { ...base, replicas: 4 });
+    expectConverged(world, { ...base, replicas: 4 });
     expect(world.cluster.nodes.every(({ id }) => before.includes(id))).toBe(true);
   });
 
@@ -199,7 +199,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     }
     expect(world.pods.size).toBe(3);
     settle(world, base, chance);
-    expectWhole(world, base);
+    expectConverged(world, base);
   });
 
   it.each(seeds.slice(0, 40))('stop a bad template at the first pod and recover on rollback: seed %i', (seed) => {
@@ -216,6 +216,6 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     expect([...world.pods.values()].filter(({ templateHash }) => templateHash === 'bad')).toHaveLength(1);
     world.cluster.assertQuorums('with one bad pod');
     settle(world, base, chance);
-    expectWhole(world, base);
+    expectConverged(world, base);
   });
 });

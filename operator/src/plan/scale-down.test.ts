@@ -16,19 +16,19 @@ describe('a scale-down to fewer nodes than the chunk redundancy', () => {
 describe('a broken pod during a scale-down', () => {
   const broken = { templateHash: 'old', isReady: false, isStopped: true, problem: 'OOMKilled' };
   const down = [node(0), node(1, { liveness: 'down' }), node(2)];
-  const cure = ['transferLeadership 1 n2', 'deletePod links-1'];
+  const remedy = ['transferLeadership 1 n2', 'deletePod links-1'];
   // A draining node is not ready but still votes.
   const leaving = pod(3, { templateHash: 'old', isReady: false });
   const pods = [pod(0), pod(1, broken), pod(2), leaving];
 
   it('gets the corrected template during and after the drain', () => {
-    expect(actions(plan(observe(4, { pods }, { nodes: [...down, node(3, { isDraining: true })] })))).toEqual(cure);
-    expect(actions(plan(observe(4, { pods }, { nodes: down })))).toEqual(cure);
+    expect(actions(plan(observe(4, { pods }, { nodes: [...down, node(3, { isDraining: true })] })))).toEqual(remedy);
+    expect(actions(plan(observe(4, { pods }, { nodes: down })))).toEqual(remedy);
   });
 
   it('gets the corrected template while a previous node with its name is drained', () => {
     const nodes = [...down, node(1, { id: 'lost', isDraining: true, liveness: 'out' })];
-    expect(actions(plan(observe(3, { pods: pods.slice(0, 3) }, { nodes })))).toEqual(cure);
+    expect(actions(plan(observe(3, { pods: pods.slice(0, 3) }, { nodes })))).toEqual(remedy);
   });
 
   it('is kept while its node is alive or the new template also fails', () => {

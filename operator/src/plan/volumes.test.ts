@@ -4,8 +4,10 @@ import { actions, claim, node, observe, plan, pod, version } from './testing/exa
 
 describe('volumes', () => {
   it('grow in spite of other problems', () => {
-    const sick = observe(3, { pods: [pod(0, { isReady: false }), pod(1), pod(2)], clusterState: undefined });
-    expect(actions(plan(sick, { volumeBytes: 2000 }))).toEqual([0, 1, 2].map((i) => `growClaim data-links-${i} 2000`));
+    const unhealthy = observe(3, { pods: [pod(0, { isReady: false }), pod(1), pod(2)], clusterState: undefined });
+    expect(actions(plan(unhealthy, { volumeBytes: 2000 }))).toEqual(
+      [0, 1, 2].map((i) => `growClaim data-links-${i} 2000`),
+    );
   });
 
   it('grow only once their claim is bound', () => {
@@ -37,15 +39,15 @@ describe('volumes', () => {
     const stuck = observe(3, { claims: [claim(0, { canGrow: false }), claim(1), claim(2)] });
     expect(plan(stuck, { volumeBytes: 2000 }).rejections[0]).toContain('its storage class does not allow expansion');
     const unknown = observe(3, { claims: [claim(0, { canGrow: undefined }), claim(1), claim(2)] });
-    const refused = plan(unknown, { volumeBytes: 2000 });
-    expect(refused.rejections[0]).toContain('resize PersistentVolumeClaim data-links-0 manually');
-    expect(actions(refused)).toEqual(['growClaim data-links-1 2000', 'growClaim data-links-2 2000']);
+    const rejected = plan(unknown, { volumeBytes: 2000 });
+    expect(rejected.rejections[0]).toContain('resize PersistentVolumeClaim data-links-0 manually');
+    expect(actions(rejected)).toEqual(['growClaim data-links-1 2000', 'growClaim data-links-2 2000']);
     // A replacement volume will have the desired size.
-    const asked = [
+    const requested = [
       claim(0, { canGrow: false }),
       ...[1, 2].map((i) => claim(i, { requestedBytes: 2000, capacityBytes: 2000 })),
     ];
-    const replaceable = plan(observe(3, { claims: asked }), { volumeBytes: 2000 });
+    const replaceable = plan(observe(3, { claims: requested }), { volumeBytes: 2000 });
     expect(actions(replaceable)).toEqual(['recreateStatefulSet']);
     expect(replaceable.rejections).toHaveLength(1);
     const slow = [0, 1, 2].map((i) => claim(i, { requestedBytes: 2000, resizeProblem: 'node is busy' }));
@@ -55,8 +57,8 @@ describe('volumes', () => {
   });
 
   it('have a mistaken size request lowered, as far as Kubernetes allows', () => {
-    const asked = { requestedBytes: 60_000, resizeProblem: 'no such disk' };
-    const claims = [claim(0, asked), claim(1, asked), claim(2, { ...asked, isLost: true })];
+    const requested = { requestedBytes: 60_000, resizeProblem: 'no such disk' };
+    const claims = [claim(0, requested), claim(1, requested), claim(2, { ...requested, isLost: true })];
     const set = { ...version, replicas: 3, isObserved: true, claimBytes: 1000, createdMs: 0 };
     const observed = observe(3, { claims: claims.slice(0, 2), statefulSet: set });
     expect(actions(plan(observed, { volumeBytes: 60_000 }))).toEqual([]);

@@ -19,7 +19,7 @@ const minuteMs = 60_000;
 const never = new AbortController().signal;
 
 /** Runs a cluster from its creation to its deletion. Returns all requests that the operator made. */
-async function lifeOfCluster(): Promise<ReadonlySet<string>> {
+async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   const scene = new Scene();
   const certManager = { issuerRef: { name: 'ca' } };
   await scene.want({ replicas: 4, tls: { mode: 'CertManager', certManager } });
@@ -51,26 +51,26 @@ async function lifeOfCluster(): Promise<ReadonlySet<string>> {
   await scene.double.run(45 * minuteMs, minuteMs);
   await scene.settle();
   expect(scene.errors).toEqual([]);
-  return scene.life.asked;
+  return scene.operator.requested;
 }
 
 function withPermissions(permissions: Parameters<typeof authorized>[1]['permissions']): {
   api: KubeApi;
-  asked: Set<string>;
+  requested: Set<string>;
   double: KubeDouble;
 } {
   const double = new KubeDouble();
-  const asked = new Set<string>();
-  return { api: authorized(double.connect(), { permissions, asked, all: double.connect() }), asked, double };
+  const requested = new Set<string>();
+  return { api: authorized(double.connect(), { permissions, requested, all: double.connect() }), requested, double };
 }
 
 async function tokens(): Promise<ReadonlySet<string>> {
-  const { api, asked, double } = withPermissions(clusterPermissions);
+  const { api, requested, double } = withPermissions(clusterPermissions);
   const scene = new Scene();
   await scene.want({});
   const cluster = await scene.settle();
   await adminToken(cluster, new CachedReads(api, double.clock), never);
-  return asked;
+  return requested;
 }
 
 async function links(): Promise<ReadonlySet<string>> {
@@ -78,11 +78,11 @@ async function links(): Promise<ReadonlySet<string>> {
   await rig.kubectl.applyCluster();
   await rig.kubectl.apply('docs');
   await rig.settle();
-  return rig.asked;
+  return rig.requested;
 }
 
 async function events(): Promise<ReadonlySet<string>> {
-  const { api, asked, double } = withPermissions(clusterPermissions);
+  const { api, requested, double } = withPermissions(clusterPermissions);
   const { clock } = double;
   const recorder = new EventRecorder({
     api,
@@ -100,11 +100,11 @@ async function events(): Promise<ReadonlySet<string>> {
   await double.run(1000);
   stopping.abort();
   await running;
-  return asked;
+  return requested;
 }
 
 async function election(): Promise<ReadonlySet<string>> {
-  const { api, asked, double } = withPermissions(leasePermissions);
+  const { api, requested, double } = withPermissions(leasePermissions);
   const client = new LeaseClient({
     api,
     key: { namespace: 'default', name: 'shortlink-operator' },
@@ -115,16 +115,20 @@ async function election(): Promise<ReadonlySet<string>> {
   });
   for (let i = 0; i < 2; i++) expect(await client.acquireOrRenew(never)).toMatchObject({ outcome: 'held' });
   await client.release(never);
-  return asked;
+  return requested;
 }
 
 describe('the permissions of the operator', () => {
-  it('are what it asks for, all of it and nothing else', { tags: ['slow'] }, async () => {
-    const asked = [await lifeOfCluster(), await tokens(), await links(), await events(), await election()].flatMap(
-      (one) => [...one],
-    );
+  it('match exactly the requests that it makes', { tags: ['slow'] }, async () => {
+    const requested = [
+      await runClusterLifecycle(),
+      await tokens(),
+      await links(),
+      await events(),
+      await election(),
+    ].flatMap((one) => [...one]);
     const allowed = allowedBy([...clusterPermissions, ...machinePermissions, ...leasePermissions]);
-    expect([...new Set(asked)].toSorted()).toEqual([...allowed].toSorted());
+    expect([...new Set(requested)].toSorted()).toEqual([...allowed].toSorted());
   });
 
   it('are enforced in the tests as by the API server', async () => {

@@ -17,7 +17,7 @@ async function podsOf({ kubectl }: Scene): Promise<readonly PodObject[]> {
 }
 
 /** Returns the ports on which the operator contacts the nodes. */
-async function asked(scene: Scene): Promise<unknown> {
+async function requestedTls(scene: Scene): Promise<unknown> {
   return (await podsOf(scene)).map((pod) => Number(nodeAddress(pod)?.split(':')[1]));
 }
 
@@ -27,7 +27,7 @@ describe('the operator', () => {
     await scene.want({});
     const { status } = await scene.settle();
     expect(status).toMatchObject({ readyReplicas: 3, clusterID: 'cluster' });
-    expect(await asked(scene)).toEqual([8086, 8086, 8086]);
+    expect(await requestedTls(scene)).toEqual([8086, 8086, 8086]);
     const key = { namespace, name: 'links-nodes-tls' };
     const secret: SecretObject | undefined = await scene.kubectl.get(resources.secret, key, never);
     const fingerprints = (pem: string) => nodePki.read(pem)?.map(({ fingerprint }) => fingerprint);
@@ -38,18 +38,18 @@ describe('the operator', () => {
   it('contacts 0.1 nodes in plaintext, and over TLS once they are upgraded', async () => {
     const scene = new Scene();
     scene.nodes.oldImages.set(released, 1);
-    const told = async (): Promise<string | undefined> => {
+    const reported = async (): Promise<string | undefined> => {
       const { status } = await scene.settle();
       return status?.conditions?.find(({ type }) => type === 'CertificatesValid')?.message;
     };
     await scene.want({ image: released });
-    expect(await told()).toContain(
+    expect(await reported()).toContain(
       'admin token in plain text to links-0, links-1, links-2, which have no ports for TLS',
     );
-    expect(await asked(scene)).toEqual([8082, 8082, 8082]);
+    expect(await requestedTls(scene)).toEqual([8082, 8082, 8082]);
     await scene.want({ image: 'shortlink/node:0.2.0' });
-    expect(await told()).not.toContain('plain text');
-    expect(await asked(scene)).toEqual([8086, 8086, 8086]);
+    expect(await reported()).not.toContain('plain text');
+    expect(await requestedTls(scene)).toEqual([8086, 8086, 8086]);
   });
 
   it('replaces pods one at a time when TLS becomes required', async () => {
@@ -76,7 +76,7 @@ describe('the operator', () => {
       await scene.settle();
       await scene.want({ tls: { api: 'Required' } });
       const { status } = await scene.settle();
-      expect(await asked(scene)).toEqual([8082, 8082, 8082]);
+      expect(await requestedTls(scene)).toEqual([8082, 8082, 8082]);
       const degraded = status?.conditions?.find(({ type }) => type === 'Degraded');
       expect(degraded?.message).toContain(
         'spec.tls.api needs release 0.2 or later, and has no effect on links-0 (0.1.0)',

@@ -19,7 +19,7 @@ async function rounds(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await scene.round();
 }
 
-async function told() {
+async function reported() {
   const { status } = await scene.cluster();
   return {
     degraded: status?.conditions?.find(({ type }) => type === 'Degraded'),
@@ -28,41 +28,44 @@ async function told() {
 }
 
 /** Rejects pods with these names, as a quota would. */
-function refuse(...names: string[]): void {
+function reject(...names: string[]): void {
   scene.double.core.admission = ({ kind, metadata }) =>
     kind === 'Pod' && names.includes(metadata.name) ? quota : undefined;
 }
 
 describe('the status names the cause', () => {
   it('when a quota allows only some of the pods', async () => {
-    refuse('links-1', 'links-2');
+    reject('links-1', 'links-2');
     await scene.want({});
     await rounds(20);
-    const { degraded, waitingFor } = await told();
+    const { degraded, waitingFor } = await reported();
     expect(degraded).toMatchObject({ status: 'True', reason: 'PodRefused', message: expect.stringContaining(quota) });
     expect(waitingFor).toContain('pod links-1 to be created (FailedCreate: ');
     expect(waitingFor).toContain(quota);
   });
 
   it('when a volume claim is rejected', async () => {
-    const refusal = 'maximum storage usage per PersistentVolumeClaim is 500Mi, but request is 1Gi';
-    scene.double.core.admission = ({ kind }) => (kind === 'PersistentVolumeClaim' ? refusal : undefined);
+    const rejection = 'maximum storage usage per PersistentVolumeClaim is 500Mi, but request is 1Gi';
+    scene.double.core.admission = ({ kind }) => (kind === 'PersistentVolumeClaim' ? rejection : undefined);
     await scene.want({});
     await rounds(20);
-    expect((await told()).degraded).toMatchObject({ reason: 'PodRefused', message: expect.stringContaining(refusal) });
+    expect((await reported()).degraded).toMatchObject({
+      reason: 'PodRefused',
+      message: expect.stringContaining(rejection),
+    });
   });
 
   it('when a pod mounts a missing Secret, and recovers with another Secret', async () => {
     await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'bucket' } } });
     await rounds(35);
-    const { degraded, waitingFor } = await told();
+    const { degraded, waitingFor } = await reported();
     const cause = 'MountVolume.SetUp failed for volume "object-store" : secret "bucket" not found';
     expect(degraded).toMatchObject({ status: 'True', reason: 'PodNotReady', message: expect.stringContaining(cause) });
     expect(waitingFor).toContain(cause);
     await scene.secret('other');
     await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'other' } } });
     await scene.settle();
-    expect((await told()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
+    expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
   it.each([
@@ -72,7 +75,7 @@ describe('the status names the cause', () => {
     scene.nodes.scripted.badImages.add(image);
     await scene.want({ image, ...more });
     await rounds(20);
-    const { degraded, waitingFor } = await told();
+    const { degraded, waitingFor } = await reported();
     const cause = new RegExp(
       `ErrImageNeverPull: image ${image} is not on machine \\S+: load it there, or ${otherwise}`,
     );
@@ -81,13 +84,13 @@ describe('the status names the cause', () => {
     // The image was loaded.
     scene.nodes.scripted.badImages.clear();
     await scene.settle();
-    expect((await told()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
+    expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
   it('when the storage class does not exist', async () => {
     await scene.want({ storage: { size: '1Gi', storageClassName: 'fast-ssd' } });
     await rounds(35);
-    const { degraded, waitingFor } = await told();
+    const { degraded, waitingFor } = await reported();
     const cause =
       'volume claim data-links-0 of storage class fast-ssd: ProvisioningFailed: storageclass.storage.k8s.io "fast-ssd" not found';
     expect(degraded).toMatchObject({ status: 'True', reason: 'PodNotReady', message: expect.stringContaining(cause) });
@@ -99,7 +102,7 @@ describe('the status names the cause', () => {
     await scene.want({});
     await rounds(35);
     const cause = 'volume claim data-links-0 without a storage class: FailedBinding: no persistent volumes available';
-    expect((await told()).waitingFor).toContain(cause);
+    expect((await reported()).waitingFor).toContain(cause);
   });
 
   it('when the storage provisioner is not running, but only after a grace period', { tags: ['slow'] }, async () => {
@@ -108,18 +111,18 @@ describe('the status names the cause', () => {
     await scene.kubectl.create(storageClasses, driver, never);
     await scene.want({ storage: { size: '1Gi', storageClassName: 'ebs' } });
     await rounds(30);
-    expect((await told()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
+    expect((await reported()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
     await rounds(50);
     const cause = `volume claim data-links-0 of storage class ebs: ExternalProvisioning: Waiting for a volume to be created`;
-    expect((await told()).degraded?.message).toContain(cause);
+    expect((await reported()).degraded?.message).toContain(cause);
   });
 
   it('as far as possible without permission to read events', async () => {
-    refuse('links-1');
-    scene.life.gateway.fail({ verb: 'list', plural: 'events', error: errors.forbidden(), times: Infinity });
+    reject('links-1');
+    scene.operator.gateway.fail({ verb: 'list', plural: 'events', error: errors.forbidden(), times: Infinity });
     await scene.want({});
     await rounds(20);
-    expect((await told()).waitingFor).toBe('pod links-0 to be ready');
+    expect((await reported()).waitingFor).toBe('pod links-0 to be ready');
     expect(scene.errors).toEqual([]);
   });
 });
@@ -127,16 +130,16 @@ describe('the status names the cause', () => {
 it('a write throttled by the API server is not reported as a failure', async () => {
   await scene.want({});
   await scene.settle();
-  scene.life.gateway.fail({ verb: 'apply', plural: 'statefulsets', error: errors.tooMany(), times: 3 });
+  scene.operator.gateway.fail({ verb: 'apply', plural: 'statefulsets', error: errors.tooMany(), times: 3 });
   await scene.want({ image: 'shortlink/node:next' });
   const reasons = new Set<string | undefined>();
   for (let i = 0; i < 5; i++) {
     await scene.round();
-    reasons.add((await told()).degraded?.reason);
+    reasons.add((await reported()).degraded?.reason);
   }
   expect(scene.errors).toHaveLength(3);
   expect(reasons).not.toContain('StepFailed');
-  expect(scene.life.told.join()).not.toContain('too many requests');
+  expect(scene.operator.reported.join()).not.toContain('too many requests');
 });
 
 describe('a StatefulSet update rejected', () => {
@@ -151,12 +154,12 @@ describe('a StatefulSet update rejected', () => {
     await scene.want({});
     await scene.settle();
     const error = new KubeError(words, { status: 500, reason: 'InternalError' });
-    scene.life.gateway.fail({ verb: 'apply', plural: 'statefulsets', error, times: Infinity });
+    scene.operator.gateway.fail({ verb: 'apply', plural: 'statefulsets', error, times: Infinity });
     await scene.want({ image: 'shortlink/node:next', storage: { size: '2Gi' } });
     await rounds(20);
     const volumes = await scene.kubectl.list(claims, { namespace: 'default' }, never);
     for (const volume of volumes.items) expect(JSON.stringify(volume)).toContain('"storage":"2Gi"');
-    const { degraded, waitingFor } = await told();
+    const { degraded, waitingFor } = await reported();
     expect(degraded).toMatchObject({ reason: 'StepFailed', message: expect.stringContaining(words) });
     expect(waitingFor).toContain(words);
   });
@@ -175,7 +178,7 @@ describe('a deleted Secret', () => {
 
 describe('a quota that is raised', () => {
   it('is noticed within a minute, however long the pods were rejected', { tags: ['slow'] }, async () => {
-    refuse('links-2');
+    reject('links-2');
     await scene.want({});
     await rounds(20);
     const pod = async () => scene.kubectl.get(pods, { namespace: 'default', name: 'links-2' }, never);
@@ -185,17 +188,19 @@ describe('a quota that is raised', () => {
     await rounds(60);
     expect(await pod()).toBeDefined();
     await scene.settle();
-    expect((await told()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
+    expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
   it('changes nothing while the cluster is paused', async () => {
-    refuse('links-2');
+    reject('links-2');
     await scene.want({});
     await rounds(20);
     await scene.want({ paused: true });
     await rounds(2);
-    const writes = scene.life.gateway.writes.filter(({ resource }) => resource === resources.statefulSet).length;
+    const writes = scene.operator.gateway.writes.filter(({ resource }) => resource === resources.statefulSet).length;
     await rounds(60);
-    expect(scene.life.gateway.writes.filter(({ resource }) => resource === resources.statefulSet)).toHaveLength(writes);
+    expect(scene.operator.gateway.writes.filter(({ resource }) => resource === resources.statefulSet)).toHaveLength(
+      writes,
+    );
   });
 });

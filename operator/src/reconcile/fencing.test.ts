@@ -46,7 +46,7 @@ it('the spec overrides the fence annotation of another field manager, once', asy
   await scene.settle();
   expect(await annotationsOf(scene)).toMatchObject({ [annotation]: 'false' });
   expect(await stateOf(scene)).toEqual(['ALIVE', 'Whole', 3]);
-  const writes = scene.life.gateway.writes.length;
+  const writes = scene.operator.gateway.writes.length;
   for (let i = 0; i < 20; i++) await scene.round();
-  expect(scene.life.gateway.writes.slice(writes)).toEqual([]);
+  expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
 });

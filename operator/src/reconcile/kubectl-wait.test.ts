@@ -30,11 +30,11 @@ beforeEach(async () => {
  * Runs rounds until `kubectl wait` would return for every condition. Returns the state observed at that moment for each
  * one.
  */
-async function waitFor<T>(types: readonly string[], look: () => Promise<T>): Promise<Record<string, T>> {
+async function waitFor<T>(types: readonly string[], poll: () => Promise<T>): Promise<Record<string, T>> {
   const found: Record<string, T> = {};
   for (let round = 0; round < 300; round++) {
     const cluster = await scene.cluster();
-    for (const type of types) if (!(type in found) && endsWait(cluster, type)) found[type] = await look();
+    for (const type of types) if (!(type in found) && endsWait(cluster, type)) found[type] = await poll();
     if (types.every((type) => type in found)) return found;
     await scene.round();
   }
@@ -81,12 +81,12 @@ describe('kubectl wait returns only when the work is done', () => {
     await restart('now');
     // Pods that are being removed are not restarted, and may take hours to hand over their data.
     const [before = ''] = (await podsNow()).templates;
-    const look = async () => {
+    const poll = async () => {
       const { items } = await scene.kubectl.list(pods, {}, never);
       const old = items.filter(({ metadata }) => metadata.annotations?.[podHashAnnotation] === before);
       return { ...(await podsNow()), old: old.map(({ metadata }) => metadata.name) };
     };
-    const found = await waitFor(['Scaling', 'Upgrading', 'Progressing'], look);
+    const found = await waitFor(['Scaling', 'Upgrading', 'Progressing'], poll);
     expect(found['Upgrading']).toMatchObject({ ready: 4, old: ['links-3'] });
     for (const type of ['Scaling', 'Progressing'])
       expect(found[type], type).toMatchObject({ ready: 3, total: 3, old: [] });

@@ -30,7 +30,7 @@ describe('the feature level of a cluster that is upgraded', () => {
     );
     await scene.double.run(24 * hourMs, hourMs);
     expect((await scene.settle()).status?.level).toEqual({ current: 2, possible: 2 });
-    expect(scene.life.told).toContain('all nodes have supported it for a day');
+    expect(scene.operator.reported).toContain('all nodes have supported it for a day');
   });
 
   it('stays at spec.level, so a rollback remains possible', { tags: ['slow'] }, async () => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { Hands } from '../../testing/controllers/hands.ts';
+import { CoreClient } from '../../testing/controllers/core-client.ts';
 import { nodes } from '../../testing/kinds/infrastructure.ts';
 import { pods } from '../../testing/kinds/workloads.ts';
 import { Scene } from './testing/scene.ts';
@@ -34,18 +34,18 @@ test('a pod without a zone is annotated immediately, and updated when its machin
   const scene = new Scene(1, { nodes: unlabelled });
   await scene.want({});
   await scene.settle();
-  const told = async (): Promise<unknown[]> => {
+  const reported = async (): Promise<unknown[]> => {
     const { items } = await scene.kubectl.list(pods, {}, new AbortController().signal);
     return items.map(({ metadata }) => metadata.annotations?.['shortlink.dev/zone']);
   };
-  expect(await told()).toEqual(['-', '-', '-']);
-  const hands = new Hands(scene.double.core, 'test');
-  for (const node of hands.list(nodes)) {
+  expect(await reported()).toEqual(['-', '-', '-']);
+  const client = new CoreClient(scene.double.core, 'test');
+  for (const node of client.list(nodes)) {
     const labels = { ...node.metadata.labels, 'topology.kubernetes.io/zone': 'a' };
-    hands.update(nodes, { ...node, metadata: { ...node.metadata, labels } });
+    client.update(nodes, { ...node, metadata: { ...node.metadata, labels } });
   }
   await scene.settle();
-  expect(await told()).toEqual(['a', 'a', 'a']);
+  expect(await reported()).toEqual(['a', 'a', 'a']);
 });
 
 test('a cluster that lost a machine reports Recovering, not Scaling', { tags: ['slow'] }, async () => {

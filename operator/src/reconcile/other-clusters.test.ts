@@ -5,17 +5,17 @@ import { Scene } from './testing/scene.ts';
 
 let scene: Scene;
 /** The pods that respond as members of another cluster, whose map has a higher epoch. */
-let strangers: readonly string[];
+let foreignPods: readonly string[];
 let hasQuorum: boolean;
 
 beforeEach(async () => {
   scene = new Scene();
-  strangers = [];
+  foreignPods = [];
   hasQuorum = false;
-  const ask = scene.nodes.report.bind(scene.nodes);
+  const realReport = scene.nodes.report.bind(scene.nodes);
   scene.nodes.report = async (address): Promise<NodeReport> => {
-    const report = await ask(address);
-    if (report.map === undefined || !strangers.includes(report.name)) return report;
+    const report = await realReport(address);
+    if (report.map === undefined || !foreignPods.includes(report.name)) return report;
     const nodes = report.map.nodes.map((node) => ({ ...node, id: `old-${node.id}` }));
     const map = { ...report.map, clusterId: 'old', epoch: 40, nodes };
     return { ...report, nodeId: `old-${report.nodeId ?? ''}`, map, ring: hasQuorum ? report.ring : undefined };
@@ -34,19 +34,19 @@ const whole = { id: 'cluster', degraded: { reason: 'Whole' } };
 
 describe('pods that are members of another cluster', () => {
   it.each([false, true])('are reported and their map is ignored; other cluster has a quorum: %s', async (quorum) => {
-    strangers = ['links-2'];
+    foreignPods = ['links-2'];
     hasQuorum = quorum;
     const message = 'Pods that belong to a cluster other than cluster: links-2 (old).';
     expect(await statusSoon()).toMatchObject({ id: 'cluster', degraded: { reason: 'OtherCluster', message } });
-    strangers = [];
+    foreignPods = [];
     expect(await statusSoon()).toMatchObject(whole);
   });
 
   it("do not make this cluster's map look stale afterwards", async () => {
-    strangers = ['links-0', 'links-1', 'links-2'];
+    foreignPods = ['links-0', 'links-1', 'links-2'];
     hasQuorum = true;
     expect(await statusSoon()).toMatchObject({ id: 'old' });
-    strangers = [];
+    foreignPods = [];
     expect(await statusSoon()).toMatchObject(whole);
   });
 });

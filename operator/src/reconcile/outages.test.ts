@@ -27,7 +27,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
   await scene.settle();
   const report = scene.nodes.report.bind(scene.nodes);
   /** Distorts the reports of the pods, in the order of their ordinals, and returns the resulting status. */
-  const suffer = async (...faults: readonly Fault[]) => {
+  const injectFaults = async (...faults: readonly Fault[]) => {
     scene.nodes.report = async (address) => {
       const real = await report(address);
       return (faults[Number(real.name.at(-1))] ?? healthy)(real);
@@ -36,7 +36,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
     const { status } = await scene.cluster();
     return { status, conditions: Object.fromEntries(status?.conditions?.map((one) => [one.type, one]) ?? []) };
   };
-  return { scene, suffer };
+  return { scene, suffer: injectFaults };
 }
 
 describe('the status in an outage', () => {
@@ -131,6 +131,6 @@ it('a namespace that is being deleted causes no reconcile errors', async () => {
   await scene.kubectl.delete(resources.service, { namespace, name: 'links-api' }, {}, never);
   await scene.double.settle();
   await scene.kubectl.delete(namespaces, { namespace: undefined, name: namespace }, {}, never);
-  expect(await scene.life.reconcile(`${namespace}/links`)).toBeUndefined();
+  expect(await scene.operator.reconcile(`${namespace}/links`)).toBeUndefined();
   expect(await scene.kubectl.get(resources.service, { namespace, name: 'links-api' }, never)).toBeUndefined();
 });

@@ -17,7 +17,7 @@ interface Scenario {
   readonly before: (scene: Scene) => Promise<unknown>;
   readonly change: (scene: Scene) => Promise<unknown>;
   readonly replicas: number;
-  readonly asksForUpload?: boolean;
+  readonly requestsUpload?: boolean;
 }
 
 const formed = async (scene: Scene): Promise<void> => {
@@ -57,7 +57,7 @@ const scenarios: readonly Scenario[] = [
     replicas: 4,
   },
   {
-    name: 'an upload is asked for',
+    name: 'an upload is requested',
     before: async (scene) => {
       const secret = { name: 'bucket-credentials' };
       await scene.secret(secret.name);
@@ -66,10 +66,10 @@ const scenarios: readonly Scenario[] = [
     },
     change: async (scene) => scene.want({}, { [uploadAnnotation]: '2030-01-01T01:00:00Z' }),
     replicas: 3,
-    asksForUpload: true,
+    requestsUpload: true,
   },
   {
-    name: 'a fence is taken away',
+    name: 'a fence is removed',
     before: async (scene) => {
       await scene.want({ fencedNodes: ['links-2'] });
       await scene.settle();
@@ -110,7 +110,7 @@ function checkOf(scene: Scene, { name }: Scenario): () => void {
 }
 
 /** Asserts the final state that a user cares about. */
-async function expectWhole(scene: Scene, { replicas, asksForUpload }: Scenario): Promise<void> {
+async function expectConverged(scene: Scene, { replicas, requestsUpload }: Scenario): Promise<void> {
   const { status, spec } = await scene.cluster();
   const names = Array.from({ length: replicas }, (_each, i) => `links-${i}`);
   const list = { namespace: 'default' };
@@ -123,7 +123,7 @@ async function expectWhole(scene: Scene, { replicas, asksForUpload }: Scenario):
   expect(status).toMatchObject({ readyReplicas: replicas, image: spec.image ?? 'shortlink/node:dev' });
   const sizes = claimList.items.map((claim) => JSON.stringify(claim).includes(`"storage":"${spec.storage.size}"`));
   expect(sizes).not.toContain(false);
-  if (asksForUpload === true) expect(scene.nodes.model.uploads).toBeGreaterThan(0);
+  if (requestsUpload === true) expect(scene.nodes.model.uploads).toBeGreaterThan(0);
   const wantedImage = spec.image ?? 'shortlink/node:dev';
   expect(podList.items.every((pod) => JSON.stringify(pod).includes(`"image":"${wantedImage}"`))).toBe(true);
 }
@@ -134,7 +134,7 @@ async function play(scenario: Scenario, crash?: CrashPoint): Promise<Scene> {
   scene.replaceOperator(crash);
   await scenario.change(scene);
   await scene.settle(checkOf(scene, scenario));
-  await expectWhole(scene, scenario);
+  await expectConverged(scene, scenario);
   return scene;
 }
 
@@ -149,9 +149,9 @@ describe('a cluster', () => {
       status: 'True',
       reason: 'Serving',
     });
-    const writes = scene.life.gateway.writes.length;
+    const writes = scene.operator.gateway.writes.length;
     for (let i = 0; i < 50; i++) await scene.round();
-    expect(scene.life.gateway.writes.slice(writes)).toEqual([]);
+    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
   });
 
   it('gets new Secrets when it is deleted and recreated', async () => {
@@ -186,7 +186,7 @@ describe('a cluster', () => {
       expect(status?.defaultImagePullPolicy).toBe(set);
       const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);
       for (const pod of items) expect(pod).toMatchObject({ spec: { containers: [made] } });
-      expect(scene.life.told).toEqual([]);
+      expect(scene.operator.reported).toEqual([]);
     },
   );
 
@@ -202,7 +202,7 @@ describe('a cluster', () => {
     const { uid = '', resourceVersion = '' } = metadata;
     const whole = { uid, resourceVersion, propagation: 'Background' } as const;
     // Deletion works without an operator.
-    scene.life.end();
+    scene.operator.end();
     await scene.kubectl.delete(clusters, { namespace: 'default', name: 'links' }, whole, never);
     for (let i = 0; i < 60; i++) await scene.double.run(1000);
     const list = { namespace: 'default' };
@@ -234,19 +234,19 @@ describe('a cluster', () => {
     const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
     // The upload fails twice, as on nodes that were started before the cluster had an object store.
     let news = 0;
-    scene.nodes.refuses = ({ kind }) => kind === 'upload' && news < 3;
+    scene.nodes.rejects = ({ kind }) => kind === 'upload' && news < 3;
     const secret = { name: 'bucket-credentials' };
     await scene.secret(secret.name);
     const objectStore = { url: 's3://bucket/prefix', credentialsSecretRef: secret };
     await scene.want({ image: 'shortlink/node:next', objectStore }, { [uploadAnnotation]: '2030-01-01T01:00:00Z' });
-    const told: unknown[] = [];
+    const reported: unknown[] = [];
     for (let round = 0; round < 200 && news < 3; round++) {
       await scene.round();
       news = (await all()).filter(isNew).length;
       const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
-      if (degraded?.reason === 'StepFailed') told.push(degraded.message);
+      if (degraded?.reason === 'StepFailed') reported.push(degraded.message);
     }
-    expect(told).toContain('The operator could not request an upload of all shards: upload is refused.');
+    expect(reported).toContain('The operator could not request an upload of all shards: upload is rejected.');
     const { status } = await scene.settle();
     expect(status?.upload?.completedAt).toBeDefined();
     expect((await all()).every(isNew)).toBe(true);
@@ -256,8 +256,8 @@ describe('a cluster', () => {
     const scene = new Scene();
     await formed(scene);
     scene.replaceOperator();
-    const refused = new ClusterError('no leader of the meta group', false);
-    scene.nodes.takeEpoch = async () => Promise.reject(refused);
+    const rejected = new ClusterError('no leader of the meta group', false);
+    scene.nodes.takeEpoch = async () => Promise.reject(rejected);
     await scene.want({ image: 'shortlink/node:next', storage: { size: '2Gi' } });
     for (let round = 0; round < 30; round++) await scene.round();
     const list = { namespace: 'default' };
@@ -288,11 +288,11 @@ describe.each(scenarios)('$name', (scenario) => {
   it('converges, even if the operator crashes halfway', async () => {
     const whole = await play(scenario);
     expect(whole.errors).toEqual([]);
-    await play(scenario, { index: Math.floor(whole.life.points.passed.length / 2), when: 'after' });
+    await play(scenario, { index: Math.floor(whole.operator.points.passed.length / 2), when: 'after' });
   });
 
   it('converges after a crash before or after any effect', { tags: ['slow'] }, async () => {
-    const effects = (await play(scenario)).life.points.passed;
+    const effects = (await play(scenario)).operator.points.passed;
     expect(effects.length).toBeGreaterThan(0);
     for (const crash of allCrashPoints(effects.length)) {
       const where = `${crash.when} ${effects[crash.index]} (${crash.index})`;
@@ -316,7 +316,7 @@ describe('a drain', () => {
       expect(uids(await scene.kubectl.list(claims, { namespace: 'default' }, never))).toEqual(uids(volumes));
       return scene;
     };
-    const effects = (await drain()).life.points.passed;
+    const effects = (await drain()).operator.points.passed;
     expect(effects.length).toBeGreaterThan(0);
     for (const crash of allCrashPoints(effects.length)) await drain(crash);
   });

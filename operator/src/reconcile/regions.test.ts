@@ -73,7 +73,7 @@ describe('one operator in each region (K-I15)', () => {
 
   it('one operator that manages both regions has an epoch for each', slow, async () => {
     const regions = await TwoRegions.start();
-    regions.operator = regions.scene.life;
+    regions.operator = regions.scene.operator;
     await regions.wantSecond();
     await regions.settle();
     await regions.wantSecond(next);

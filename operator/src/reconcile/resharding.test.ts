@@ -24,11 +24,11 @@ describe('the operator during a split', () => {
     const { status } = await scene.cluster();
     expect(status?.shards?.[0]).toMatchObject({ id: 1, range: '["1", "2")', size: '120Mi', writes: 1200 });
     expect(status?.resharding).toMatchObject({ operation: 'split of shard 1', phase: 'copying', percent: 40 });
-    expect(scene.life.told.filter((text) => text.startsWith('Resharding'))).toEqual(['ReshardingStarted']);
+    expect(scene.operator.reported.filter((text) => text.startsWith('Resharding'))).toEqual(['ReshardingStarted']);
     scene.replaceOperator();
     scene.nodes.resharding.end('completed');
     expect((await scene.settle()).status?.resharding).toEqual({ lastEventID: 2 });
-    expect(scene.life.told).toEqual(['ReshardingCompleted']);
+    expect(scene.operator.reported).toEqual(['ReshardingCompleted']);
   });
 
   it.each([

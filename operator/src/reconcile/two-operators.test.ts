@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
 import { CrashPoints } from '../../testing/gateway/crash-points.ts';
-import { OperatorLife } from './testing/operator-life.ts';
+import { OperatorProcess } from './testing/operator-process.ts';
 import { key, Scene } from './testing/scene.ts';
 
 describe('two operators that both believe they lead (K-I10)', () => {
@@ -9,8 +9,8 @@ describe('two operators that both believe they lead (K-I10)', () => {
     const scene = new Scene();
     await scene.want({ replicas: 4 });
     await scene.settle();
-    const old = scene.life;
-    scene.life = new OperatorLife(scene.double, scene.nodes, new CrashPoints());
+    const old = scene.operator;
+    scene.operator = new OperatorProcess(scene.double, scene.nodes, new CrashPoints());
     const rejections: string[] = [];
     await scene.want({ replicas: 3, image: 'shortlink/node:next' });
     for (let round = 0; round < 60; round++) {

@@ -27,7 +27,7 @@ test('a size request that the storage cannot provide can be lowered', async () =
     volumeSize: '1Gi',
     plan: { waitingFor: expect.stringContaining('from 1Gi to 60Ti') },
   });
-  expect(scene.life.told.filter((reason) => reason.includes('must have the new size'))).toEqual([]);
+  expect(scene.operator.reported.filter((reason) => reason.includes('must have the new size'))).toEqual([]);
 
   await scene.want({ storage: { size: '2Gi' } });
   for (let i = 0; i < 10; i++) await scene.round();

@@ -100,10 +100,10 @@ export function subtract(set: FieldSet, taken: FieldSet): FieldSet | undefined {
 /** Removes paths that do not exist in `value`; undefined when nothing is left. */
 export function existing(set: FieldSet, value: Json, schema: Schema | undefined): FieldSet | undefined {
   if (isEnd(set)) return set;
-  const there = new Map((members(value, schema) ?? []).map((one) => [one.segment, one]));
+  const stored = new Map((members(value, schema) ?? []).map((one) => [one.segment, one]));
   return nonEmpty(
     Object.entries(set).map(([segment, inner]) => {
-      const one = there.get(segment);
+      const one = stored.get(segment);
       if (segment === '.') return [segment, inner];
       return [segment, one === undefined ? undefined : existing(inner, one.value, one.schema)];
     }),

@@ -125,8 +125,8 @@ describe('for all applied objects', () => {
   test('fields that are no longer applied are removed unless they have another manager', () => {
     fc.assert(
       fc.property(spec, (mine) => {
-        const gone = apply(apply(undefined, 'me', mine), 'me', {});
-        expect(isEqual(without(gone, ['metadata'])['spec'] ?? {}, {})).toBe(true);
+        const removed = apply(apply(undefined, 'me', mine), 'me', {});
+        expect(isEqual(without(removed, ['metadata'])['spec'] ?? {}, {})).toBe(true);
       }),
     );
   });

@@ -27,7 +27,7 @@ function service(ports: Service['spec']['ports']): Service {
 
 export const apply: readonly Scenario[] = [
   {
-    title: 'makes an object that is not there, and changes one that is',
+    title: 'creates a missing object, and updates an existing one',
     source: sources.apply,
     async run(t: ScenarioTools) {
       const first = await t.apply(configMaps, configMap('one', {}, { n: '1' }));
@@ -55,11 +55,11 @@ export const apply: readonly Scenario[] = [
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' });
       const second = { fieldManager: 'second' };
       const change = configMap('one', {}, { n: '2' });
-      t.equal(await t.refusal(() => t.apply(configMaps, change, second)), '409 Conflict', 'the refusal');
+      t.equal(await t.rejection(() => t.apply(configMaps, change, second)), '409 Conflict', 'the rejection');
       t.equal((await t.must(configMaps, 'one')).data, { n: '1' }, 'the data');
       const forced = await t.apply(configMaps, change, { ...second, force: true });
       t.equal(forced.data, { n: '2' }, 'the data');
-      const back = await t.refusal(() =>
+      const back = await t.rejection(() =>
         t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' }),
       );
       t.equal(back, '409 Conflict', 'the first manager has lost the field');
@@ -73,8 +73,8 @@ export const apply: readonly Scenario[] = [
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'second' });
       const left = await t.apply(configMaps, configMap('one'), { fieldManager: 'first' });
       t.equal(left.data, { n: '1' }, 'while the second manager owns it');
-      const gone = await t.apply(configMaps, configMap('one'), { fieldManager: 'second' });
-      t.equal(gone.data ?? {}, {}, 'when it has no owner left');
+      const removed = await t.apply(configMaps, configMap('one'), { fieldManager: 'second' });
+      t.equal(removed.data ?? {}, {}, 'when it has no owner left');
     },
   },
   {
@@ -116,7 +116,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'merges lists that are maps by their keys: items of several managers live together',
+    title: 'merges lists that are maps by their keys: items of several managers coexist',
     source: `${sources.apply}#merge-strategy`,
     async run(t: ScenarioTools) {
       await t.apply(services, service([{ name: 'http', port: 80 }]), { fieldManager: 'first' });
@@ -137,7 +137,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'replaces lists that are no maps as one piece',
+    title: 'replaces atomic lists as a whole',
     source: `${sources.apply}#merge-strategy`,
     async run(t: ScenarioTools) {
       const withArgs = (args: readonly string[]): ReturnType<typeof statefulSet> => {
@@ -156,46 +156,46 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'as a dry run answers what would be, and stores nothing',
+    title: 'as a dry run returns the result, and stores nothing',
     source: `${sources.apiConcepts}#dry-run`,
     async run(t: ScenarioTools) {
-      const would = await t.apply(configMaps, configMap('one', {}, { n: '1' }), { dryRun: true });
-      t.equal(would.data, { n: '1' }, 'the answer');
+      const dryRun = await t.apply(configMaps, configMap('one', {}, { n: '1' }), { dryRun: true });
+      t.equal(dryRun.data, { n: '1' }, 'the response');
       t.equal(await t.get(configMaps, 'one'), undefined, 'the object');
     },
   },
   {
-    title: 'of an old version is refused, and so is one that brings managed fields along',
+    title: 'of an old version is rejected, as is one that includes managed fields',
     source: `${sources.apply}#operations-in-scope-for-field-management`,
     async run(t: ScenarioTools) {
       const first = await t.apply(configMaps, configMap('one', {}, { n: '1' }));
       await t.apply(configMaps, configMap('one', {}, { n: '2' }));
       const { resourceVersion } = first.metadata;
       const old = configMap('one', { resourceVersion: resourceVersion ?? '' }, { n: '3' });
-      t.equal(await t.refusal(() => t.apply(configMaps, old)), '409 Conflict', 'the old version');
+      t.equal(await t.rejection(() => t.apply(configMaps, old)), '409 Conflict', 'the old version');
       const managed = {
         ...configMap('one'),
         metadata: { name: 'one', managedFields: [{ manager: 'x', operation: 'Apply' }] },
       };
-      t.equal(await t.refusal(() => t.apply(configMaps, managed)), '400 BadRequest', 'managed fields');
+      t.equal(await t.rejection(() => t.apply(configMaps, managed)), '400 BadRequest', 'managed fields');
     },
   },
   {
-    title: 'that names an object by its uid neither makes one nor reaches another one of its name',
+    title: 'that names an object by its uid neither creates one nor changes another object of that name',
     source: sources.apply,
     async run(t: ScenarioTools) {
       const uid = '00000000-0000-4000-8000-000000000000';
       const withUidOfExisting = configMap('one', { uid }, { n: '2' });
       const forced = { fieldManager: 'second', force: true };
       t.equal(
-        await t.refusal(() => t.apply(configMaps, withUidOfExisting, forced)),
+        await t.rejection(() => t.apply(configMaps, withUidOfExisting, forced)),
         '409 Conflict',
         'without an object',
       );
       const first = await t.apply(configMaps, configMap('one', {}, { n: '1' }));
       t.check(
-        (await t.refusal(() => t.apply(configMaps, withUidOfExisting, forced))) !== 'done',
-        'another object is refused',
+        (await t.rejection(() => t.apply(configMaps, withUidOfExisting, forced))) !== 'done',
+        'another object is rejected',
       );
       t.equal((await t.must(configMaps, 'one')).data, { n: '1' }, 'the data');
       const reached = configMap('one', { uid: first.metadata.uid ?? '' }, { n: '2' });
@@ -203,7 +203,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'of a status writes status only, and of an object everything but',
+    title: 'of a status writes status only, and of an object everything except status',
     source: `${sources.apiConcepts}#resource-uris`,
     async run(t: ScenarioTools) {
       const set = statefulSet(t, { replicas: 0 });
@@ -213,10 +213,10 @@ export const apply: readonly Scenario[] = [
       await t.apply(statefulSets, wanted, { subresource: 'status', fieldManager: 'status' });
       const after = await t.must(statefulSets, 'web');
       t.equal(after.spec.replicas, 0, 'the replicas');
-      const lost = await t.refusal(() =>
+      const lost = await t.rejection(() =>
         t.apply(statefulSets, { ...wanted, metadata: { name: 'none' } }, { subresource: 'status' }),
       );
-      t.equal(lost, '404 NotFound', 'the status of nothing');
+      t.equal(lost, '404 NotFound', 'the status of a missing object');
     },
   },
 ];

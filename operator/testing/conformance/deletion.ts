@@ -72,7 +72,7 @@ export const deletion: readonly Scenario[] = [
     },
   },
   {
-    title: 'a dependent goes with the last of its owners',
+    title: 'a dependent is deleted with its last owner',
     source: sources.owners,
     async run(t: ScenarioTools) {
       const a = await t.create(configMaps, configMap('a', { labels }));
@@ -86,7 +86,7 @@ export const deletion: readonly Scenario[] = [
     },
   },
   {
-    title: 'an owner is known by its uid: another object of its name is none',
+    title: 'an owner is identified by its uid, not by its name',
     source: sources.owners,
     async run(t: ScenarioTools) {
       const first = await t.create(configMaps, configMap('owner', { labels }));
@@ -101,25 +101,25 @@ export const deletion: readonly Scenario[] = [
     source: sources.finalizers,
     async run(t: ScenarioTools) {
       await t.create(configMaps, configMap('held', { labels, finalizers: [finalizer] }));
-      t.equal(await t.delete(configMaps, 'held'), true, 'the answer');
+      t.equal(await t.delete(configMaps, 'held'), true, 'the response');
       const held = await t.must(configMaps, 'held');
       t.check(held.metadata.deletionTimestamp !== undefined, 'it is being deleted');
       const more = { ...held, metadata: { ...held.metadata, finalizers: [finalizer, 'shortlink.dev/second'] } };
-      t.equal(await t.refusal(() => t.replace(configMaps, more)), '422 Invalid', 'the refusal');
+      t.equal(await t.rejection(() => t.replace(configMaps, more)), '422 Invalid', 'the rejection');
       await release(t, 'held');
       t.equal(await t.get(configMaps, 'held'), undefined, 'the object');
     },
   },
   {
-    title: 'a namespace goes when everything in it is gone, and takes nothing new until then',
+    title: 'a namespace is removed once it is empty, and rejects new objects until then',
     source: sources.namespaces,
     async run(t: ScenarioTools) {
       await t.create(configMaps, configMap('held', { labels, finalizers: [finalizer] }));
       await t.create(configMaps, configMap('free', { labels }));
       await t.delete(namespacesOf, t.namespace);
-      await t.eventually('what is free is gone', async () => (await names(t)) === 'held');
-      const why = await t.refusal(() => t.create(configMaps, configMap('late', { labels })));
-      t.equal(why, '403 Forbidden', 'the refusal');
+      await t.eventually('objects without finalizers are deleted', async () => (await names(t)) === 'held');
+      const why = await t.rejection(() => t.create(configMaps, configMap('late', { labels })));
+      t.equal(why, '403 Forbidden', 'the rejection');
       t.equal((await t.must(namespacesOf, t.namespace)).status?.phase, 'Terminating', 'the phase');
       await release(t, 'held');
       await t.eventually('the namespace is gone', async () => (await t.get(namespacesOf, t.namespace)) === undefined);

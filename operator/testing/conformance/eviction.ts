@@ -30,31 +30,31 @@ async function three(t: ScenarioTools, ready: number, spec: Partial<PodDisruptio
 
 export const eviction: readonly Scenario[] = [
   {
-    title: 'is granted while the budget allows, and answered with 429 when it does not',
+    title: 'is granted while the budget allows, and rejected with 429 when it does not',
     source: `${sources.eviction}#how-api-initiated-eviction-works`,
     async run(t: ScenarioTools) {
       await three(t, 3);
       const first = await t.must(pods, 'web-0');
       await t.evict('web-0');
-      t.equal(await t.refusal(() => t.evict('web-1')), '429 TooManyRequests', 'the second eviction');
-      await t.eventually('the pod is made again', async () => {
+      t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'the second eviction');
+      await t.eventually('the pod is recreated', async () => {
         const pod = await t.get(pods, 'web-0');
         return pod !== undefined && pod.metadata.uid !== first.metadata.uid;
       });
-      t.equal(await t.refusal(() => t.evict('web-1')), '429 TooManyRequests', 'before its successor is ready');
+      t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'before its successor is ready');
       await t.becomesReady('web-0');
       await t.eventually(
         'the next eviction is granted',
-        async () => (await t.refusal(() => t.evict('web-1'))) === 'done',
+        async () => (await t.rejection(() => t.evict('web-1'))) === 'done',
       );
     },
   },
   {
-    title: 'of a running pod that is not ready is refused when the others are too few',
+    title: 'of a running pod that is not ready is rejected when the others are too few',
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
       await three(t, 1);
-      t.equal(await t.refusal(() => t.evict('web-2')), '429 TooManyRequests', 'the answer');
+      t.equal(await t.rejection(() => t.evict('web-2')), '429 TooManyRequests', 'the response');
     },
   },
   {
@@ -62,15 +62,15 @@ export const eviction: readonly Scenario[] = [
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
       await three(t, 1, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });
-      t.equal(await t.refusal(() => t.evict('web-2')), 'done', 'of one that is not ready');
-      t.equal(await t.refusal(() => t.evict('web-0')), '429 TooManyRequests', 'of one that is');
+      t.equal(await t.rejection(() => t.evict('web-2')), 'done', 'of one that is not ready');
+      t.equal(await t.rejection(() => t.evict('web-0')), '429 TooManyRequests', 'of one that is');
     },
   },
   {
     title: 'needs a pod',
     source: sources.eviction,
     async run(t: ScenarioTools) {
-      t.equal(await t.refusal(() => t.evict('none')), '404 NotFound', 'the answer');
+      t.equal(await t.rejection(() => t.evict('none')), '404 NotFound', 'the response');
     },
   },
 ];

@@ -87,7 +87,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'a watch goes on after the version of any of its events, a deletion too',
+    title: 'a watch resumes from the version of any event, including a deletion',
     source: `${sources.apiConcepts}#efficient-detection-of-changes`,
     async run(t: ScenarioTools) {
       await make(t, ['a']);

@@ -94,15 +94,15 @@ export class ScenarioTools {
   /** Asserts that the probe is true and stays true for a while. */
   async stays(what: string, probe: () => Promise<boolean>): Promise<void> {
     for (let i = 0; i < this.target.quietSettles; i++) {
-      this.check(await probe(), `did not stay so: ${what}`);
+      this.check(await probe(), `did not remain true: ${what}`);
       await this.target.settle();
     }
   }
 
   /** Returns the status and reason with which the server rejects a request, or `done` if it succeeds. */
-  async refusal(act: () => Promise<unknown>): Promise<string> {
+  async rejection(action: () => Promise<unknown>): Promise<string> {
     try {
-      await act();
+      await action();
     } catch (error) {
       if (error instanceof KubeError) return `${error.status} ${error.reason}`;
       throw error;
@@ -118,12 +118,12 @@ export class ScenarioTools {
   ): Promise<readonly WatchEvent[]> {
     const stop = new AbortController();
     let isOver = false;
-    const patience = async (): Promise<void> => {
+    const pause = async (): Promise<void> => {
       for (let i = 0; i <= this.target.maxSettles && !isOver; i++) await this.target.settle();
-      stop.abort(new ScenarioError('not enough events came'));
+      stop.abort(new ScenarioError('too few events arrived'));
     };
     const options = { ...from, timeoutSeconds: 300, namespace: resource.namespaced ? this.namespace : undefined };
-    const waiting = patience();
+    const waiting = pause();
     const events: WatchEvent[] = [];
     try {
       for await (const event of this.target.api.watch(resource, options, stop.signal)) {
@@ -145,7 +145,7 @@ export class ScenarioTools {
   }
 
   async becomesReady(name: string): Promise<Pod> {
-    await this.eventually(`pod ${name} is there`, async () => {
+    await this.eventually(`pod ${name} exists`, async () => {
       const pod = await this.get(pods, name);
       return pod !== undefined && pod.metadata.deletionTimestamp === undefined;
     });

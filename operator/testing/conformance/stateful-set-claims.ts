@@ -59,7 +59,7 @@ export const statefulSetClaims: readonly Scenario[] = [
       await upAndBound(t, retaining('Retain', 'Delete'));
       await t.delete(pods, 'web-0');
       await t.becomesReady('web-0');
-      await t.stays('a pod that is made again keeps its claim', async () =>
+      await t.stays('a pod that is recreated keeps its claim', async () =>
         (await claimNames(t)).startsWith('data-web-0'),
       );
       await t.apply(statefulSets, statefulSet(t, { ...retaining('Retain', 'Delete'), replicas: 1 }));
@@ -88,7 +88,7 @@ export const statefulSetClaims: readonly Scenario[] = [
       await upAndBound(t, base);
       const { uid } = (await t.must(claims, 'data-web-1')).metadata;
       await t.delete(claims, 'data-web-1', { uid });
-      await t.stays('the claim is there, on its way out', async () => {
+      await t.stays('the claim is terminating', async () => {
         const claim = await t.must(claims, 'data-web-1');
         return claim.metadata.uid === uid && claim.metadata.deletionTimestamp !== undefined;
       });
@@ -101,18 +101,18 @@ export const statefulSetClaims: readonly Scenario[] = [
     },
   },
   {
-    title: 'a claim asks for more if its storage class can grow, and never for less than it has',
+    title: 'a claim can grow if its storage class allows expansion, and can never shrink',
     source: `${sources.volumes}#expanding-persistent-volumes-claims`,
     async run(t: ScenarioTools) {
       await upAndBound(t, { ...base, replicas: 1 });
       const sized = async (storage: string): Promise<string> => {
         const claim = await t.must(claims, 'data-web-0');
-        return t.refusal(() =>
+        return t.rejection(() =>
           t.replace(claims, { ...claim, spec: { ...claim.spec, resources: { requests: { storage } } } }),
         );
       };
-      t.equal(await sized('32Mi'), '422 Invalid', 'the answer to less');
-      t.equal(await sized('128Mi'), t.target.growsVolumes ? 'done' : '403 Forbidden', 'the answer to more');
+      t.equal(await sized('32Mi'), '422 Invalid', 'the response to shrinking');
+      t.equal(await sized('128Mi'), t.target.growsVolumes ? 'done' : '403 Forbidden', 'the response to growing');
       if (!t.target.growsVolumes) return;
       await t.eventually('the capacity has grown', async () => {
         return (await t.must(claims, 'data-web-0')).status?.capacity?.storage === '128Mi';

@@ -11,14 +11,14 @@ async function upTo(t: ScenarioTools, count: number): Promise<void> {
 
 export const statefulSetScale: readonly Scenario[] = [
   {
-    title: 'OrderedReady makes a pod only when all before it are ready',
+    title: 'OrderedReady creates a pod only when all before it are ready',
     source: `${sources.statefulSet}#deployment-and-scaling-guarantees`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t));
-      await t.eventually('the first pod is there', async () => (await t.podNames()).length === 1);
-      await t.stays('only the first pod is there', async () => (await t.podNames()).join() === 'web-0');
+      await t.eventually('the first pod exists', async () => (await t.podNames()).length === 1);
+      await t.stays('only the first pod exists', async () => (await t.podNames()).join() === 'web-0');
       await t.becomesReady('web-0');
-      await t.eventually('the second pod is there', async () => (await t.podNames()).length === 2);
+      await t.eventually('the second pod exists', async () => (await t.podNames()).length === 2);
       await t.stays('the third pod waits', async () => (await t.podNames()).join() === 'web-0,web-1');
       await upTo(t, 3);
       await t.eventually(
@@ -28,7 +28,7 @@ export const statefulSetScale: readonly Scenario[] = [
     },
   },
   {
-    title: 'OrderedReady takes away one pod at a time, the highest ordinal first',
+    title: 'OrderedReady removes one pod at a time, the highest ordinal first',
     source: `${sources.statefulSet}#deployment-and-scaling-guarantees`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t));
@@ -42,33 +42,33 @@ export const statefulSetScale: readonly Scenario[] = [
         { resourceVersion },
         (seen) => seen.filter((one) => one.type === 'DELETED').length === 2,
       );
-      const gone = events.flatMap((one) => (one.type === 'DELETED' ? one.object.metadata.name : []));
-      t.equal(gone, ['web-2', 'web-1'], 'the order in which they went');
+      const deleted = events.flatMap((one) => (one.type === 'DELETED' ? one.object.metadata.name : []));
+      t.equal(deleted, ['web-2', 'web-1'], 'the deletion order');
       t.equal((await t.must(pods, 'web-0')).metadata.uid, first.metadata.uid, 'the pod that stayed');
     },
   },
   {
-    title: 'Parallel makes all pods at once',
+    title: 'Parallel creates all pods at once',
     source: `${sources.statefulSet}#parallel-pod-management`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { podManagementPolicy: 'Parallel' }));
-      await t.eventually('all pods are there', async () => (await t.podNames()).join() === 'web-0,web-1,web-2');
+      await t.eventually('all pods exist', async () => (await t.podNames()).join() === 'web-0,web-1,web-2');
       const set = await t.must(statefulSets, 'web');
       t.equal(set.status?.readyReplicas ?? 0, 0, 'ready pods');
     },
   },
   {
-    title: 'Parallel takes the highest ordinals away, whether pods are ready or not',
+    title: 'Parallel removes the highest ordinals, whether pods are ready or not',
     source: `${sources.statefulSet}#parallel-pod-management`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { podManagementPolicy: 'Parallel' }));
-      await t.eventually('all pods are there', async () => (await t.podNames()).length === 3);
+      await t.eventually('all pods exist', async () => (await t.podNames()).length === 3);
       await t.apply(statefulSets, statefulSet(t, { podManagementPolicy: 'Parallel', replicas: 1 }));
       await t.eventually('one pod is left', async () => (await t.podNames()).join() === 'web-0');
     },
   },
   {
-    title: 'a pod that is deleted comes back under its name, as another object',
+    title: 'a pod that is deleted is recreated as a new object with the same name',
     source: `${sources.statefulSet}#pod-identity`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 1 }));
@@ -99,7 +99,7 @@ export const statefulSetScale: readonly Scenario[] = [
     },
   },
   {
-    title: 'a set that is deleted with its pods orphaned leaves them running, and its successor takes them over',
+    title: 'a set that is deleted with its pods orphaned leaves them running, and its successor adopts them',
     source: `${sources.garbageCollection}#orphaned-dependents`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 2, podManagementPolicy: 'Parallel' }));
@@ -107,7 +107,7 @@ export const statefulSetScale: readonly Scenario[] = [
       const before = (await t.list(pods)).map((pod) => pod.metadata.uid);
       await t.delete(statefulSets, 'web', { propagation: 'Orphan' });
       await t.eventually('the set is gone', async () => (await t.get(statefulSets, 'web')) === undefined);
-      await t.stays('the pods run on', async () => (await t.podNames()).length === 2);
+      await t.stays('the pods keep running', async () => (await t.podNames()).length === 2);
       await t.apply(statefulSets, statefulSet(t, { replicas: 2, podManagementPolicy: 'Parallel' }));
       const uid = (await t.must(statefulSets, 'web')).metadata.uid;
       await t.eventually('the pods are owned again', async () =>

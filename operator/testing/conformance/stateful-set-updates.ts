@@ -29,7 +29,7 @@ async function ready(t: ScenarioTools, count: number): Promise<void> {
 
 export const statefulSetUpdates: readonly Scenario[] = [
   {
-    title: 'OnDelete restarts nothing by itself; a pod that is deleted comes back with the new template',
+    title: 'OnDelete restarts nothing automatically; a pod that is deleted comes back with the new template',
     source: `${sources.statefulSet}#update-strategies`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, onDelete));
@@ -38,7 +38,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
       const old = (await observed(t)).status?.updateRevision;
       await t.apply(statefulSets, statefulSet(t, onDelete, { version: '2' }));
       const set = await observed(t);
-      t.check(set.status?.updateRevision !== old, 'the revision is another one');
+      t.check(set.status?.updateRevision !== old, 'the revision has changed');
       await t.stays('no pod is replaced', async () => {
         return (
           (await t.list(pods))
@@ -54,14 +54,14 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'a template that is set back has its old revision again, under its old name',
+    title: 'a reverted template has its old revision again, under its old name',
     source: `${sources.statefulSet}#revision-history`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, onDelete));
       await ready(t, 3);
       const first = (await observed(t)).status?.updateRevision;
       await t.apply(statefulSets, statefulSet(t, onDelete, { version: '2' }));
-      t.check((await observed(t)).status?.updateRevision !== first, 'the revision is another one');
+      t.check((await observed(t)).status?.updateRevision !== first, 'the revision has changed');
       await t.apply(statefulSets, statefulSet(t, onDelete));
       t.equal((await observed(t)).status?.updateRevision, first, 'the revision');
       await t.eventually('all pods are of it', async () => (await observed(t)).status?.updatedReplicas === 3);
@@ -91,7 +91,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'RollingUpdate with a partition leaves lower ordinals as they were, also when they are made again',
+    title: 'RollingUpdate with a partition leaves lower ordinals as they were, also when they are recreated',
     source: `${sources.statefulSet}#partitions`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, rolling(2)));
@@ -102,7 +102,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
       await t.stays('web-1 is not', async () => (await versionOf(t, 'web-1')) === '1');
       const { uid } = (await t.must(pods, 'web-1')).metadata;
       await t.delete(pods, 'web-1');
-      await t.eventually('web-1 is made again', async () => {
+      await t.eventually('web-1 is recreated', async () => {
         const pod = await t.get(pods, 'web-1');
         return pod !== undefined && pod.metadata.uid !== uid;
       });
@@ -110,7 +110,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'an ordered update that is stuck on a broken image is not repaired by setting the template back alone',
+    title: 'an ordered update that is stuck on a broken image is not repaired by only reverting the template',
     source: `${sources.statefulSet}#forced-rollback`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 2 }));
@@ -136,8 +136,8 @@ export const statefulSetUpdates: readonly Scenario[] = [
         { volumeClaimTemplates: claimTemplates, podManagementPolicy: 'Parallel' },
       ];
       for (const spec of attempts) {
-        const why = await t.refusal(() => t.apply(statefulSets, statefulSet(t, { replicas: 0, ...spec })));
-        t.equal(why, '422 Invalid', `the refusal of ${Object.keys(spec).join()}`);
+        const why = await t.rejection(() => t.apply(statefulSets, statefulSet(t, { replicas: 0, ...spec })));
+        t.equal(why, '422 Invalid', `the rejection of ${Object.keys(spec).join()}`);
       }
       await t.apply(
         statefulSets,

@@ -11,14 +11,14 @@ export const writes: readonly Scenario[] = [
     source: `${sources.apiConcepts}#single-resource-api`,
     async run(t: ScenarioTools) {
       t.equal(await t.get(configMaps, 'one'), undefined, 'before');
-      t.equal(await t.delete(configMaps, 'one'), false, 'the deletion of nothing');
+      t.equal(await t.delete(configMaps, 'one'), false, 'the deletion of a missing object');
       const made = await t.create(configMaps, configMap('one'));
       t.check(
         made.metadata.uid !== undefined && made.metadata.resourceVersion !== undefined,
         'it has a uid and a version',
       );
       t.equal(
-        await t.refusal(() => t.create(configMaps, configMap('one'))),
+        await t.rejection(() => t.create(configMaps, configMap('one'))),
         '409 AlreadyExists',
         'the second creation',
       );
@@ -26,20 +26,20 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
-    title: 'a replacement of an old version is refused, and one of a name without an object too',
+    title: 'a replacement of an old version is rejected, as is one of a missing object',
     source: `${sources.apiConcepts}#resource-versions`,
     async run(t: ScenarioTools) {
       const first = await t.create(configMaps, configMap('one', {}, { n: '1' }));
       const second = await t.replace(configMaps, { ...first, data: { n: '2' } });
-      t.check(second.metadata.resourceVersion !== first.metadata.resourceVersion, 'the version is another one');
+      t.check(second.metadata.resourceVersion !== first.metadata.resourceVersion, 'the version has changed');
       t.equal(second.metadata.uid, first.metadata.uid, 'the uid');
       t.equal(
-        await t.refusal(() => t.replace(configMaps, { ...first, data: { n: '3' } })),
+        await t.rejection(() => t.replace(configMaps, { ...first, data: { n: '3' } })),
         '409 Conflict',
         'the old version',
       );
       await t.delete(configMaps, 'one');
-      t.equal(await t.refusal(() => t.replace(configMaps, second)), '404 NotFound', 'no object');
+      t.equal(await t.rejection(() => t.replace(configMaps, second)), '404 NotFound', 'no object');
     },
   },
   {
@@ -49,10 +49,10 @@ export const writes: readonly Scenario[] = [
       const first = await t.create(configMaps, configMap('one'));
       const second = await t.replace(configMaps, { ...first, data: { n: '2' } });
       const uid = '00000000-0000-4000-8000-000000000000';
-      t.equal(await t.refusal(() => t.delete(configMaps, 'one', { uid })), '409 Conflict', 'another uid');
+      t.equal(await t.rejection(() => t.delete(configMaps, 'one', { uid })), '409 Conflict', 'another uid');
       const { resourceVersion } = first.metadata;
       t.equal(
-        await t.refusal(() => t.delete(configMaps, 'one', { resourceVersion })),
+        await t.rejection(() => t.delete(configMaps, 'one', { resourceVersion })),
         '409 Conflict',
         'an old version',
       );
@@ -88,12 +88,12 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
-    title: 'nothing can be created in a namespace that is not there',
+    title: 'nothing can be created in a missing namespace',
     source: sources.namespaces,
     async run(t: ScenarioTools) {
       const object = { ...configMap('one'), metadata: { name: 'one', namespace: `${t.namespace}-none` } };
-      const why = await t.refusal(() => t.target.api.create(configMaps, object, t.signal));
-      t.equal(why, '404 NotFound', 'the refusal');
+      const why = await t.rejection(() => t.target.api.create(configMaps, object, t.signal));
+      t.equal(why, '404 NotFound', 'the rejection');
     },
   },
 ];

@@ -8,7 +8,7 @@ import type { StatefulSet } from '../kinds/workloads.ts';
 import { KubeDouble } from '../kube-double.ts';
 import { SeededRandom } from '../seeded-random.ts';
 import { Controllers } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 
 const spec: Partial<StatefulSet['spec']> = {
   podManagementPolicy: 'Parallel',
@@ -71,19 +71,19 @@ test('a paused controller does nothing until it is resumed', async () => {
 
 test('controllers that never settle cause an error', async () => {
   const double = new KubeDouble();
-  const hands = new Hands(double.core, 'test');
+  const client = new CoreClient(double.core, 'test');
   const tools = toolsOf(double);
   await tools.apply(statefulSets, statefulSet(tools, { replicas: 0 }));
-  const restless = {
+  const neverSettling = {
     name: 'restless',
     keys: () => ['x'],
     sync: () => {
-      const set = hands.get(statefulSets, { namespace: 'default', name: 'web' });
+      const set = client.get(statefulSets, { namespace: 'default', name: 'web' });
       const annotations = { n: `${set?.metadata.resourceVersion}` };
-      if (set !== undefined) hands.update(statefulSets, { ...set, metadata: { ...set.metadata, annotations } });
+      if (set !== undefined) client.update(statefulSets, { ...set, metadata: { ...set.metadata, annotations } });
     },
   };
-  const controllers = new Controllers(double.core, [restless], new SeededRandom(1));
+  const controllers = new Controllers(double.core, [neverSettling], new SeededRandom(1));
   await expect(controllers.settle(100)).rejects.toThrow('restless changes x again');
 });
 

@@ -73,7 +73,7 @@ export class Controllers {
         if (!(await this.#changes(controller, key))) continue;
         isQuiet = false;
         steps++;
-        assert(steps < maxSteps, `the controllers do not come to rest: ${controller.name} changes ${key} again`);
+        assert(steps < maxSteps, `the controllers do not converge: ${controller.name} changes ${key} again`);
       }
     }
     return steps;

@@ -6,7 +6,7 @@ import type { Core } from '../server/core.ts';
 import { matchesSelector } from '../server/label-selector.ts';
 import { keyOfText, textOf } from './controllers.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 
 /** How long an evicted pod counts as disrupted, even if it still exists. */
 const disruptedForMs = 120_000;
@@ -14,25 +14,25 @@ const disruptedForMs = 120_000;
 /** Maintains the status of PodDisruptionBudgets, which determines whether evictions are allowed. */
 export class DisruptionController implements Controller {
   readonly name = 'disruption';
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(core: Core) {
-    this.#hands = new Hands(core, 'kube-controller-manager');
+    this.#client = new CoreClient(core, 'kube-controller-manager');
   }
 
   keys(): readonly string[] {
-    return this.#hands.list(podDisruptionBudgets).map(textOf);
+    return this.#client.list(podDisruptionBudgets).map(textOf);
   }
 
   sync(key: string): void {
-    const budget = this.#hands.get(podDisruptionBudgets, keyOfText(key));
+    const budget = this.#client.get(podDisruptionBudgets, keyOfText(key));
     if (budget === undefined) return;
     const { selector } = budget.spec;
-    const covered = this.#hands
+    const covered = this.#client
       .list(pods, budget.metadata.namespace)
       .filter((pod) => selector !== undefined && matchesSelector(pod.metadata.labels, selector));
-    const status = statusOf(budget, covered, { expected: this.#expected(covered), nowMs: this.#hands.nowMs });
-    if (!isEqual(plainCopy(status), budget.status)) this.#hands.updateStatus(podDisruptionBudgets, budget, status);
+    const status = statusOf(budget, covered, { expected: this.#expected(covered), nowMs: this.#client.nowMs });
+    if (!isEqual(plainCopy(status), budget.status)) this.#client.updateStatus(podDisruptionBudgets, budget, status);
   }
 
   /** Sums the desired replica counts of these pods' owners. */
@@ -44,7 +44,7 @@ export class DisruptionController implements Controller {
       if (owner === undefined) expected++;
       if (owner === undefined || seen.has(owner.uid)) continue;
       seen.add(owner.uid);
-      const set = this.#hands.get(statefulSets, { namespace: pod.metadata.namespace, name: owner.name });
+      const set = this.#client.get(statefulSets, { namespace: pod.metadata.namespace, name: owner.name });
       expected += set?.metadata.uid === owner.uid ? (set.spec.replicas ?? 1) : 1;
     }
     return expected;

@@ -5,7 +5,7 @@ import type { Core } from '../server/core.ts';
 import { orphansDependents, waitsForDependents } from '../server/deletion.ts';
 import { keyOf } from '../server/etcd-double.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 
 interface Place {
   readonly resource: Resource;
@@ -16,11 +16,11 @@ interface Place {
 export class GarbageCollector implements Controller {
   readonly name = 'garbage-collector';
   readonly #core: Core;
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(core: Core) {
     this.#core = core;
-    this.#hands = new Hands(core, 'kube-controller-manager');
+    this.#client = new CoreClient(core, 'kube-controller-manager');
   }
 
   keys(): readonly string[] {
@@ -34,7 +34,7 @@ export class GarbageCollector implements Controller {
     if (place === undefined) return;
     if (orphansDependents(place.object)) this.#orphan(place);
     else if (waitsForDependents(place.object) && this.#processForeground(place)) return;
-    else if (isOwned(place.object)) this.#judge(place);
+    else if (isOwned(place.object)) this.#evaluate(place);
   }
 
   #all(): readonly Place[] {
@@ -69,22 +69,22 @@ export class GarbageCollector implements Controller {
     return false;
   }
 
-  #judge({ resource, object }: Place): void {
+  #evaluate({ resource, object }: Place): void {
     if (object.metadata.deletionTimestamp !== undefined) return;
     const owners = object.metadata.ownerReferences ?? [];
     const known = owners.filter((one) => this.#core.kindNamed(one.apiVersion, one.kind) !== undefined);
     // An owner of an unknown kind may still exist.
     if (known.length < owners.length) return;
     const found = owners.map((one) => ({ reference: one, owner: this.#ownerOf(one, object) }));
-    const solid = found.filter(({ owner }) => owner !== undefined && !waitsForDependents(owner));
-    if (solid.length > 0) {
-      const kept = new Set(solid.map(({ reference }) => reference.uid));
+    const liveOwners = found.filter(({ owner }) => owner !== undefined && !waitsForDependents(owner));
+    if (liveOwners.length > 0) {
+      const kept = new Set(liveOwners.map(({ reference }) => reference.uid));
       if (kept.size < owners.length) this.#setOwners({ resource, object }, (one) => kept.has(one.uid));
       return;
     }
     const isWaitedFor = found.some(({ owner }) => owner !== undefined);
     const hasDependents = this.#dependentsOf(object).length > 0;
-    this.#hands.delete(resource, object, {
+    this.#client.delete(resource, object, {
       propagation: isWaitedFor && hasDependents ? 'Foreground' : 'Background',
     });
   }
@@ -100,12 +100,12 @@ export class GarbageCollector implements Controller {
   #setOwners({ resource, object }: Place, isKept: (owner: OwnerReference) => boolean): void {
     const current = this.#core.get(resource, keyOf(object)) ?? object;
     const ownerReferences = (current.metadata.ownerReferences ?? []).filter(isKept);
-    this.#hands.update(resource, withMetadata(current, { ownerReferences }));
+    this.#client.update(resource, withMetadata(current, { ownerReferences }));
   }
 
   #dropFinalizer({ resource, object }: Place, finalizer: string): void {
     const finalizers = (object.metadata.finalizers ?? []).filter((one) => one !== finalizer);
-    this.#hands.update(resource, withMetadata(object, { finalizers }));
+    this.#client.update(resource, withMetadata(object, { finalizers }));
   }
 }
 

@@ -8,7 +8,7 @@ import type { PodRuntime } from '../pod-runtime.ts';
 import type { Core } from '../server/core.ts';
 import { timestamp } from '../server/deletion.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 import type { Machines } from './machines.ts';
 import { podStatus } from './pod-status.ts';
 import type { Observed } from './pod-status.ts';
@@ -33,25 +33,25 @@ const maxBackoffMs = 300_000;
 /** Simulates the kubelets of all machines. A PodRuntime decides what the pods run. */
 export class Kubelet implements Controller {
   readonly name = 'kubelet';
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
   readonly #runtime: PodRuntime;
   readonly #machines: Machines;
   readonly #running = new Map<string, Running>();
   #addresses = 0;
 
   constructor(core: Core, runtime: PodRuntime, machines: Machines) {
-    this.#hands = new Hands(core, 'kubelet');
+    this.#client = new CoreClient(core, 'kubelet');
     this.#runtime = runtime;
     this.#machines = machines;
   }
 
   keys(): readonly string[] {
-    const bound = this.#hands.list(pods).filter((pod) => pod.spec.nodeName !== undefined);
+    const bound = this.#client.list(pods).filter((pod) => pod.spec.nodeName !== undefined);
     return [...new Set([...bound.map((pod) => pod.metadata.uid ?? ''), ...this.#running.keys()])];
   }
 
   async sync(uid: string): Promise<void> {
-    const pod = this.#hands.list(pods).find((one) => one.metadata.uid === uid);
+    const pod = this.#client.list(pods).find((one) => one.metadata.uid === uid);
     const running = this.#running.get(uid);
     const machine = this.#machines.stateOf((pod ?? running?.pod)?.spec.nodeName ?? '');
     if (machine === 'off' && running !== undefined) {
@@ -77,22 +77,22 @@ export class Kubelet implements Controller {
   }
 
   async #terminate(pod: Pod): Promise<void> {
-    const isOver = Date.parse(pod.metadata.deletionTimestamp ?? '') <= this.#hands.nowMs;
+    const isOver = Date.parse(pod.metadata.deletionTimestamp ?? '') <= this.#client.nowMs;
     const grace = isOver ? 0 : (pod.metadata.deletionGracePeriodSeconds ?? 0);
     const isRunning = this.#running.has(pod.metadata.uid ?? '');
     if (isRunning && !(await this.#runtime.stop(pod, grace))) return;
     this.#running.delete(pod.metadata.uid ?? '');
-    this.#hands.delete(pods, pod, { gracePeriodSeconds: 0 });
+    this.#client.delete(pods, pod, { gracePeriodSeconds: 0 });
   }
 
   async #run(pod: Pod, running: Running): Promise<void> {
     const observed =
       running.startedAt === undefined ? await this.#start(pod, running) : await this.#probe(pod, running);
-    const status = podStatus(pod, observed, this.#hands.nowMs);
+    const status = podStatus(pod, observed, this.#client.nowMs);
     // The pod may have been changed or deleted during the runtime call.
-    const now = this.#hands.get(pods, { namespace: pod.metadata.namespace, name: pod.metadata.name });
+    const now = this.#client.get(pods, { namespace: pod.metadata.namespace, name: pod.metadata.name });
     if (now?.metadata.resourceVersion !== pod.metadata.resourceVersion) return;
-    if (!isEqual(plainCopy(status), pod.status)) this.#hands.updateStatus(pods, pod, status);
+    if (!isEqual(plainCopy(status), pod.status)) this.#client.updateStatus(pods, pod, status);
   }
 
   async #start(pod: Pod, running: Running): Promise<Observed> {
@@ -100,37 +100,39 @@ export class Kubelet implements Controller {
     const seen = { phase, isReady: false, restarts: running.restarts, podIp: running.podIp } as const;
     const isMounted = phase === 'Running' || (this.#hasVolumes(pod) && this.#hasSecrets(pod));
     if (!isMounted) return { ...seen, state: { waiting: { reason: 'ContainerCreating' } } };
-    if (running.retryAtMs > this.#hands.nowMs) {
+    if (running.retryAtMs > this.#client.nowMs) {
       return {
         ...seen,
         state: { waiting: { reason: 'CrashLoopBackOff', message: 'back-off restarting failed container' } },
       };
     }
-    const answer = await this.#runtime.start(pod);
-    if (answer.outcome === 'waiting') {
-      return { ...seen, state: { waiting: { reason: answer.reason, message: answer.message } } };
+    const response = await this.#runtime.start(pod);
+    if (response.outcome === 'waiting') {
+      return { ...seen, state: { waiting: { reason: response.reason, message: response.message } } };
     }
-    running.startedAt = timestamp(this.#hands.nowMs);
-    running.podIp = answer.podIp ?? running.podIp ?? `10.244.0.${++this.#addresses}`;
+    running.startedAt = timestamp(this.#client.nowMs);
+    running.podIp = response.podIp ?? running.podIp ?? `10.244.0.${++this.#addresses}`;
     return this.#probe(pod, running);
   }
 
   async #probe(pod: Pod, running: Running): Promise<Observed> {
-    const answer = await this.#runtime.probe(pod);
+    const response = await this.#runtime.probe(pod);
     const { restarts, podIp } = running;
-    if (answer.state === 'running') {
+    if (response.state === 'running') {
       const state = { running: { startedAt: running.startedAt } };
-      return { phase: 'Running', isReady: answer.isReady, restarts, podIp, state };
+      return { phase: 'Running', isReady: response.isReady, restarts, podIp, state };
     }
     running.startedAt = undefined;
-    const state = { terminated: { exitCode: answer.exitCode, reason: answer.exitCode === 0 ? 'Completed' : 'Error' } };
+    const state = {
+      terminated: { exitCode: response.exitCode, reason: response.exitCode === 0 ? 'Completed' : 'Error' },
+    };
     if (pod.spec.restartPolicy !== 'Always') {
-      const phase = answer.exitCode === 0 ? 'Succeeded' : 'Failed';
+      const phase = response.exitCode === 0 ? 'Succeeded' : 'Failed';
       return { phase, isReady: false, restarts, podIp, state };
     }
     const backoffMs = restarts === 0 ? 0 : Math.min(firstBackoffMs * 2 ** (restarts - 1), maxBackoffMs);
     running.restarts++;
-    running.retryAtMs = this.#hands.nowMs + backoffMs;
+    running.retryAtMs = this.#client.nowMs + backoffMs;
     return { phase: 'Running', isReady: false, restarts: running.restarts, podIp, state };
   }
 
@@ -142,17 +144,17 @@ export class Kubelet implements Controller {
     const { namespace } = pod.metadata;
     const missing = (pod.spec.volumes ?? []).find(({ secret }) => {
       const name = secret?.secretName;
-      return name !== undefined && secret?.optional !== true && !this.#hands.get(secrets, { namespace, name });
+      return name !== undefined && secret?.optional !== true && !this.#client.get(secrets, { namespace, name });
     });
     if (missing === undefined) return true;
     const message = `MountVolume.SetUp failed for volume "${missing.name}" : secret "${missing.secret?.secretName ?? ''}" not found`;
-    this.#hands.report(pod, { type: 'Warning', reason: 'FailedMount', message });
+    this.#client.report(pod, { type: 'Warning', reason: 'FailedMount', message });
     return false;
   }
 
   #hasVolumes(pod: Pod): boolean {
     return claimNamesOf(pod).every((name) => {
-      const claim = this.#hands.get(claims, { namespace: pod.metadata.namespace, name });
+      const claim = this.#client.get(claims, { namespace: pod.metadata.namespace, name });
       return claim?.status?.phase === 'Bound';
     });
   }

@@ -2,17 +2,17 @@
 import { namespacesOf } from '../kinds/infrastructure.ts';
 import type { Core } from '../server/core.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 
 /** Deletes everything in a namespace that is being deleted, then the namespace. */
 export class NamespaceController implements Controller {
   readonly name = 'namespaces';
   readonly #core: Core;
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(core: Core) {
     this.#core = core;
-    this.#hands = new Hands(core, 'kube-controller-manager');
+    this.#client = new CoreClient(core, 'kube-controller-manager');
   }
 
   keys(): readonly string[] {
@@ -26,14 +26,14 @@ export class NamespaceController implements Controller {
     const namespace = this.#core.get(namespacesOf, { namespace: undefined, name });
     if (namespace?.metadata.deletionTimestamp === undefined) return;
     if (namespace.status?.phase !== 'Terminating') {
-      this.#hands.updateStatus(namespacesOf, namespace, { phase: 'Terminating' });
+      this.#client.updateStatus(namespacesOf, namespace, { phase: 'Terminating' });
       return;
     }
     const content = this.#core.kinds
       .filter((kind) => kind.resource.namespaced)
       .flatMap(({ resource }) => this.#core.list(resource, name).map((object) => ({ resource, object })));
     const [next] = content.filter(({ object }) => object.metadata.deletionTimestamp === undefined);
-    if (next !== undefined) this.#hands.delete(next.resource, next.object, { propagation: 'Background' });
-    else if (content.length === 0) this.#hands.update(namespacesOf, { ...namespace, spec: { finalizers: [] } });
+    if (next !== undefined) this.#client.delete(next.resource, next.object, { propagation: 'Background' });
+    else if (content.length === 0) this.#client.update(namespacesOf, { ...namespace, spec: { finalizers: [] } });
   }
 }

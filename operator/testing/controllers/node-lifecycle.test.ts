@@ -8,9 +8,9 @@ import { conditionOf, isReady, pods, statefulSets } from '../kinds/workloads.ts'
 import type { Pod } from '../kinds/workloads.ts';
 import { KubeDouble } from '../kube-double.ts';
 import { ScriptedRuntime } from '../pod-runtime.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 
-async function setUp(): Promise<{ double: KubeDouble; runtime: ScriptedRuntime; hands: Hands }> {
+async function setUp(): Promise<{ double: KubeDouble; runtime: ScriptedRuntime; client: CoreClient }> {
   const runtime = new ScriptedRuntime();
   const double = new KubeDouble({ runtime });
   const target = {
@@ -27,30 +27,30 @@ async function setUp(): Promise<{ double: KubeDouble; runtime: ScriptedRuntime; 
   await tools.apply(statefulSets, set);
   for (const name of ['web-0', 'web-1', 'web-2']) await tools.becomesReady(name);
   await double.settle();
-  return { double, runtime, hands: new Hands(double.core, 'test') };
+  return { double, runtime, client: new CoreClient(double.core, 'test') };
 }
 
-function pod(hands: Hands, name: string): Pod {
-  const found = hands.get(pods, { namespace: 'default', name });
+function pod(client: CoreClient, name: string): Pod {
+  const found = client.get(pods, { namespace: 'default', name });
   if (found === undefined) throw new Error(`${name} is gone`);
   return found;
 }
 
-function node(hands: Hands, name: string): NodeObject {
-  const found = hands.get(nodes, { namespace: undefined, name });
+function node(client: CoreClient, name: string): NodeObject {
+  const found = client.get(nodes, { namespace: undefined, name });
   if (found === undefined) throw new Error(`${name} is gone`);
   return found;
 }
 
 test("a StatefulSet's pods are spread over zones and return to their volumes", async () => {
-  const { double, hands } = await setUp();
-  expect(new Set(hands.list(pods).map((one) => one.spec.nodeName)).size).toBe(3);
-  const before = pod(hands, 'web-1').spec.nodeName;
-  hands.delete(pods, pod(hands, 'web-1'));
+  const { double, client } = await setUp();
+  expect(new Set(client.list(pods).map((one) => one.spec.nodeName)).size).toBe(3);
+  const before = pod(client, 'web-1').spec.nodeName;
+  client.delete(pods, pod(client, 'web-1'));
   await double.settle();
-  expect(pod(hands, 'web-1').spec.nodeName).toBe(before);
-  const claim = hands.get(claims, { namespace: 'default', name: 'data-web-1' });
-  const volume = hands.get(volumes, { namespace: undefined, name: claim?.spec.volumeName ?? '' });
+  expect(pod(client, 'web-1').spec.nodeName).toBe(before);
+  const claim = client.get(claims, { namespace: 'default', name: 'data-web-1' });
+  const volume = client.get(volumes, { namespace: undefined, name: claim?.spec.volumeName ?? '' });
   expect(volume).toMatchObject({
     status: { phase: 'Bound' },
     spec: { nodeAffinity: { key: 'topology.kubernetes.io/zone' } },
@@ -58,73 +58,73 @@ test("a StatefulSet's pods are spread over zones and return to their volumes", a
 });
 
 test('a pod whose volume is on a cordoned node is reported as unschedulable', async () => {
-  const { double, hands } = await setUp();
-  const name = pod(hands, 'web-1').spec.nodeName ?? '';
-  hands.update(nodes, { ...node(hands, name), spec: { unschedulable: true } });
-  hands.delete(pods, pod(hands, 'web-1'));
+  const { double, client } = await setUp();
+  const name = pod(client, 'web-1').spec.nodeName ?? '';
+  client.update(nodes, { ...node(client, name), spec: { unschedulable: true } });
+  client.delete(pods, pod(client, 'web-1'));
   await double.settle();
-  expect(conditionOf(pod(hands, 'web-1'), 'PodScheduled')).toMatchObject({ status: 'False', reason: 'Unschedulable' });
-  hands.update(nodes, { ...node(hands, name), spec: { unschedulable: false } });
+  expect(conditionOf(pod(client, 'web-1'), 'PodScheduled')).toMatchObject({ status: 'False', reason: 'Unschedulable' });
+  client.update(nodes, { ...node(client, name), spec: { unschedulable: false } });
   await double.settle();
-  expect(pod(hands, 'web-1').status?.phase).toBe('Running');
+  expect(pod(client, 'web-1').status?.phase).toBe('Running');
 });
 
 describe('a partitioned machine', () => {
   test('is tainted; its pods become unready, and stay terminating after five minutes', async () => {
-    const { double, runtime, hands } = await setUp();
-    const name = pod(hands, 'web-1').spec.nodeName ?? '';
+    const { double, runtime, client } = await setUp();
+    const name = pod(client, 'web-1').spec.nodeName ?? '';
     double.setMachine(name, 'cut-off');
     await double.settle();
-    expect(node(hands, name).status?.conditions).toMatchObject([{ type: 'Ready', status: 'Unknown' }]);
-    expect(node(hands, name).spec?.taints).toHaveLength(2);
-    expect(isReady(pod(hands, 'web-1'))).toBe(false);
+    expect(node(client, name).status?.conditions).toMatchObject([{ type: 'Ready', status: 'Unknown' }]);
+    expect(node(client, name).spec?.taints).toHaveLength(2);
+    expect(isReady(pod(client, 'web-1'))).toBe(false);
     await double.run(299_000, 60_000);
-    expect(pod(hands, 'web-1').metadata.deletionTimestamp).toBeUndefined();
+    expect(pod(client, 'web-1').metadata.deletionTimestamp).toBeUndefined();
     await double.run(600_000, 60_000);
-    expect(pod(hands, 'web-1').metadata.deletionTimestamp).toBeDefined();
+    expect(pod(client, 'web-1').metadata.deletionTimestamp).toBeDefined();
     expect(runtime.running.size, 'its processes run on').toBe(3);
     double.setMachine(name, 'up');
     await double.settle();
-    expect(pod(hands, 'web-1').metadata.deletionTimestamp).toBeUndefined();
-    expect(node(hands, name).spec?.taints ?? []).toEqual([]);
+    expect(pod(client, 'web-1').metadata.deletionTimestamp).toBeUndefined();
+    expect(node(client, name).spec?.taints ?? []).toEqual([]);
   });
 
   test('keeps its pod if it returns in time', async () => {
-    const { double, hands } = await setUp();
-    const { uid } = pod(hands, 'web-1').metadata;
-    const name = pod(hands, 'web-1').spec.nodeName ?? '';
+    const { double, client } = await setUp();
+    const { uid } = pod(client, 'web-1').metadata;
+    const name = pod(client, 'web-1').spec.nodeName ?? '';
     double.setMachine(name, 'cut-off');
     await double.run(60_000, 10_000);
     double.setMachine(name, 'up');
     await double.settle();
-    expect([pod(hands, 'web-1').metadata.uid, isReady(pod(hands, 'web-1'))]).toEqual([uid, true]);
+    expect([pod(client, 'web-1').metadata.uid, isReady(pod(client, 'web-1'))]).toEqual([uid, true]);
   });
 });
 
 test('a machine that is switched off stops its pods and restarts them when switched on', async () => {
-  const { double, runtime, hands } = await setUp();
-  const name = pod(hands, 'web-1').spec.nodeName ?? '';
+  const { double, runtime, client } = await setUp();
+  const name = pod(client, 'web-1').spec.nodeName ?? '';
   double.setMachine(name, 'off');
   await double.settle();
   expect(runtime.running.size).toBe(2);
   double.setMachine(name, 'up');
   await double.settle();
   expect(runtime.running.size).toBe(3);
-  expect(pod(hands, 'web-1').status?.containerStatuses?.[0]?.restartCount).toBe(1);
+  expect(pod(client, 'web-1').status?.containerStatuses?.[0]?.restartCount).toBe(1);
 });
 
 test('pods are deleted when their machine is marked as out of service or its node is deleted', async () => {
   for (const how of ['tainted', 'deleted']) {
-    const { double, hands } = await setUp();
-    const { uid } = pod(hands, 'web-1').metadata;
-    const name = pod(hands, 'web-1').spec.nodeName ?? '';
+    const { double, client } = await setUp();
+    const { uid } = pod(client, 'web-1').metadata;
+    const name = pod(client, 'web-1').spec.nodeName ?? '';
     double.setMachine(name, 'off');
     await double.settle();
     const taint = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
-    const lost = node(hands, name);
-    if (how === 'deleted') hands.delete(nodes, lost);
-    else hands.update(nodes, { ...lost, spec: { taints: [...(lost.spec?.taints ?? []), taint] } });
+    const lost = node(client, name);
+    if (how === 'deleted') client.delete(nodes, lost);
+    else client.update(nodes, { ...lost, spec: { taints: [...(lost.spec?.taints ?? []), taint] } });
     await double.settle();
-    expect(pod(hands, 'web-1').metadata.uid, how).not.toBe(uid);
+    expect(pod(client, 'web-1').metadata.uid, how).not.toBe(uid);
   }
 });

@@ -7,7 +7,7 @@ import { isEqual, plainCopy } from '../objects/json.ts';
 import type { Core } from '../server/core.ts';
 import { timestamp } from '../server/deletion.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 import type { Machines } from './machines.ts';
 import { withConditions } from './pod-status.ts';
 import { tolerates } from './scheduler.ts';
@@ -21,35 +21,35 @@ const outOfService = 'node.kubernetes.io/out-of-service';
  */
 export class NodeLifecycle implements Controller {
   readonly name = 'node-lifecycle';
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
   readonly #machines: Machines;
 
   constructor(core: Core, machines: Machines) {
-    this.#hands = new Hands(core, 'kube-controller-manager');
+    this.#client = new CoreClient(core, 'kube-controller-manager');
     this.#machines = machines;
   }
 
   keys(): readonly string[] {
-    const named = this.#hands.list(pods).flatMap((pod) => pod.spec.nodeName ?? []);
-    return [...new Set([...this.#hands.list(nodes).map((node) => node.metadata.name), ...named])];
+    const named = this.#client.list(pods).flatMap((pod) => pod.spec.nodeName ?? []);
+    return [...new Set([...this.#client.list(nodes).map((node) => node.metadata.name), ...named])];
   }
 
   sync(name: string): void {
-    const node = this.#hands.get(nodes, { namespace: undefined, name });
-    const bound = this.#hands.list(pods).filter((pod) => pod.spec.nodeName === name);
+    const node = this.#client.get(nodes, { namespace: undefined, name });
+    const bound = this.#client.list(pods).filter((pod) => pod.spec.nodeName === name);
     if (node === undefined) {
-      for (const pod of bound) this.#hands.delete(pods, pod, { gracePeriodSeconds: 0 });
+      for (const pod of bound) this.#client.delete(pods, pod, { gracePeriodSeconds: 0 });
       return;
     }
     const isUp = this.#machines.stateOf(name) === 'up';
     if (this.#writeTaints(node, isUp) || this.#writeStatus(node, isUp)) return;
-    for (const pod of bound) this.#judge(pod, node, isUp);
+    for (const pod of bound) this.#evaluate(pod, node, isUp);
   }
 
   #writeTaints(node: NodeObject, isUp: boolean): boolean {
     const old = node.spec?.taints ?? [];
     const others = old.filter((one) => one.key !== unreachable);
-    const timeAdded = old.find((one) => one.key === unreachable)?.timeAdded ?? timestamp(this.#hands.nowMs);
+    const timeAdded = old.find((one) => one.key === unreachable)?.timeAdded ?? timestamp(this.#client.nowMs);
     const own: readonly Taint[] = ['NoSchedule', 'NoExecute'].map((effect) => ({
       key: unreachable,
       effect,
@@ -57,7 +57,7 @@ export class NodeLifecycle implements Controller {
     }));
     const taints = isUp ? others : [...others, ...own];
     if (isEqual(plainCopy(taints), old)) return false;
-    this.#hands.update(nodes, { ...node, spec: { ...node.spec, taints } });
+    this.#client.update(nodes, { ...node, spec: { ...node.spec, taints } });
     return true;
   }
 
@@ -70,24 +70,24 @@ export class NodeLifecycle implements Controller {
           reason: 'NodeStatusUnknown',
           message: 'Kubelet stopped posting node status.',
         };
-    const conditions = withConditions(node.status?.conditions ?? [], [ready], this.#hands.nowMs);
+    const conditions = withConditions(node.status?.conditions ?? [], [ready], this.#client.nowMs);
     const status = { ...node.status, conditions };
     if (isEqual(plainCopy(status), node.status)) return false;
-    this.#hands.updateStatus(nodes, node, status);
+    this.#client.updateStatus(nodes, node, status);
     return true;
   }
 
-  #judge(pod: Pod, node: NodeObject, isUp: boolean): void {
+  #evaluate(pod: Pod, node: NodeObject, isUp: boolean): void {
     const taints = node.spec?.taints ?? [];
     if (isTerminating(pod)) {
       const isOut = taints.some((one) => one.key === outOfService);
-      if (isOut && !isUp) this.#hands.delete(pods, pod, { gracePeriodSeconds: 0 });
+      if (isOut && !isUp) this.#client.delete(pods, pod, { gracePeriodSeconds: 0 });
     } else if (taints.some((taint) => taint.effect === 'NoExecute' && this.#isEvicted(pod, taint))) {
-      this.#hands.delete(pods, pod);
+      this.#client.delete(pods, pod);
     } else if (!isUp && isReady(pod)) {
       const change = { type: 'Ready', status: 'False', reason: 'NodeNotReady' };
-      const conditions = withConditions(pod.status?.conditions ?? [], [change], this.#hands.nowMs);
-      this.#hands.updateStatus(pods, pod, { ...pod.status, conditions });
+      const conditions = withConditions(pod.status?.conditions ?? [], [change], this.#client.nowMs);
+      this.#client.updateStatus(pods, pod, { ...pod.status, conditions });
     }
   }
 
@@ -96,6 +96,6 @@ export class NodeLifecycle implements Controller {
     if (tolerations.length === 0) return true;
     const seconds = tolerations.flatMap((one) => one.tolerationSeconds ?? []);
     if (seconds.length === 0) return false;
-    return Date.parse(taint.timeAdded ?? '') + Math.min(...seconds) * 1000 <= this.#hands.nowMs;
+    return Date.parse(taint.timeAdded ?? '') + Math.min(...seconds) * 1000 <= this.#client.nowMs;
   }
 }

@@ -12,7 +12,7 @@ export interface Placed {
   readonly nodeName: string | undefined;
 }
 
-interface Surroundings {
+interface ScoringContext {
   readonly nodes: readonly NodeObject[];
   readonly placed: readonly Placed[];
 }
@@ -23,9 +23,9 @@ const maxScore = 100;
  * Returns a function that scores nodes; higher is better. Topology spread and anti-affinity have equal weight, as in
  * Kubernetes, which also considers free resources.
  */
-export function nodeScores(pod: Pod, surroundings: Surroundings): (node: NodeObject) => number {
-  const spread = spreadScores(pod, surroundings);
-  const apart = antiAffinityScores(pod, surroundings);
+export function nodeScores(pod: Pod, context: ScoringContext): (node: NodeObject) => number {
+  const spread = spreadScores(pod, context);
+  const apart = antiAffinityScores(pod, context);
   return (node) => spread(node) + apart(node);
 }
 
@@ -34,7 +34,7 @@ export function nodeScores(pod: Pod, surroundings: Surroundings): (node: NodeObj
  * label for any of the pod's own constraints scores 0 (initPreScoreState in
  * pkg/scheduler/framework/plugins/podtopologyspread/scoring.go of Kubernetes).
  */
-function spreadScores(pod: Pod, { nodes, placed }: Surroundings): (node: NodeObject) => number {
+function spreadScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeObject) => number {
   const own = pod.spec.topologySpreadConstraints ?? [];
   const soft = own.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'ScheduleAnyway');
   const usual = [zoneLabel, hostnameLabel].map((topologyKey) => ({ topologyKey, labelSelector: undefined }));
@@ -55,7 +55,7 @@ function spreadScores(pod: Pod, { nodes, placed }: Surroundings): (node: NodeObj
 }
 
 /** Scores by the pod's preferred anti-affinity. A node without the topology label counts as empty. */
-function antiAffinityScores(pod: Pod, { nodes, placed }: Surroundings): (node: NodeObject) => number {
+function antiAffinityScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeObject) => number {
   const terms = pod.spec.affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   const counts = terms.map(({ weight, podAffinityTerm: { topologyKey, labelSelector } }) => {
     const similar = placed.filter((one) => isSimilar(pod, one.pod, labelSelector));

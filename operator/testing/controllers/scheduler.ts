@@ -7,7 +7,7 @@ import { isEqual, plainCopy } from '../objects/json.ts';
 import type { Core } from '../server/core.ts';
 import { keyOfText, textOf } from './controllers.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 import { nodeScores } from './node-scores.ts';
 import { withConditions } from './pod-status.ts';
 
@@ -16,21 +16,21 @@ export const selectedNodeAnnotation = 'volume.kubernetes.io/selected-node';
 /** Binds pods to machines, respecting volume locations, taints and spread preferences. */
 export class Scheduler implements Controller {
   readonly name = 'scheduler';
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(core: Core) {
-    this.#hands = new Hands(core, 'kube-scheduler');
+    this.#client = new CoreClient(core, 'kube-scheduler');
   }
 
   keys(): readonly string[] {
-    return this.#hands
+    return this.#client
       .list(pods)
       .filter((pod) => pod.spec.nodeName === undefined && !isTerminating(pod))
       .map(textOf);
   }
 
   sync(key: string): void {
-    const pod = this.#hands.get(pods, keyOfText(key));
+    const pod = this.#client.get(pods, keyOfText(key));
     if (pod === undefined || pod.spec.nodeName !== undefined) return;
     const missing = claimNamesOf(pod).find((name) => this.#claimOf(pod, name) === undefined);
     const [node] = missing === undefined ? this.#candidates(pod) : [];
@@ -38,19 +38,19 @@ export class Scheduler implements Controller {
       const none = '0 nodes are available: of none are taints, selectors and volumes such that the pod fits';
       this.#reportUnschedulable(pod, missing === undefined ? none : `persistentvolumeclaim "${missing}" not found`);
     } else if (this.#areVolumesBound(pod, node)) {
-      this.#hands.update(pods, { ...pod, spec: { ...pod.spec, nodeName: node.metadata.name } });
+      this.#client.update(pods, { ...pod, spec: { ...pod.spec, nodeName: node.metadata.name } });
     }
   }
 
   #claimOf(pod: Pod, name: string): PersistentVolumeClaim | undefined {
-    const claim = this.#hands.get(claims, { namespace: pod.metadata.namespace, name });
+    const claim = this.#client.get(claims, { namespace: pod.metadata.namespace, name });
     return claim === undefined || isTerminating(claim) ? undefined : claim;
   }
 
   /** Returns the eligible machines, best first. */
   #candidates(pod: Pod): readonly NodeObject[] {
-    const all = this.#hands.list(nodes);
-    const placed = this.#hands
+    const all = this.#client.list(nodes);
+    const placed = this.#client
       .list(pods, pod.metadata.namespace)
       .filter((one) => one !== pod && !hasEnded(one))
       .map((one) => ({ pod: one, nodeName: this.#placeOf(one) }));
@@ -70,7 +70,7 @@ export class Scheduler implements Controller {
     return claimNamesOf(pod).every((name) => {
       const volumeName = this.#claimOf(pod, name)?.spec.volumeName;
       const volume =
-        volumeName === undefined ? undefined : this.#hands.get(volumes, { namespace: undefined, name: volumeName });
+        volumeName === undefined ? undefined : this.#client.get(volumes, { namespace: undefined, name: volumeName });
       const affinity = volume?.spec.nodeAffinity;
       return affinity === undefined || node.metadata.labels?.[affinity.key] === affinity.value;
     });
@@ -80,11 +80,11 @@ export class Scheduler implements Controller {
   #areVolumesBound(pod: Pod, node: NodeObject): boolean {
     let areBound = true;
     for (const name of claimNamesOf(pod)) {
-      const claim = this.#hands.get(claims, { namespace: pod.metadata.namespace, name });
+      const claim = this.#client.get(claims, { namespace: pod.metadata.namespace, name });
       if (claim === undefined || claim.status?.phase === 'Bound') continue;
       areBound = false;
       const annotations = { ...claim.metadata.annotations, [selectedNodeAnnotation]: node.metadata.name };
-      this.#hands.update(claims, { ...claim, metadata: { ...claim.metadata, annotations } });
+      this.#client.update(claims, { ...claim, metadata: { ...claim.metadata, annotations } });
     }
     return areBound;
   }
@@ -93,9 +93,9 @@ export class Scheduler implements Controller {
     const change = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
     const status = {
       ...pod.status,
-      conditions: withConditions(pod.status?.conditions ?? [], [change], this.#hands.nowMs),
+      conditions: withConditions(pod.status?.conditions ?? [], [change], this.#client.nowMs),
     };
-    if (!isEqual(plainCopy(status), pod.status)) this.#hands.updateStatus(pods, pod, status);
+    if (!isEqual(plainCopy(status), pod.status)) this.#client.updateStatus(pods, pod, status);
   }
 }
 

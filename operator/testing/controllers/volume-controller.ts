@@ -6,7 +6,7 @@ import { claimNamesOf, hasEnded, isTerminating, pods } from '../kinds/workloads.
 import type { Core } from '../server/core.ts';
 import { keyOfText, textOf } from './controllers.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 import { selectedNodeAnnotation } from './scheduler.ts';
 
 /** Name of a provisioner that does not run. */
@@ -15,32 +15,32 @@ export const absentProvisioner = 'absent.csi.example.com';
 /** Provisions and binds volumes, protects claims that are in use, and releases volumes whose claims are gone. */
 export class VolumeController implements Controller {
   readonly name = 'volumes';
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(core: Core) {
-    this.#hands = new Hands(core, 'kube-controller-manager');
+    this.#client = new CoreClient(core, 'kube-controller-manager');
   }
 
   keys(): readonly string[] {
-    return [...this.#hands.list(claims), ...this.#hands.list(volumes)].map(textOf);
+    return [...this.#client.list(claims), ...this.#client.list(volumes)].map(textOf);
   }
 
   sync(text: string): void {
     const key = keyOfText(text);
     if (key.namespace === undefined) {
-      const volume = this.#hands.get(volumes, key);
+      const volume = this.#client.get(volumes, key);
       if (volume !== undefined) this.#free(volume);
       return;
     }
-    const claim = this.#hands.get(claims, key);
+    const claim = this.#client.get(claims, key);
     if (claim === undefined) return;
-    if (isTerminating(claim)) this.#letGo(claim);
+    if (isTerminating(claim)) this.#release(claim);
     else if (claim.status?.phase !== 'Bound') this.#bind(claim);
   }
 
   #classOf(claim: PersistentVolumeClaim): StorageClass | undefined {
     const name = claim.spec.storageClassName;
-    return name === undefined ? undefined : this.#hands.get(storageClasses, { namespace: undefined, name });
+    return name === undefined ? undefined : this.#client.get(storageClasses, { namespace: undefined, name });
   }
 
   #bind(claim: PersistentVolumeClaim): void {
@@ -53,9 +53,9 @@ export class VolumeController implements Controller {
     if (storageClass.provisioner === absentProvisioner) return this.#reportProvisioner(claim);
     const volumeName = `pvc-${uid ?? ''}`;
     const storage = claim.spec.resources?.requests?.storage ?? '';
-    if (this.#hands.get(volumes, { namespace: undefined, name: volumeName }) === undefined) {
+    if (this.#client.get(volumes, { namespace: undefined, name: volumeName }) === undefined) {
       const affinity = this.#affinity(storageClass, selected);
-      this.#hands.create(volumes, {
+      this.#client.create(volumes, {
         apiVersion: volumes.apiVersion,
         kind: volumes.kind,
         metadata: { name: volumeName },
@@ -68,9 +68,9 @@ export class VolumeController implements Controller {
         },
       });
     } else if (claim.spec.volumeName === undefined) {
-      this.#hands.update(claims, { ...claim, spec: { ...claim.spec, volumeName } });
+      this.#client.update(claims, { ...claim, spec: { ...claim.spec, volumeName } });
     } else {
-      this.#hands.updateStatus(claims, claim, {
+      this.#client.updateStatus(claims, claim, {
         phase: 'Bound',
         accessModes: claim.spec.accessModes ?? ['ReadWriteOnce'],
         capacity: { storage },
@@ -82,19 +82,19 @@ export class VolumeController implements Controller {
   #reportClass(claim: PersistentVolumeClaim): void {
     const name = claim.spec.storageClassName;
     const message = 'no persistent volumes available for this claim and no storage class is set';
-    if (name === undefined) return this.#hands.report(claim, { type: 'Normal', reason: 'FailedBinding', message });
+    if (name === undefined) return this.#client.report(claim, { type: 'Normal', reason: 'FailedBinding', message });
     const missing = `storageclass.storage.k8s.io "${name}" not found`;
-    return this.#hands.report(claim, { type: 'Warning', reason: 'ProvisioningFailed', message: missing });
+    return this.#client.report(claim, { type: 'Warning', reason: 'ProvisioningFailed', message: missing });
   }
 
   #reportProvisioner(claim: PersistentVolumeClaim): void {
     const message = `Waiting for a volume to be created either by the external provisioner '${absentProvisioner}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`;
-    this.#hands.report(claim, { type: 'Normal', reason: 'ExternalProvisioning', message });
+    this.#client.report(claim, { type: 'Normal', reason: 'ExternalProvisioning', message });
   }
 
   #affinity(storageClass: StorageClass, nodeName: string | undefined): PersistentVolume['spec']['nodeAffinity'] {
     const key = storageClass.parameters?.['topologyKey'] ?? zoneLabel;
-    const node = nodeName === undefined ? undefined : this.#hands.get(nodes, { namespace: undefined, name: nodeName });
+    const node = nodeName === undefined ? undefined : this.#client.get(nodes, { namespace: undefined, name: nodeName });
     const value = node?.metadata.labels?.[key];
     return value === undefined ? undefined : { key, value };
   }
@@ -103,27 +103,27 @@ export class VolumeController implements Controller {
    * Lets a claim's deletion finish once no pod uses it. An unscheduled pod does not count (`podUsesPVC` in
    * pkg/controller/volume/pvcprotection/pvc_protection_controller.go).
    */
-  #letGo(claim: PersistentVolumeClaim): void {
+  #release(claim: PersistentVolumeClaim): void {
     const finalizers = claim.metadata.finalizers ?? [];
-    const isUsed = this.#hands
+    const isUsed = this.#client
       .list(pods, claim.metadata.namespace)
       .some(
         (pod) => !hasEnded(pod) && pod.spec.nodeName !== undefined && claimNamesOf(pod).includes(claim.metadata.name),
       );
     if (isUsed || !finalizers.includes(claimProtection)) return;
     const kept = finalizers.filter((one) => one !== claimProtection);
-    this.#hands.update(claims, { ...claim, metadata: { ...claim.metadata, finalizers: kept } });
+    this.#client.update(claims, { ...claim, metadata: { ...claim.metadata, finalizers: kept } });
   }
 
   #free(volume: PersistentVolume): void {
     const reference = volume.spec.claimRef;
     if (reference === undefined) return;
-    const claim = this.#hands.get(claims, { namespace: reference.namespace, name: reference.name });
+    const claim = this.#client.get(claims, { namespace: reference.namespace, name: reference.name });
     const phase = claim?.metadata.uid === reference.uid ? 'Bound' : 'Released';
     if (phase === 'Released' && volume.spec.persistentVolumeReclaimPolicy === 'Delete') {
-      this.#hands.delete(volumes, volume);
+      this.#client.delete(volumes, volume);
     } else if (volume.status?.phase !== phase) {
-      this.#hands.updateStatus(volumes, volume, { phase });
+      this.#client.updateStatus(volumes, volume, { phase });
     }
   }
 }

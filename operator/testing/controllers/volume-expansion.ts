@@ -8,7 +8,7 @@ import { bytesOf } from '../objects/quantity.ts';
 import type { Core } from '../server/core.ts';
 import { keyOfText, textOf } from './controllers.ts';
 import type { Controller } from './controllers.ts';
-import { Hands } from './hands.ts';
+import { CoreClient } from './core-client.ts';
 import { withConditions } from './pod-status.ts';
 
 const own = ['Resizing', 'FileSystemResizePending', 'ControllerResizeError'];
@@ -19,21 +19,21 @@ const own = ['Resizing', 'FileSystemResizePending', 'ControllerResizeError'];
  */
 export class VolumeExpansion implements Controller {
   readonly name = 'volume-expansion';
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(core: Core) {
-    this.#hands = new Hands(core, 'external-resizer');
+    this.#client = new CoreClient(core, 'external-resizer');
   }
 
   keys(): readonly string[] {
-    return this.#hands.list(claims).map(textOf);
+    return this.#client.list(claims).map(textOf);
   }
 
   sync(text: string): void {
-    const claim = this.#hands.get(claims, keyOfText(text));
+    const claim = this.#client.get(claims, keyOfText(text));
     const volumeName = claim?.spec.volumeName;
     if (claim?.status?.phase !== 'Bound' || volumeName === undefined) return;
-    const volume = this.#hands.get(volumes, { namespace: undefined, name: volumeName });
+    const volume = this.#client.get(volumes, { namespace: undefined, name: volumeName });
     if (volume === undefined) return;
     const wanted = bytesOf(claim.spec.resources?.requests?.storage) ?? 0;
     if (wanted > (bytesOf(volume.spec.capacity.storage) ?? 0)) this.#growVolume(claim, volume);
@@ -43,7 +43,7 @@ export class VolumeExpansion implements Controller {
   #growVolume(claim: PersistentVolumeClaim, volume: PersistentVolume): void {
     const mode = this.#modeOf(claim);
     if (mode === 'fails') {
-      const message = 'the storage refuses to grow this volume';
+      const message = 'the storage cannot expand this volume';
       this.#report(claim, { type: 'ControllerResizeError', status: 'True', message }, 'ControllerResizeInfeasible');
     } else if (mode === 'offline' && this.#isUsed(claim, () => true)) {
       this.#report(
@@ -53,14 +53,14 @@ export class VolumeExpansion implements Controller {
       );
     } else {
       const storage = claim.spec.resources?.requests?.storage ?? '';
-      this.#hands.update(volumes, { ...volume, spec: { ...volume.spec, capacity: { storage } } });
+      this.#client.update(volumes, { ...volume, spec: { ...volume.spec, capacity: { storage } } });
     }
   }
 
   #growFileSystem(claim: PersistentVolumeClaim, volume: PersistentVolume): void {
     if (this.#isUsed(claim, (phase) => phase === 'Running')) {
       const others = (claim.status?.conditions ?? []).filter((one) => !own.includes(one.type));
-      this.#hands.updateStatus(claims, claim, {
+      this.#client.updateStatus(claims, claim, {
         ...claim.status,
         capacity: { storage: volume.spec.capacity.storage },
         conditions: others,
@@ -74,11 +74,11 @@ export class VolumeExpansion implements Controller {
 
   #modeOf(claim: PersistentVolumeClaim): string {
     const name = claim.spec.storageClassName ?? '';
-    return this.#hands.get(storageClasses, { namespace: undefined, name })?.parameters?.['expansion'] ?? 'online';
+    return this.#client.get(storageClasses, { namespace: undefined, name })?.parameters?.['expansion'] ?? 'online';
   }
 
   #isUsed(claim: PersistentVolumeClaim, isCounted: (phase: string | undefined) => boolean): boolean {
-    return this.#hands
+    return this.#client
       .list(pods, claim.metadata.namespace)
       .some((pod) => !hasEnded(pod) && claimNamesOf(pod).includes(claim.metadata.name) && isCounted(pod.status?.phase));
   }
@@ -89,9 +89,9 @@ export class VolumeExpansion implements Controller {
     );
     const status = {
       ...claim.status,
-      conditions: withConditions(others, [condition], this.#hands.nowMs),
+      conditions: withConditions(others, [condition], this.#client.nowMs),
       allocatedResourceStatuses: { storage: state },
     };
-    if (!isEqual(plainCopy(status), claim.status)) this.#hands.updateStatus(claims, claim, status);
+    if (!isEqual(plainCopy(status), claim.status)) this.#client.updateStatus(claims, claim, status);
   }
 }

@@ -12,18 +12,18 @@ test('a run without a crash counts its effects', async () => {
 
 test('a crash before an effect prevents it', async () => {
   const points = new CrashPoints({ index: 1, when: 'before' });
-  const act = vi.fn<() => Promise<void>>(() => Promise.resolve());
-  await points.around('a', act);
-  await expect(points.around('b', act)).rejects.toThrow(CrashedError);
-  expect(act).toHaveBeenCalledTimes(1);
+  const action = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  await points.around('a', action);
+  await expect(points.around('b', action)).rejects.toThrow(CrashedError);
+  expect(action).toHaveBeenCalledTimes(1);
 });
 
 test('a crash after an effect hides its outcome, even a failure', async () => {
   for (const outcome of [() => Promise.resolve(), () => Promise.reject(new Error('no'))]) {
     const points = new CrashPoints({ index: 0, when: 'after' });
-    const act = vi.fn<() => Promise<void>>(outcome);
-    await expect(points.around('a', act)).rejects.toThrow(CrashedError);
-    expect(act).toHaveBeenCalledTimes(1);
+    const action = vi.fn<() => Promise<void>>(outcome);
+    await expect(points.around('a', action)).rejects.toThrow(CrashedError);
+    expect(action).toHaveBeenCalledTimes(1);
   }
 });
 
@@ -32,10 +32,10 @@ test('nothing runs after a crash, and in-flight calls get no response', async ()
   const listener = vi.fn<() => void>();
   points.onCrash(listener);
   const slow = Promise.withResolvers<void>();
-  const underWay = points.around('a', () => slow.promise);
+  const inProgress = points.around('a', () => slow.promise);
   await expect(points.around('b', () => Promise.resolve())).rejects.toThrow(CrashedError);
   slow.resolve();
-  await expect(underWay).rejects.toThrow(CrashedError);
+  await expect(inProgress).rejects.toThrow(CrashedError);
   await expect(points.around('c', () => Promise.resolve())).rejects.toThrow(CrashedError);
   expect(points.passed).toEqual(['a', 'b']);
   expect(listener).toHaveBeenCalledTimes(1);

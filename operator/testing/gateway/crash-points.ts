@@ -51,13 +51,13 @@ export class CrashPoints {
     for (const listener of this.#listeners) listener();
   }
 
-  async around<T>(label: string, act: () => Promise<T>): Promise<T> {
+  async around<T>(label: string, action: () => Promise<T>): Promise<T> {
     this.check();
     const index = this.#passed.length;
     this.#passed.push(label);
     if (this.#at?.index === index && this.#at.when === 'before') this.#crash(`before ${label}`);
     try {
-      return await act();
+      return await action();
     } finally {
       if (this.#at?.index === index) this.#crash(`after ${label}`);
       this.check();

@@ -5,7 +5,7 @@ import { configMap, configMaps } from '../conformance/fixtures.ts';
 import { dump } from '../dump.ts';
 import { KubeDouble } from '../kube-double.ts';
 import { exploreCrashes } from './explore.ts';
-import type { CrashScenario, Life } from './explore.ts';
+import type { CrashScenario, Run } from './explore.ts';
 
 const namespace = 'default';
 
@@ -19,15 +19,15 @@ async function open(): Promise<KubeDouble> {
   return double;
 }
 
-function scenario(live: (life: Life) => Promise<void>): CrashScenario<KubeDouble> {
-  return { open, live: (_world, life) => live(life), end: (world) => dump(world.core) };
+function scenario(live: (run: Run) => Promise<void>): CrashScenario<KubeDouble> {
+  return { open, live: (_world, run) => live(run), end: (world) => dump(world.core) };
 }
 
 /**
  * Creates two objects, sends a notification and deletes a third object. Each step is idempotent, because an earlier
  * process may already have run it.
  */
-async function careful({ gateway, points, signal }: Life): Promise<void> {
+async function crashSafe({ gateway, points, signal }: Run): Promise<void> {
   const options = { fieldManager: 'toy', force: true };
   await gateway.apply(configMaps, named('a', { n: '1' }), options, signal);
   await points.around('tell', () => Promise.resolve());
@@ -36,17 +36,17 @@ async function careful({ gateway, points, signal }: Life): Promise<void> {
 }
 
 test('an idempotent operator reaches the same state from every crash point', async () => {
-  const { effects, crashes } = await exploreCrashes(scenario(careful));
+  const { effects, crashes } = await exploreCrashes(scenario(crashSafe));
   expect(effects).toEqual(['apply configmaps a', 'tell', 'apply configmaps b', 'delete configmaps old']);
   expect(crashes).toBe(8);
 });
 
 test('a non-idempotent step fails with an error that names the crash point', async () => {
-  const careless = scenario(async ({ gateway, signal }) => {
+  const crashUnsafe = scenario(async ({ gateway, signal }) => {
     await gateway.create(configMaps, named('a'), signal);
     await gateway.delete(configMaps, { namespace, name: 'old' }, {}, signal);
   });
-  await expect(exploreCrashes(careless)).rejects.toThrow('after effect 0 (create configmaps a)');
+  await expect(exploreCrashes(crashUnsafe)).rejects.toThrow('after effect 0 (create configmaps a)');
 });
 
 test('detects an operator that treats unfinished work as done', async () => {

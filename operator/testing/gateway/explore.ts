@@ -6,7 +6,7 @@ import type { CrashPoint } from './crash-points.ts';
 import { Gateway } from './gateway.ts';
 
 /** One run of an operator process. */
-export interface Life {
+export interface Run {
   readonly gateway: Gateway;
   /** Effects other than writes to the API, such as calls to nodes, go through `points.around`. */
   readonly points: CrashPoints;
@@ -18,7 +18,7 @@ export interface CrashScenario<World extends { connect(): KubeApi }> {
   /** Creates the same initial state each time. */
   open(): Promise<World>;
   /** Runs an operator until it has nothing left to do, or until `signal` is aborted. */
-  live(world: World, life: Life): Promise<void>;
+  live(world: World, run: Run): Promise<void>;
   /** Returns the part of the final state that must not depend on crashes. */
   end(world: World): unknown;
 }
@@ -38,10 +38,10 @@ export interface Exploration {
 export async function exploreCrashes<World extends { connect(): KubeApi }>(
   scenario: CrashScenario<World>,
 ): Promise<Exploration> {
-  const calm = await scenario.open();
+  const baseline = await scenario.open();
   const points = new CrashPoints();
-  await lifeOf(scenario, calm, points);
-  const expected = scenario.end(calm);
+  await runOnce(scenario, baseline, points);
+  const expected = scenario.end(baseline);
   const all = allCrashPoints(points.passed.length);
   for (const at of all) await crashAt(scenario, at, expected);
   return { effects: points.passed, crashes: all.length };
@@ -54,11 +54,11 @@ async function crashAt<World extends { connect(): KubeApi }>(
 ): Promise<void> {
   const world = await scenario.open();
   const points = new CrashPoints(at);
-  await lifeOf(scenario, world, points);
+  await runOnce(scenario, world, points);
   const where = `${at.when} effect ${at.index} (${points.passed[at.index] ?? 'which did not happen'})`;
   if (!points.isCrashed) throw new Error(`a second run of the scenario is another one: no end ${where}`);
   try {
-    await lifeOf(scenario, world, new CrashPoints());
+    await runOnce(scenario, world, new CrashPoints());
   } catch (error) {
     throw new Error(`after an end ${where} the next life failed`, { cause: error });
   }
@@ -67,7 +67,7 @@ async function crashAt<World extends { connect(): KubeApi }>(
   throw new Error(`an end ${where} leads to ${JSON.stringify(end)} instead of ${JSON.stringify(expected)}`);
 }
 
-async function lifeOf<World extends { connect(): KubeApi }>(
+async function runOnce<World extends { connect(): KubeApi }>(
   scenario: CrashScenario<World>,
   world: World,
   points: CrashPoints,

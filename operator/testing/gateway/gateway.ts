@@ -82,7 +82,7 @@ export class Gateway implements KubeApi {
    * watches break.
    */
   interrupt(mode: 'hang' | 'refuse'): void {
-    assert(this.#outage === undefined, 'the API server is away already');
+    assert(this.#outage === undefined, 'the API server is already unavailable');
     this.#outage = { mode, over: Promise.withResolvers() };
     if (mode === 'refuse') this.#cut(errors.reset());
   }
@@ -134,8 +134,8 @@ export class Gateway implements KubeApi {
     const { subresource } = options;
     const isWrite = options.dryRun !== true;
     const write: Write = { verb: 'apply', resource, key: keyOf(object), subresource, isWrite };
-    const act = (): Promise<KubeObject> => this.#api.apply(resource, object, options, signal);
-    return isWrite ? this.#write(write, signal, act) : this.#read(write, signal, act);
+    const action = (): Promise<KubeObject> => this.#api.apply(resource, object, options, signal);
+    return isWrite ? this.#write(write, signal, action) : this.#read(write, signal, action);
   }
 
   delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean> {
@@ -148,15 +148,15 @@ export class Gateway implements KubeApi {
     return this.#write(write, signal, () => this.#api.evict(pod, options, signal));
   }
 
-  async #read<T>(call: Call, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
+  async #read<T>(call: Call, signal: AbortSignal, action: () => Promise<T>): Promise<T> {
     const fault = await this.#enter(call, signal);
-    const answer = await act();
+    const response = await action();
     this.#points.check();
     if (fault !== undefined) throw fault.error;
-    return answer;
+    return response;
   }
 
-  async #write<T>(write: Write, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
+  async #write<T>(write: Write, signal: AbortSignal, action: () => Promise<T>): Promise<T> {
     const fault = await this.#enter(write, signal, (error) => {
       this.#record(write, [], 'failed');
       throw error;
@@ -164,9 +164,9 @@ export class Gateway implements KubeApi {
     const label = `${write.verb} ${write.resource.plural}${write.subresource === undefined ? '' : '/status'} ${write.key.name}`;
     return this.#points.around(label, async () => {
       const before = await this.#api.get(write.resource, write.key, signal);
-      let answer: T;
+      let response: T;
       try {
-        answer = await act();
+        response = await action();
       } catch (error) {
         this.#record(write, [], 'failed');
         throw error;
@@ -174,7 +174,7 @@ export class Gateway implements KubeApi {
       const after = await this.#api.get(write.resource, write.key, signal);
       this.#record(write, diff(before, after), fault === undefined ? 'done' : 'lost');
       if (fault !== undefined) throw fault.error;
-      return answer;
+      return response;
     });
   }
 
@@ -182,14 +182,14 @@ export class Gateway implements KubeApi {
   async #enter(
     call: Call,
     signal: AbortSignal,
-    refuse?: (error: KubeError) => never,
+    reject?: (error: KubeError) => never,
   ): Promise<FaultOptions | undefined> {
     this.#points.check();
     this.#calls.push(call);
     await this.#pass(signal);
     const fault = this.faults.take(call);
     if (fault === undefined || fault.when === 'after') return fault;
-    refuse?.(fault.error);
+    reject?.(fault.error);
     throw fault.error;
   }
 

@@ -100,10 +100,10 @@ export const workloadKinds: readonly Kind[] = [
     hasGeneration: true,
     admit: admitPod,
     validate: validatePod,
-    graceSeconds: (object, asked) => {
+    graceSeconds: (object, requested) => {
       const pod = object as Pod;
       if (pod.spec.nodeName === undefined || hasEnded(pod)) return 0;
-      return asked ?? pod.spec.terminationGracePeriodSeconds ?? 30;
+      return requested ?? pod.spec.terminationGracePeriodSeconds ?? 30;
     },
   },
   {

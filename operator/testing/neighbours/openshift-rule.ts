@@ -39,7 +39,7 @@ export function openShiftRule(namespace: string): readonly (readonly [Resource, 
     const passes = `!has(one.securityContext) || !has(${id}) || ${inRange(id)}`;
     return `!has(object.spec.${list}) || object.spec.${list}.all(one, ${passes})`;
   };
-  const refusal = (field: string): string => `${field}: Invalid value: must be in the ranges: [${range}]`;
+  const rejection = (field: string): string => `${field}: Invalid value: must be in the ranges: [${range}]`;
   const policy = {
     apiVersion: admission.apiVersion,
     kind: policies.kind,
@@ -50,11 +50,11 @@ export function openShiftRule(namespace: string): readonly (readonly [Resource, 
         resourceRules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
       },
       validations: [
-        { expression: ofPod('runAsUser'), message: refusal('.spec.securityContext.runAsUser') },
-        { expression: ofPod('fsGroup'), message: refusal('.spec.securityContext.fsGroup') },
+        { expression: ofPod('runAsUser'), message: rejection('.spec.securityContext.runAsUser') },
+        { expression: ofPod('fsGroup'), message: rejection('.spec.securityContext.fsGroup') },
         ...['containers', 'initContainers'].map((list) => ({
           expression: ofContainers(list),
-          message: refusal(`.spec.${list}.securityContext.runAsUser`),
+          message: rejection(`.spec.${list}.securityContext.runAsUser`),
         })),
       ],
     },

@@ -25,7 +25,7 @@ describe.skipIf(missing.length > 0)("when pods may use only their namespace's ID
   let kube: ReturnType<typeof connectTestKube>;
 
   /** Applies a pod as a dry run and returns the server's error, if any. */
-  async function refusal(spec: { readonly volumes?: unknown } = {}): Promise<string | undefined> {
+  async function rejection(spec: { readonly volumes?: unknown } = {}): Promise<string | undefined> {
     // The service account does not exist here, and the data volume normally comes from the StatefulSet.
     const volumes = [...(Array.isArray(spec.volumes) ? spec.volumes : []), { name: 'data', emptyDir: {} }];
     const placed = { ...spec, serviceAccountName: 'default', volumes };
@@ -44,7 +44,7 @@ describe.skipIf(missing.length > 0)("when pods may use only their namespace's ID
     await kube.api.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata }, signal);
     for (const [resource, object] of rule) await kube.api.create(resource, object, signal);
     // A new policy takes a moment to become effective.
-    await vi.waitUntil(async () => (await refusal(ofNodes()[0]))?.includes('must be in the ranges'), {
+    await vi.waitUntil(async () => (await rejection(ofNodes()[0]))?.includes('must be in the ranges'), {
       timeout: 30_000,
     });
   });
@@ -57,9 +57,9 @@ describe.skipIf(missing.length > 0)("when pods may use only their namespace's ID
   });
 
   test('node pods are accepted with userIDs: Namespace and rejected without it', async () => {
-    expect(await Promise.all(ofNodes(true).map(refusal))).toEqual([undefined, undefined]);
-    for (const answer of await Promise.all(ofNodes().map(refusal)))
-      expect(answer).toContain('runAsUser: Invalid value: must be in the ranges');
+    expect(await Promise.all(ofNodes(true).map(rejection))).toEqual([undefined, undefined]);
+    for (const response of await Promise.all(ofNodes().map(rejection)))
+      expect(response).toContain('runAsUser: Invalid value: must be in the ranges');
   });
 
   test('chart pods are accepted with the values from the OpenShift documentation page', async () => {
@@ -71,6 +71,6 @@ describe.skipIf(missing.length > 0)("when pods may use only their namespace's ID
     ];
     const specs = manifests.filter(({ kind }) => kind === 'Pod' || kind === 'Deployment').map(podSpecOf);
     expect(specs).toHaveLength(3);
-    expect(await Promise.all(specs.map(refusal))).toEqual([undefined, undefined, undefined]);
+    expect(await Promise.all(specs.map(rejection))).toEqual([undefined, undefined, undefined]);
   });
 });

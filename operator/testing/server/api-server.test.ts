@@ -193,13 +193,13 @@ describe('a custom resource kind', () => {
       message: expect.stringContaining('must not shrink') as string,
     });
     const status = { conditions: [{ type: 'Ready', status: 'True' }] };
-    const told = await api.apply(
+    const applied = await api.apply(
       resource,
       { ...cluster(9), status } as Cluster,
       { ...options, subresource: 'status' },
       signal,
     );
-    expect(told).toMatchObject({ spec: { size: 3 }, status, metadata: { generation: 1 } });
+    expect(applied).toMatchObject({ spec: { size: 3 }, status, metadata: { generation: 1 } });
     expect(await api.apply(resource, cluster(4), { ...options, force: true }, signal)).toMatchObject({
       spec: { size: 4 },
       status,

@@ -35,17 +35,17 @@ export class ApiServer implements KubeApi, KubeDiscovery {
   }
 
   serves({ apiVersion, plural }: Resource, signal: AbortSignal): Promise<boolean> {
-    return this.#answer(signal, () =>
+    return this.#respond(signal, () =>
       this.#core.kinds.some(({ resource }) => resource.apiVersion === apiVersion && resource.plural === plural),
     );
   }
 
   get(resource: Resource, key: ObjectKey, signal: AbortSignal): Promise<KubeObject | undefined> {
-    return this.#answer(signal, () => this.#core.get(resource, key));
+    return this.#respond(signal, () => this.#core.get(resource, key));
   }
 
   list(resource: Resource, options: ListOptions, signal: AbortSignal): Promise<ListPage> {
-    return this.#answer(signal, () => {
+    return this.#respond(signal, () => {
       const kind = this.#core.kindOf(resource);
       const source = { store: this.#core.store, clock: this.#clock, lag: this.lag };
       return listPage(this.#core.store, kind.resource, options, visibleRevision(source));
@@ -58,33 +58,33 @@ export class ApiServer implements KubeApi, KubeDiscovery {
   }
 
   create(resource: Resource, object: KubeObject, signal: AbortSignal): Promise<KubeObject> {
-    return this.#answer(signal, () => this.#core.create(resource, object, client));
+    return this.#respond(signal, () => this.#core.create(resource, object, client));
   }
 
   replace(resource: Resource, object: KubeObject, signal: AbortSignal): Promise<KubeObject> {
-    return this.#answer(signal, () => this.#core.replace(resource, object, client));
+    return this.#respond(signal, () => this.#core.replace(resource, object, client));
   }
 
   apply(resource: Resource, object: KubeObject, options: ApplyOptions, signal: AbortSignal): Promise<KubeObject> {
     const by: Manager = { manager: options.fieldManager, operation: 'Apply', subresource: options.subresource };
-    return this.#answer(signal, () => this.#core.apply(resource, object, by, options));
+    return this.#respond(signal, () => this.#core.apply(resource, object, by, options));
   }
 
   delete(resource: Resource, key: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<boolean> {
-    return this.#answer(signal, () => this.#core.delete(resource, key, options));
+    return this.#respond(signal, () => this.#core.delete(resource, key, options));
   }
 
   evict(pod: ObjectKey, options: DeleteOptions, signal: AbortSignal): Promise<void> {
-    return this.#answer(signal, () => {
+    return this.#respond(signal, () => {
       evictPod(this.#core, pod, options);
     });
   }
 
   /** Responds asynchronously, as over a network. */
-  async #answer<T>(signal: AbortSignal, act: () => T): Promise<T> {
+  async #respond<T>(signal: AbortSignal, action: () => T): Promise<T> {
     signal.throwIfAborted();
     await Promise.resolve();
     signal.throwIfAborted();
-    return act();
+    return action();
   }
 }

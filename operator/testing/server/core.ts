@@ -88,8 +88,8 @@ export class Core implements Scope {
     if (this.store.get(kind.resource, key) !== undefined) {
       throw failure(409, 'AlreadyExists', `${nameOf(resource, key)} already exists`);
     }
-    const born = this.#born(kind, object);
-    return this.#keep(kind, undefined, afterUpdate(undefined, born, by, wholeSchema(kind)), options);
+    const initialized = this.#initialize(kind, object);
+    return this.#keep(kind, undefined, afterUpdate(undefined, initialized, by, wholeSchema(kind)), options);
   }
 
   replace(resource: Resource, given: KubeObject, by: Manager, options: WriteOptions = {}): KubeObject {
@@ -134,8 +134,12 @@ export class Core implements Scope {
     checkPreconditions(resource, before, given.metadata);
     const outcome = afterApply(fieldsOf(before), applied, { by, force: options.force, schema });
     if ('conflicts' in outcome) {
-      const told = outcome.conflicts.map((one) => `conflict with "${one.manager}": ${one.paths.join(', ')}`);
-      throw failure(409, 'Conflict', `Apply failed with ${told.length} conflict(s): ${told.join('; ')}`);
+      const descriptions = outcome.conflicts.map((one) => `conflict with "${one.manager}": ${one.paths.join(', ')}`);
+      throw failure(
+        409,
+        'Conflict',
+        `Apply failed with ${descriptions.length} conflict(s): ${descriptions.join('; ')}`,
+      );
     }
     const next = replaced(kind, fieldsOf(before), outcome.object, { scope: this, subresource: by.subresource });
     return this.#keep(kind, before, withManagersOf(next, outcome.object), options);
@@ -150,7 +154,7 @@ export class Core implements Scope {
     checkNamespace(kind, applied, this);
     const outcome = afterApply(undefined, applied, { by, force: false, schema: wholeSchema(kind) });
     const object = 'object' in outcome ? outcome.object : applied;
-    return this.#keep(kind, undefined, withManagersOf(this.#born(kind, object), object), options);
+    return this.#keep(kind, undefined, withManagersOf(this.#initialize(kind, object), object), options);
   }
 
   /** Returns false when there is no such object. */
@@ -170,9 +174,9 @@ export class Core implements Scope {
     return object;
   }
 
-  #born(kind: Kind, object: JsonMap): JsonMap {
-    const refusal = this.admission(objectOf(object));
-    if (refusal !== undefined) throw forbidden(kind.resource, keyOf(objectOf(object)), refusal);
+  #initialize(kind: Kind, object: JsonMap): JsonMap {
+    const rejection = this.admission(objectOf(object));
+    if (rejection !== undefined) throw forbidden(kind.resource, keyOf(objectOf(object)), rejection);
     const uid = `5eed0000-0000-4000-8000-${String(++this.#objectsMade).padStart(12, '0')}`;
     return admitted(kind, object, { scope: this, uid });
   }

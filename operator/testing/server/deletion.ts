@@ -36,10 +36,10 @@ export function isReleased(object: KubeObject): boolean {
 
 /** Marks an object for deletion. A second deletion may shorten the grace period but never extend it. */
 export function markedForDeletion(object: KubeObject, kind: Kind, options: DeleteOptions, nowMs: number): KubeObject {
-  const asked = kind.graceSeconds?.(object, options.gracePeriodSeconds) ?? 0;
+  const requested = kind.graceSeconds?.(object, options.gracePeriodSeconds) ?? 0;
   const before = object.metadata.deletionGracePeriodSeconds;
   const isMarked = object.metadata.deletionTimestamp !== undefined;
-  const graceSeconds = isMarked && before !== undefined ? Math.min(before, asked) : asked;
+  const graceSeconds = isMarked && before !== undefined ? Math.min(before, requested) : requested;
   const finalizers = finalizersAfter(object, options.propagation);
   const isShortened = !isMarked || graceSeconds !== before;
   const generation = object.metadata.generation;

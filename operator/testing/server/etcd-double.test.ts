@@ -50,11 +50,11 @@ test('has an event for every revision, and drops the oldest ones', () => {
 
 test('notifies listeners only of writes that change something', () => {
   const store = new EtcdDouble(10);
-  let told = 0;
-  const stop = store.onChange(() => told++);
+  let notifications = 0;
+  const stop = store.onChange(() => notifications++);
   put(store, 'a', '1');
   store.remove(configMaps, { namespace: 'x', name: 'b' });
   stop();
   put(store, 'a', '2');
-  expect(told).toBe(1);
+  expect(notifications).toBe(1);
 });

@@ -106,10 +106,10 @@ export class EtcdDouble {
 
   /** Drops all but the newest `keep` events, as etcd does every few minutes. */
   compact(keep = 0): void {
-    const gone = this.#history.length - keep;
-    if (gone <= 0) return;
-    this.#forgotten = this.#history[gone - 1]?.revision ?? this.#forgotten;
-    this.#history = this.#history.slice(gone);
+    const compacted = this.#history.length - keep;
+    if (compacted <= 0) return;
+    this.#forgotten = this.#history[compacted - 1]?.revision ?? this.#forgotten;
+    this.#history = this.#history.slice(compacted);
   }
 
   onChange(listener: () => void): () => void {

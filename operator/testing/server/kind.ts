@@ -35,7 +35,7 @@ export interface Kind {
    */
   readonly validate?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => string | undefined;
   /** The grace period of a deleted object; 0 for kinds that are removed immediately. */
-  readonly graceSeconds?: (object: KubeObject, asked: number | undefined) => number;
+  readonly graceSeconds?: (object: KubeObject, requested: number | undefined) => number;
 }
 
 const metadataSchema = fields({ ownerReferences: mapList(['uid']), finalizers: setList });

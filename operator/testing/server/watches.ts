@@ -38,21 +38,21 @@ function positionOf(options: WatchOptions): number {
 
 /** Sleeps until there may be new events for a watch. */
 class Alarm {
-  #isRung = false;
+  #isSignalled = false;
   #wake: (() => void) | undefined;
 
   ring(): void {
-    this.#isRung = true;
+    this.#isSignalled = true;
     this.#wake?.();
   }
 
   async wait(): Promise<void> {
-    if (!this.#isRung) {
+    if (!this.#isSignalled) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
     }
-    this.#isRung = false;
+    this.#isSignalled = false;
     this.#wake = undefined;
   }
 }

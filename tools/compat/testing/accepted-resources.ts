@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DescribedSchema, Fields } from '../../../operator/src/crd/schema.ts';
-import { celJudge } from '../../../operator/src/crd/testing/cel-judge.ts';
+import { celValidator } from '../../../operator/src/crd/testing/cel-validator.ts';
 import { readFixture, readRuleCases } from '../../../operator/src/crd/testing/rule-cases.ts';
 
 interface Accepted {
@@ -15,7 +15,7 @@ interface Accepted {
  * against these objects.
  */
 export async function rejectedResources(schema: DescribedSchema, directory: string): Promise<string[]> {
-  const judge = celJudge(schema);
+  const judge = celValidator(schema);
   const completeObjects: Accepted[] = ['minimal.yaml', 'full.yaml'].map((name) => ({
     name,
     after: readFixture(directory, name),

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { runProgram } from '@shortlink/common/cli/run.ts';
 import { startFakeApi } from '../../../node/src/cli/testing/fake-api.ts';
 import { runCli } from '../../../node/src/cli/testing/fake-io.ts';
-import type { Ran } from '../../../node/src/cli/testing/fake-io.ts';
+import type { CliResult } from '../../../node/src/cli/testing/fake-io.ts';
 import type { MaintenanceJob } from '../../../node/src/ports/chunk-maintenance.ts';
 import { startGrpc } from '../../../node/src/servers/grpc/testing/grpc-fixture.ts';
 import { adminToken, startApi } from '../../../node/src/servers/testing/api-fixture.ts';
@@ -21,7 +21,7 @@ import { shapeEntry } from '../shape-entry.ts';
 const node = 'aaaaaaaaaaaaaaaa';
 const chunk = join(root, 'node/src/core/chunk/testdata/golden-v1.chunk');
 
-type Run = (argv: readonly string[]) => Promise<Ran>;
+type Run = (argv: readonly string[]) => Promise<CliResult>;
 
 /** Runs commands with `--output json` and describes the structure of their output. */
 export async function outputsEntry(): Promise<Entry> {
@@ -142,7 +142,7 @@ async function pingOutput(): Promise<[string, Entry]> {
 
 const minimalCluster = join(root, 'crds/fixtures/minimal.yaml');
 
-async function planOfFile(argv: readonly string[]): Promise<Ran> {
+async function planOfFile(argv: readonly string[]): Promise<CliResult> {
   const out: string[] = [];
   const unused = { outBytes: () => {}, isOutputGone: () => false, err: () => {}, rewrite: undefined, env: {} };
   const io = { ...unused, out: (text: string) => out.push(text) };

@@ -10,7 +10,7 @@ const [version = ''] = process.argv.slice(2);
 if (!/^\d+\.\d+$/.test(version)) throw new Error('name the release, such as 0.2');
 const release = join(root, 'compat', version);
 const directory = join(release, 'interfaces');
-if (existsSync(directory)) throw new Error(`${directory} is there: what was released is never recorded anew`);
+if (existsSync(directory)) throw new Error(`${directory} already exists: a release is recorded only once`);
 const files = await Promise.all(
   Object.entries(interfaces).map(async ([name, read]) => ({ name, text: JSON.stringify(await read()) })),
 );

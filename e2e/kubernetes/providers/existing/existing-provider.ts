@@ -38,7 +38,7 @@ function whyNot(
     case 'power':
     case 'partition':
     case 'apiServer':
-    case 'objectStoreAway':
+    case 'objectStoreOutage':
     case 'release':
     case 'ingress':
       return untouched;

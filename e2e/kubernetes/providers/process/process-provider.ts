@@ -93,7 +93,7 @@ export class ProcessProvider implements Provider {
   whyNot(ability: Capability): string | undefined {
     switch (ability) {
       case 'objectStore':
-      case 'objectStoreAway':
+      case 'objectStoreOutage':
         return whyNoS3Servers();
       case 'helm':
       case 'kubectl':

@@ -9,7 +9,7 @@ import { configMaps, secrets } from '../../../../operator/testing/kinds/plain-ki
 import { claimNamesOf } from '../../../../operator/testing/kinds/workloads.ts';
 import type { Container, Pod } from '../../../../operator/testing/kinds/workloads.ts';
 import { unavailable } from '../../../../operator/testing/pod-runtime.ts';
-import type { PodRuntime, ProbeAnswer, StartAnswer } from '../../../../operator/testing/pod-runtime.ts';
+import type { PodRuntime, ProbeResult, StartResult } from '../../../../operator/testing/pod-runtime.ts';
 import type { Core } from '../../../../operator/testing/server/core.ts';
 import { filesOf, writeFiles } from './pod-files.ts';
 import type { PodNetwork } from './pod-network.ts';
@@ -44,7 +44,7 @@ export class ProcessRuntime implements PodRuntime {
     this.#core = core;
   }
 
-  start(pod: Pod): StartAnswer {
+  start(pod: Pod): StartResult {
     const bad = pod.spec.containers.find(({ image }) => this.badImages.has(image));
     if (bad !== undefined) return unavailable(bad);
     const running = this.#runningOf(pod);
@@ -62,7 +62,7 @@ export class ProcessRuntime implements PodRuntime {
     return { outcome: 'started', podIp };
   }
 
-  probe(pod: Pod): ProbeAnswer {
+  probe(pod: Pod): ProbeResult {
     const running = this.#runningOf(pod);
     this.#mount(running);
     const { process } = running;
@@ -110,7 +110,7 @@ export class ProcessRuntime implements PodRuntime {
     return running;
   }
 
-  #initialize(running: Running): StartAnswer | undefined {
+  #initialize(running: Running): StartResult | undefined {
     const { pod } = running;
     const container = pod.spec.initContainers?.[running.initialized];
     if (container === undefined) return undefined;

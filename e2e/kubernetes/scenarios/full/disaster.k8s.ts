@@ -18,14 +18,14 @@ scenario(
     await cluster.untilUploaded(180_000);
 
     await cluster.delete();
-    await eventually('the pods to be gone', async () => (await cluster.pods()).length === 0, 120_000);
+    await eventually('the pods to be deleted', async () => (await cluster.pods()).length === 0, 120_000);
     const volumes = await world.objects.list(kinds.claims, world.namespace, cluster.selector);
     // The volumes remain, because the default deletionPolicy is Retain.
     expect(volumes).toHaveLength(3);
     for (const { metadata } of volumes)
       await world.objects.delete(kinds.claims, { namespace: world.namespace, name: metadata.name });
     const left = async () => world.objects.list(kinds.claims, world.namespace, cluster.selector);
-    await eventually('the volumes to be gone', async () => (await left()).length === 0, 120_000);
+    await eventually('the volumes to be deleted', async () => (await left()).length === 0, 120_000);
 
     await world.timed('restore from the object store', async () => {
       const url = `${String(spec['url'])}-again`;

@@ -13,7 +13,7 @@ scenario(
     await world.timed('deletion of the namespace', async () => {
       await world.objects.delete(kinds.namespaces, key);
       const isGone = async (): Promise<boolean> => (await world.objects.get(kinds.namespaces, key)) === undefined;
-      await eventually('the namespace to be gone', isGone, 180_000);
+      await eventually('the namespace to be deleted', isGone, 180_000);
     });
     // The operator still works: it creates a new cluster.
     await world.makeNamespace();

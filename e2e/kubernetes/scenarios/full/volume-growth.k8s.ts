@@ -41,7 +41,7 @@ scenario(
         (seen) => /storage class does not allow expansion/.test(condition(seen, 'Degraded')?.message ?? ''),
         120_000,
       );
-      world.measure('volumes', `class ${name} cannot, and the cluster says so`);
+      world.measure('volumes', `class ${name} cannot, and the cluster reports it`);
     }
     await load.waitForProgress();
     expect(await cluster.podUids()).toEqual(uids);

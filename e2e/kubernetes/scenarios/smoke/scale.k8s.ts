@@ -31,7 +31,7 @@ scenario(
       claims = await world.objects.list(kinds.claims, world.namespace, cluster.selector);
       return claims.every(({ metadata }) => metadata.deletionTimestamp === undefined);
     };
-    await eventually('the deleted claims to be gone', areGone, 60_000);
+    await eventually('the claims to be deleted', areGone, 60_000);
     expect(claims.map(({ metadata }) => metadata.name).toSorted()).toEqual([
       'data-links-0',
       'data-links-1',

@@ -16,7 +16,7 @@ scenario(
     await world.timed('suspension', async () => {
       await cluster.apply({ suspend: true });
       await cluster.until(
-        'the pods to be gone',
+        'the pods to be deleted',
         (seen) => seen.status?.replicas === 0 && condition(seen, 'Suspended')?.status === 'True',
         120_000,
       );

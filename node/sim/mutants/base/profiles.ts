@@ -48,11 +48,11 @@ export function quietChunks(more: Partial<Profile>): ChangeProfile {
 
 /** Visitors repeatedly request a few frequently updated links while nodes are partitioned. */
 export function popularLinks(more: Partial<Profile> = {}): ChangeProfile {
-  return busyShard(['cut off'], {
+  return busyShard(['disconnect'], {
     clients: 1,
     thinkMs: 3_000,
     popularity: { links: 16, editEveryUs: 1_000_000, visitEveryUs: 10_000 },
-    hasRoomyCaches: true,
+    hasLargeCaches: true,
     ...more,
   });
 }

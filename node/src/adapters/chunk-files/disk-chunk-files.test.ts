@@ -25,14 +25,14 @@ describeChunkFiles('DiskChunkFiles', () => {
 });
 
 it('serves concurrent reads of many copies', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'chunk-reads-'));
+  const directory = mkdtempSync(join(tmpdir(), 'chunk-reads-'));
   const names = Array.from({ length: 200 }, (_, i) => `copy-${i}`);
-  for (const name of names) writeFileSync(join(folder, name), name);
-  const reader = new DiskChunkReader(folder);
+  for (const name of names) writeFileSync(join(directory, name), name);
+  const reader = new DiskChunkReader(directory);
   for (let round = 0; round < 5; round++) {
     const read = await Promise.all(names.map(async (name) => reader.read(name, 0, name.length)));
     expect(read.map((bytes) => bytes && Buffer.from(bytes).toString())).toEqual(names);
   }
   await reader.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

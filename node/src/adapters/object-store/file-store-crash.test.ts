@@ -15,16 +15,16 @@ const node = [process.execPath, '--disable-warning=ExperimentalWarning', writer]
 const call = { timeoutMs: 60_000 };
 const hasStrace = spawnSync('strace', ['-V']).status === 0;
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'file-crash-'));
+  directory = mkdtempSync(join(tmpdir(), 'file-crash-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Starts a writer and kills it after it reports `created` objects. Returns all the names that it reported. */
 async function killAfter(created: number, run: string): Promise<string[]> {
   const [program = '', ...args] = node;
-  const child = spawn(program, [...args, folder, run, '100000', '20000'], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(program, [...args, directory, run, '100000', '20000'], { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'exit');
   const names: string[] = [];
   for await (const line of createInterface({ input: child.stdout })) {
@@ -37,29 +37,29 @@ async function killAfter(created: number, run: string): Promise<string[]> {
 
 describe('a writer that is killed', () => {
   it('leaves every reported object intact, and no partial objects', { tags: ['slow'] }, async () => {
-    const told: string[] = [];
+    const reported: string[] = [];
     for (const [i, created] of [1, 8, 23].entries()) {
-      told.push(...(await killAfter(created, `run-${i}`)));
-      const store = await FileObjectStore.open(folder);
+      reported.push(...(await killAfter(created, `run-${i}`)));
+      const store = await FileObjectStore.open(directory);
       const page = await store.list({ prefix: '', limit: 1000 }, call);
       const names = page.objects.map((object) => object.name);
-      expect(told.filter((name) => !names.includes(name))).toEqual([]);
+      expect(reported.filter((name) => !names.includes(name))).toEqual([]);
       for (const name of names) {
         const body = await store.get(name, { ...call, maxBytes: 100_000 });
         expect(fromUtf8(body ?? new Uint8Array(0))).toBe(name.repeat(Math.ceil(20_000 / name.length)));
       }
     }
-    expect(told.length).toBeGreaterThanOrEqual(32);
+    expect(reported.length).toBeGreaterThanOrEqual(32);
   });
 });
 
-/** Returns the relevant system calls in order, such as `fsync data`, `link a` and `told a`. */
+/** Returns the relevant system calls in order, such as `fsync data`, `link a` and `reported a`. */
 function traced(run: string, count: number): string[] {
-  const trace = join(folder, 'trace');
+  const trace = join(directory, 'trace');
   const options = ['-f', '-qq', '-y', '-s', '200', '-o', trace, '-e', 'trace=fsync,link,linkat,write'];
-  const ran = spawnSync('strace', [...options, ...node, join(folder, 'store'), run, String(count), '100']);
-  expect(ran.status).toBe(0);
-  const paths = new RegExp(`${join(folder, 'store')}/?`, 'g');
+  const result = spawnSync('strace', [...options, ...node, join(directory, 'store'), run, String(count), '100']);
+  expect(result.status).toBe(0);
+  const paths = new RegExp(`${join(directory, 'store')}/?`, 'g');
   return readFileSync(trace, 'utf8')
     .split('\n')
     .flatMap((line) => {
@@ -68,15 +68,15 @@ function traced(run: string, count: number): string[] {
       if (synced !== undefined) return [`fsync ${synced.startsWith('.uploads/') ? 'data' : synced || '.'}`];
       const linked = /link(?:at)?\(.*"([^"]*)".*\) = 0/.exec(text)?.[1];
       if (linked !== undefined) return [`link ${linked}`];
-      const told = /write\(1<.*"created ([^"\\]*)/.exec(text)?.[1];
-      return told === undefined ? [] : [`told ${told}`];
+      const reported = /write\(1<.*"created ([^"\\]*)/.exec(text)?.[1];
+      return reported === undefined ? [] : [`reported ${reported}`];
     });
 }
 
 it.runIf(hasStrace)("syncs an object's data, then its name and directories, before reporting it", () => {
   const calls = traced('run', 2);
   const ofOne = (name: string): string[] => {
-    const end = calls.indexOf(`told ${name}`);
+    const end = calls.indexOf(`reported ${name}`);
     return calls.slice(calls.lastIndexOf('fsync data', end), end + 1);
   };
   for (const i of [0, 1]) {
@@ -87,7 +87,7 @@ it.runIf(hasStrace)("syncs an object's data, then its name and directories, befo
       `fsync run/${i}`,
       'fsync run',
       'fsync .',
-      `told ${name}`,
+      `reported ${name}`,
     ]);
   }
 });

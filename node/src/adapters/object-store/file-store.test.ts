@@ -18,18 +18,18 @@ import { describeObjectStoreContract } from '../../ports/testing/object-store-co
 import { fromFileError } from './file-errors.ts';
 import { FileObjectStore } from './file-store.ts';
 
-let folder: string;
+let directory: string;
 let store: FileObjectStore;
 const call = { timeoutMs: 30_000 };
 const get = { ...call, maxBytes: 1000 };
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'file-store-'));
-  store = await FileObjectStore.open(join(folder, 'deep', 'objects'));
+  directory = mkdtempSync(join(tmpdir(), 'file-store-'));
+  store = await FileObjectStore.open(join(directory, 'deep', 'objects'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const root = (): string => join(folder, 'deep', 'objects');
+const root = (): string => join(directory, 'deep', 'objects');
 const uploads = (): string[] => readdirSync(join(root(), '.uploads'));
 
 describeObjectStoreContract('FileObjectStore', async () => {
@@ -68,8 +68,8 @@ describe('the directory of a file store', () => {
   });
 
   it('cannot be escaped through symlinks or relative paths', async () => {
-    writeFileSync(join(folder, 'secret'), 'secret');
-    symlinkSync(join(folder, 'secret'), join(root(), 'link'));
+    writeFileSync(join(directory, 'secret'), 'secret');
+    symlinkSync(join(directory, 'secret'), join(root(), 'link'));
     await expect(store.get('link', get)).rejects.toMatchObject({ kind: 'unavailable' });
     expect((await store.list({ prefix: '', limit: 9 }, call)).objects).toEqual([]);
     await expect(store.get('../../secret', get)).rejects.toMatchObject({ kind: 'invalid' });
@@ -77,18 +77,18 @@ describe('the directory of a file store', () => {
 
   it('is unavailable, not empty, when it is missing', async () => {
     await store.put('a', utf8('x'), call);
-    renameSync(root(), join(folder, 'elsewhere'));
-    const away = { kind: 'unavailable' };
-    await expect(store.get('a', get)).rejects.toMatchObject(away);
-    await expect(store.head('a', call)).rejects.toMatchObject(away);
-    await expect(store.list({ prefix: '', limit: 1 }, call)).rejects.toMatchObject(away);
-    await expect(store.put('b', utf8('x'), call)).rejects.toMatchObject(away);
+    renameSync(root(), join(directory, 'elsewhere'));
+    const unavailable = { kind: 'unavailable' };
+    await expect(store.get('a', get)).rejects.toMatchObject(unavailable);
+    await expect(store.head('a', call)).rejects.toMatchObject(unavailable);
+    await expect(store.list({ prefix: '', limit: 1 }, call)).rejects.toMatchObject(unavailable);
+    await expect(store.put('b', utf8('x'), call)).rejects.toMatchObject(unavailable);
     expect(existsSync(root())).toBe(false);
   });
 
   it('is unavailable, not empty, when it is an empty mount point', async () => {
     await store.put('a/b', utf8('x'), call);
-    renameSync(root(), join(folder, 'elsewhere'));
+    renameSync(root(), join(directory, 'elsewhere'));
     mkdirSync(root());
     for (const prefix of ['', 'a/'])
       await expect(store.list({ prefix, limit: 9 }, call)).rejects.toMatchObject({ kind: 'unavailable' });

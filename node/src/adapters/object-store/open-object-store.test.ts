@@ -8,7 +8,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openObjectStore } from './open-object-store.ts';
 import type { ObjectStoreSettings } from './open-object-store.ts';
-import { answer, StubS3 } from './testing/stub-s3.ts';
+import { reply, StubS3 } from './testing/stub-s3.ts';
 
 const call = { timeoutMs: 20_000 };
 const nothing = { endpoint: '', region: '', pathStyle: 'auto', credentialsFile: '' } as const;
@@ -18,7 +18,7 @@ describe('an S3 store is opened', () => {
   beforeEach(async () => {
     stub = new StubS3();
     await stub.listen();
-    stub.script(answer(200));
+    stub.script(reply(200));
   });
   afterEach(async () => stub.close());
 
@@ -53,12 +53,12 @@ describe('an S3 store is opened', () => {
 });
 
 it('creates and opens a file store at the path in its URL', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'open-store-'));
-  const url = pathToFileURL(join(folder, 'with a space')).href;
+  const directory = mkdtempSync(join(tmpdir(), 'open-store-'));
+  const url = pathToFileURL(join(directory, 'with a space')).href;
   const store = await openObjectStore({ ...nothing, url });
   expect(await store.put('a', utf8('x'), call)).toBe('created');
-  expect(readdirSync(join(folder, 'with a space'))).toContain('a');
-  rmSync(folder, { recursive: true });
+  expect(readdirSync(join(directory, 'with a space'))).toContain('a');
+  rmSync(directory, { recursive: true });
 });
 
 it('rejects other URL schemes', async () => {

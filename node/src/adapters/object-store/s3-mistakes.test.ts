@@ -12,8 +12,8 @@ import type { ObjectStoreErrorKind } from '../../ports/object-store.ts';
 import type { S3Settings } from './s3-client.ts';
 import { fromS3Error, unsupportedService } from './s3-errors.ts';
 import { S3ObjectStore } from './s3-store.ts';
-import { answer, errorAnswer, StubS3 } from './testing/stub-s3.ts';
-import type { StubAnswer } from './testing/stub-s3.ts';
+import { reply, errorResponse, StubS3 } from './testing/stub-s3.ts';
+import type { StubResponder } from './testing/stub-s3.ts';
 
 let stub: StubS3;
 beforeEach(async () => {
@@ -39,7 +39,7 @@ async function failure(change: Partial<S3Settings>): Promise<unknown> {
   return error;
 }
 
-const told = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => ({
+const errorWith = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => ({
   kind,
   retryable: kind === 'unavailable',
   message: expect.stringMatching(new RegExp(`^list in s3://chunks/p/: [^\\n]*${words.join('[^\\n]*')}[^\\n]*$`)),
@@ -47,32 +47,36 @@ const told = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => ({
 
 describe('a configuration error is reported immediately, with advice:', () => {
   it('a missing or invalid region', async () => {
-    expect(await failure({ endpoint: '' })).toMatchObject(told('invalid', 'Region is missing; set objectStore.region'));
-    expect(await failure({ region: 'eu west' })).toMatchObject(told('invalid', 'eu west', 'set objectStore.region'));
+    expect(await failure({ endpoint: '' })).toMatchObject(
+      errorWith('invalid', 'Region is missing; set objectStore.region'),
+    );
+    expect(await failure({ region: 'eu west' })).toMatchObject(
+      errorWith('invalid', 'eu west', 'set objectStore.region'),
+    );
     expect(stub.requests).toEqual([]);
   });
 
   it('an https endpoint for a plain HTTP server', async () => {
     const endpoint = stub.settings().endpoint.replace('http:', 'https:');
     expect(await failure({ endpoint })).toMatchObject(
-      told('invalid', 'wrong version number; check objectStore.endpoint'),
+      errorWith('invalid', 'wrong version number; check objectStore.endpoint'),
     );
   });
 
-  it.each<[string, StubAnswer, ObjectStoreErrorKind, string?]>([
-    ['a web page', answer(200, '<!doctype html><html><link rel=x></html>'), 'unavailable'],
-    ['a login', answer(302, '', { location: '/login' }), 'invalid'],
-    ['a proxy for small bodies', answer(413, '<html><hr></html>'), 'invalid', 'must allow 8 MiB request bodies'],
-    ['a port that expects TLS', answer(400, 'Client sent an HTTP request to an HTTPS server.\n'), 'invalid'],
+  it.each<[string, StubResponder, ObjectStoreErrorKind, string?]>([
+    ['a web page', reply(200, '<!doctype html><html><link rel=x></html>'), 'unavailable'],
+    ['a login', reply(302, '', { location: '/login' }), 'invalid'],
+    ['a proxy for small bodies', reply(413, '<html><hr></html>'), 'invalid', 'must allow 8 MiB request bodies'],
+    ['a port that expects TLS', reply(400, 'Client sent an HTTP request to an HTTPS server.\n'), 'invalid'],
   ])('%s instead of an S3 server', async (_, response, kind, words = 'this is not an S3 response: check objectSt') => {
     stub.script(response);
-    expect(await failure({})).toMatchObject(told(kind, words));
+    expect(await failure({})).toMatchObject(errorWith(kind, words));
   });
 
   it('a missing web identity token file', async () => {
     vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', '/nowhere/token');
     vi.stubEnv('AWS_ROLE_ARN', 'arn:aws:iam::1:role/x');
-    expect(await failure({ credentialsFile: '' })).toMatchObject(told('denied', '/nowhere/token', 'AWS_'));
+    expect(await failure({ credentialsFile: '' })).toMatchObject(errorWith('denied', '/nowhere/token', 'AWS_'));
   });
 
   it('an empty access key', async () => {
@@ -84,7 +88,7 @@ describe('a configuration error is reported immediately, with advice:', () => {
   it('an access key with invalid characters, which the message hides', async () => {
     stub.writeCredentials('hidden-\u0001');
     const error = await failure({});
-    expect(error).toMatchObject(told('denied', 'the credentials contain an invalid character'));
+    expect(error).toMatchObject(errorWith('denied', 'the credentials contain an invalid character'));
     expect(String(error)).not.toContain('hidden');
   });
 });
@@ -119,7 +123,7 @@ it.each([
   ['AllAccessDisabled', 'provider'],
   ['KMS.DisabledException', 'encryption key'],
 ])('%s is reported with advice', async (code, words) => {
-  stub.script(errorAnswer(code.startsWith('KMS') ? 400 : 403, code));
+  stub.script(errorResponse(code.startsWith('KMS') ? 400 : 403, code));
   const store = new S3ObjectStore(stub.settings());
   const call = store.get('a', { maxBytes: 1, timeoutMs: 20_000 });
   await expect(call).rejects.toMatchObject({ retryable: false, message: expect.stringContaining(words) });
@@ -127,14 +131,14 @@ it.each([
 });
 
 /** Accepts every PUT and overwrites existing objects, as Google Cloud Storage does. */
-function replacingStore(): StubAnswer {
+function replacingStore(): StubResponder {
   const objects = new Map<string, Buffer>();
   return (response, request) => {
     const found = objects.get(request.path);
     if (request.method === 'PUT') objects.set(request.path, request.body);
     if (request.method === 'PUT') response.end();
     else if (request.query.has('list-type')) response.end('<ListBucketResult></ListBucketResult>');
-    else if (found === undefined) errorAnswer(404, 'NoSuchKey')(response, request);
+    else if (found === undefined) errorResponse(404, 'NoSuchKey')(response, request);
     else response.writeHead(200, { 'content-length': found.length }).end(request.method === 'HEAD' ? undefined : found);
   };
 }
@@ -143,45 +147,47 @@ it('rejects a server that overwrites objects, and mentions Google Cloud Storage'
   stub.script(replacingStore());
   const { endpoint, credentialsFile } = stub.settings();
   const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', credentialsFile];
-  const ran = await runCli(['object-store', 'check', '--short', ...place]);
-  expect(ran.exitCode).toBe(1);
-  expect(ran.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
+  const result = await runCli(['object-store', 'check', '--short', ...place]);
+  expect(result.exitCode).toBe(1);
+  expect(result.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
 });
 
 it('a Google Cloud Storage error says that the service is not supported', () => {
-  const refused = Object.assign(new Error('Invalid argument'), {
+  const rejected = Object.assign(new Error('Invalid argument'), {
     name: 'SignatureDoesNotMatch',
     $metadata: { httpStatusCode: 403 },
   });
   const note = unsupportedService('https://storage.googleapis.com');
-  expect(fromS3Error('put a', refused, note).message).toMatch(/Invalid argument; .*; Google Cloud Storage is not supp/);
+  expect(fromS3Error('put a', rejected, note).message).toMatch(
+    /Invalid argument; .*; Google Cloud Storage is not supp/,
+  );
   expect(unsupportedService('https://links.storage.googleapis.com:443/')).toBe(note);
   expect(unsupportedService('https://s3.example.com/storage.googleapis.com')).toBeUndefined();
 });
 
 describe.skipIf(!hasOpenssl())('a server with a self-signed certificate (needs openssl)', () => {
-  let folder: string;
+  let directory: string;
   let server: Server;
   let connections = 0;
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 's3-tls-'));
-    server = createServer(makePair(folder, 's3'));
+    directory = mkdtempSync(join(tmpdir(), 's3-tls-'));
+    server = createServer(makePair(directory, 's3'));
     server.on('connection', () => connections++);
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
   });
   afterAll(() => {
     server.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   it('fails object-store check immediately, with a hint about NODE_EXTRA_CA_CERTS', async () => {
     const address = server.address();
     const endpoint = `https://127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
     const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', stub.credentialsFile];
-    const ran = await runCli(['object-store', 'check', ...place]);
-    expect(ran).toMatchObject({ exitCode: 1, out: '' });
-    expect(ran.err).toMatch(/self-signed certificate; .*NODE_EXTRA_CA_CERTS=FILE/);
+    const result = await runCli(['object-store', 'check', ...place]);
+    expect(result).toMatchObject({ exitCode: 1, out: '' });
+    expect(result.err).toMatch(/self-signed certificate; .*NODE_EXTRA_CA_CERTS=FILE/);
     // One connection for the list, and one for the check's cleanup.
     expect(connections).toBe(2);
   });

@@ -3,7 +3,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import { S3ObjectStore } from './s3-store.ts';
 import { pagePolicy } from './testing/page-policy.ts';
-import { answer, StubS3 } from './testing/stub-s3.ts';
+import { reply, StubS3 } from './testing/stub-s3.ts';
 import type { StubRequest } from './testing/stub-s3.ts';
 
 interface Statement {
@@ -45,33 +45,33 @@ it('the documented bucket policy grants exactly the permissions that a node need
   const call = { timeoutMs: 20_000 };
   const upload = '<Upload><Key>p/a</Key><UploadId>u</UploadId><Initiated>2026-01-01T00:00:00Z</Initiated></Upload>';
   const uploads = `<ListMultipartUploadsResult>${upload}</ListMultipartUploadsResult>`;
-  const listed = answer(200, '<ListBucketResult></ListBucketResult>');
-  const begun = answer(200, '<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>');
+  const listed = reply(200, '<ListBucketResult></ListBucketResult>');
+  const begun = reply(200, '<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>');
 
-  stub.script(answer(200));
+  stub.script(reply(200));
   await store.put('a', utf8('x'), call);
-  stub.script(answer(200, 'x', { 'content-length': '1' }));
+  stub.script(reply(200, 'x', { 'content-length': '1' }));
   await store.get('a', { ...call, maxBytes: 1 });
   await store.getRange('a', { offset: 0, length: 1 }, call);
-  stub.script(answer(404), listed);
+  stub.script(reply(404), listed);
   await store.head('a', call);
   stub.script(listed);
   await store.list({ prefix: '', limit: 1 }, call);
   await store.list({ prefix: 'a/', limit: 1 }, call);
-  stub.script(answer(204));
+  stub.script(reply(204));
   await store.delete('a', call);
-  stub.script(begun, answer(200, '', { etag: '"e"' }), answer(200, '<CompleteMultipartUploadResult/>'), answer(204));
+  stub.script(begun, reply(200, '', { etag: '"e"' }), reply(200, '<CompleteMultipartUploadResult/>'), reply(204));
   const begunUpload = await store.startUpload('a', { ...call, partBytes: store.minPartBytes });
   await begunUpload.writePart(1, utf8('x'), call);
   await begunUpload.complete(call);
   await begunUpload.abort(call);
-  stub.script(answer(200, uploads), answer(204));
+  stub.script(reply(200, uploads), reply(204));
   await store.abortUploads({ prefix: '', startedBeforeMs: Number.MAX_SAFE_INTEGER }, call);
   await store.close();
   await stub.close();
 
   const { Statement: policy }: { readonly Statement: readonly Statement[] } = JSON.parse(pagePolicy('chunks', 'p'));
-  const refused = stub.requests.filter((request) => !policy.some((statement) => isAllowed(request, statement)));
-  expect(refused.map((request) => `${actionOf(request)} ${request.path}?${String(request.query)}`)).toEqual([]);
+  const rejected = stub.requests.filter((request) => !policy.some((statement) => isAllowed(request, statement)));
+  expect(rejected.map((request) => `${actionOf(request)} ${request.path}?${String(request.query)}`)).toEqual([]);
   expect(new Set(policy.flatMap(({ Action }) => Action))).toEqual(new Set(stub.requests.map(actionOf)));
 });

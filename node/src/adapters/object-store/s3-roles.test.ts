@@ -2,14 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { S3ObjectStore } from './s3-store.ts';
-import { answer, StubS3 } from './testing/stub-s3.ts';
+import { reply, StubS3 } from './testing/stub-s3.ts';
 import type { StubRequest } from './testing/stub-s3.ts';
 
 // These tests reproduce what EKS webhooks inject into pods: environment variables and a token file. The stub acts as
 // both the bucket and the credentials service.
 
 const expiry = '2100-01-01T00:00:00Z';
-const emptyList = answer(
+const emptyList = reply(
   200,
   '<ListBucketResult><KeyCount>0</KeyCount><IsTruncated>false</IsTruncated></ListBucketResult>',
 );
@@ -50,12 +50,12 @@ it('authenticates with the role in a ServiceAccount annotation (IRSA)', async ()
   const credentials = `<AccessKeyId>ROLEKEY</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>session</SessionToken><Expiration>${expiry}</Expiration>`;
   const result = `<AssumeRoleWithWebIdentityResult><Credentials>${credentials}</Credentials></AssumeRoleWithWebIdentityResult>`;
   stub.script(
-    answer(200, `<AssumeRoleWithWebIdentityResponse>${result}</AssumeRoleWithWebIdentityResponse>`),
+    reply(200, `<AssumeRoleWithWebIdentityResponse>${result}</AssumeRoleWithWebIdentityResponse>`),
     emptyList,
   );
   const { first, key } = await list();
-  const asked = new URLSearchParams(first?.body.toString());
-  expect([asked.get('RoleArn'), asked.get('WebIdentityToken')]).toEqual([role, 'token-of-the-pod']);
+  const form = new URLSearchParams(first?.body.toString());
+  expect([form.get('RoleArn'), form.get('WebIdentityToken')]).toEqual([role, 'token-of-the-pod']);
   expect(key).toBe('ROLEKEY');
 });
 
@@ -63,7 +63,7 @@ it('authenticates with the role associated with the ServiceAccount (EKS Pod Iden
   vi.stubEnv('AWS_CONTAINER_CREDENTIALS_FULL_URI', `${stub.settings().endpoint}/v1/credentials`);
   vi.stubEnv('AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE', stub.credentialsFile);
   const credentials = { AccessKeyId: 'PODKEY', SecretAccessKey: 's', Token: 'session', Expiration: expiry };
-  stub.script(answer(200, JSON.stringify(credentials), { 'content-type': 'application/json' }), emptyList);
+  stub.script(reply(200, JSON.stringify(credentials), { 'content-type': 'application/json' }), emptyList);
   const { first, key } = await list();
   expect([first?.path, first?.headers.authorization]).toEqual(['/v1/credentials', 'token-of-the-pod']);
   expect(key).toBe('PODKEY');

@@ -40,17 +40,17 @@ describe.skipIf(why !== undefined).each<S3ServerKind>(['versitygw', 'minio'])('o
       const other = new S3ObjectStore(place);
       return { store, other, dispose: async () => void (await Promise.all([store.close(), other.close()])) };
     },
-    { listsUploadsByPrefix: kind !== 'minio', racesOnEmptyFolders: kind === 'versitygw' },
+    { listsUploadsByPrefix: kind !== 'minio', racesOnEmptyDirectories: kind === 'versitygw' },
   );
 
   it('passes object-store check with all required guarantees', async () => {
     for (const [name, value] of Object.entries(server.credentials)) vi.stubEnv(name, value);
     const { bucket, prefix, endpoint } = settings();
     const url = `s3://${bucket}/${prefix}`;
-    const ran = await runCli(['object-store', 'check', url, '--endpoint', endpoint, '--output', 'json']);
+    const result = await runCli(['object-store', 'check', url, '--endpoint', endpoint, '--output', 'json']);
     vi.unstubAllEnvs();
-    expect(ran).toMatchObject({ exitCode: 0, err: '' });
-    const report = JSON.parse(ran.out) as StoreReport;
+    expect(result).toMatchObject({ exitCode: 0, err: '' });
+    const report = JSON.parse(result.out) as StoreReport;
     expect(report.verdict).toBe('safe');
     const broken = report.promises.filter(({ verdict }) => verdict !== 'kept').map(({ id }) => id);
     expect(broken).toEqual(kind === 'minio' ? ['stale-uploads'] : []);
@@ -105,20 +105,20 @@ describe.skipIf(why !== undefined).each<S3ServerKind>(['versitygw', 'minio'])('o
     it('reports invalid credentials, a missing bucket and a wrong region', async () => {
       vi.stubEnv('AWS_ACCESS_KEY_ID', 'nobody');
       vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'nothing');
-      const stranger = new S3ObjectStore(settings({ credentialsFile: '' }));
-      await expect(stranger.put('a', utf8('x'), call)).rejects.toMatchObject({ kind: 'denied', retryable: false });
-      await expect(stranger.get('a', get)).rejects.toMatchObject({ kind: 'denied' });
+      const anonymous = new S3ObjectStore(settings({ credentialsFile: '' }));
+      await expect(anonymous.put('a', utf8('x'), call)).rejects.toMatchObject({ kind: 'denied', retryable: false });
+      await expect(anonymous.get('a', get)).rejects.toMatchObject({ kind: 'denied' });
       vi.unstubAllEnvs();
-      const homeless = new S3ObjectStore(settings({ bucket: 'no-such-bucket' }));
+      const missingBucket = new S3ObjectStore(settings({ bucket: 'no-such-bucket' }));
       const noBucket = { kind: 'invalid', message: expect.stringContaining('create') };
-      await expect(homeless.put('a', utf8('x'), call)).rejects.toMatchObject(noBucket);
-      await expect(homeless.get('a', get)).rejects.toMatchObject(noBucket);
-      await expect(homeless.head('a', call)).rejects.toMatchObject(noBucket);
-      await expect(homeless.list({ prefix: '', limit: 1 }, call)).rejects.toMatchObject(noBucket);
+      await expect(missingBucket.put('a', utf8('x'), call)).rejects.toMatchObject(noBucket);
+      await expect(missingBucket.get('a', get)).rejects.toMatchObject(noBucket);
+      await expect(missingBucket.head('a', call)).rejects.toMatchObject(noBucket);
+      await expect(missingBucket.list({ prefix: '', limit: 1 }, call)).rejects.toMatchObject(noBucket);
       if (kind === 'minio') return;
-      const abroad = new S3ObjectStore(settings({ region: 'eu-west-7' }));
+      const otherRegion = new S3ObjectStore(settings({ region: 'eu-west-7' }));
       const noRegion = { kind: 'invalid', message: expect.stringContaining('objectStore.region') };
-      await expect(abroad.put('a', utf8('x'), call)).rejects.toMatchObject(noRegion);
+      await expect(otherRegion.put('a', utf8('x'), call)).rejects.toMatchObject(noRegion);
     });
 
     it('is unavailable while the server is down, and works again afterwards', async () => {

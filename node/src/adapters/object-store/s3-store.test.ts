@@ -7,8 +7,8 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ObjectStoreErrorKind, ObjectUpload, PutOutcome } from '../../ports/object-store.ts';
 import { S3ObjectStore } from './s3-store.ts';
-import { answer, cutAnswer, errorAnswer, hangingAnswer, StubS3 } from './testing/stub-s3.ts';
-import type { StubAnswer } from './testing/stub-s3.ts';
+import { reply, cutResponse, errorResponse, hangingResponse, StubS3 } from './testing/stub-s3.ts';
+import type { StubResponder } from './testing/stub-s3.ts';
 
 const call = { timeoutMs: 20_000 };
 const get = { ...call, maxBytes: 2000 };
@@ -28,8 +28,8 @@ afterEach(async () => {
   await stub.close();
 });
 
-const started = answer(200, '<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>');
-const partTaken = answer(200, '', { etag: '"e1"' });
+const started = reply(200, '<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>');
+const partTaken = reply(200, '', { etag: '"e1"' });
 
 async function uploadOfOnePart(): Promise<ObjectUpload> {
   stub.script(started, partTaken);
@@ -40,7 +40,7 @@ async function uploadOfOnePart(): Promise<ObjectUpload> {
 
 describe('a request', () => {
   it('for a put carries the precondition and CRC-32, and is sent once', async () => {
-    stub.script(answer(200));
+    stub.script(reply(200));
     expect(await store.put('a/b', body, call)).toBe('created');
     expect(stub.requests).toHaveLength(1);
     const [request] = stub.requests;
@@ -55,14 +55,14 @@ describe('a request', () => {
   });
 
   it("for a put carries the caller's checksum instead of a recomputed one", async () => {
-    stub.script(errorAnswer(400, 'BadDigest'));
+    stub.script(errorResponse(400, 'BadDigest'));
     await expect(store.put('a', body, { ...call, crc32: 1 })).rejects.toMatchObject({ kind: 'corrupt' });
     expect(stub.requests[0]?.headers['x-amz-checksum-crc32']).toBe('AAAAAQ==');
   });
 
   it('for a multipart upload carries the algorithm, part checksums and precondition', async () => {
     const upload = await uploadOfOnePart();
-    stub.script(answer(200, '<CompleteMultipartUploadResult><ETag>"x"</ETag></CompleteMultipartUploadResult>'));
+    stub.script(reply(200, '<CompleteMultipartUploadResult><ETag>"x"</ETag></CompleteMultipartUploadResult>'));
     expect(await upload.complete(call)).toBe('created');
     const [create, part, complete] = stub.requests;
     expect(create?.headers['x-amz-checksum-algorithm']).toBe('CRC32');
@@ -74,7 +74,7 @@ describe('a request', () => {
   });
 
   it('is signed with the current contents of the credentials file', async () => {
-    stub.script(answer(200));
+    stub.script(reply(200));
     const keyOfLast = (): string | undefined =>
       /Credential=([^/]+)/.exec(stub.requests.at(-1)?.headers.authorization ?? '')?.[1];
     await store.put('a', body, call);
@@ -89,16 +89,16 @@ describe('a response to a create', () => {
   const put = async (): Promise<unknown> => store.put('a/b', body, call);
 
   it('412 means that the object exists', async () => {
-    stub.script(errorAnswer(412, 'PreconditionFailed'));
+    stub.script(errorResponse(412, 'PreconditionFailed'));
     expect(await put()).toBe('exists');
     const upload = await uploadOfOnePart();
-    stub.script(errorAnswer(412, 'PreconditionFailed'));
+    stub.script(errorResponse(412, 'PreconditionFailed'));
     expect(await upload.complete(call)).toBe('exists');
   });
 
   it('404 NoSuchUpload means that the upload is gone, possibly completed by a prior attempt', async () => {
     const upload = await uploadOfOnePart();
-    stub.script(errorAnswer(404, 'NoSuchUpload'));
+    stub.script(errorResponse(404, 'NoSuchUpload'));
     expect(await upload.complete(call)).toBe('gone');
     await upload.abort(call);
     await expect(upload.writePart(1, body, call)).rejects.toMatchObject({ kind: 'invalid' });
@@ -106,16 +106,16 @@ describe('a response to a create', () => {
 
   it('409 ConditionalRequestConflict ends a multipart upload, but a put can be retried', async () => {
     const upload = await uploadOfOnePart();
-    stub.script(errorAnswer(409, 'ConditionalRequestConflict'));
+    stub.script(errorResponse(409, 'ConditionalRequestConflict'));
     expect(await upload.complete(call)).toBe('gone');
     await expect(put()).rejects.toMatchObject({ kind: 'conflict', retryable: true });
   });
 
   it('200 may carry an error in its body', async () => {
     const upload = await uploadOfOnePart();
-    stub.script(errorAnswer(200, 'InternalError'));
+    stub.script(errorResponse(200, 'InternalError'));
     await expect(upload.complete(call)).rejects.toMatchObject({ kind: 'unavailable' });
-    stub.script(errorAnswer(200, 'SlowDown'));
+    stub.script(errorResponse(200, 'SlowDown'));
     await expect(upload.complete(call)).rejects.toMatchObject({ kind: 'throttled' });
   });
 
@@ -141,7 +141,7 @@ describe('a response to a create', () => {
     [501, 'NotImplemented', 'invalid'],
     [400, 'SomethingNew', 'invalid'],
   ])("%d %s maps to %s and includes the store's message", async (status, code, kind) => {
-    stub.script(errorAnswer(status, code));
+    stub.script(errorResponse(status, code));
     const failure = { kind, message: expect.stringContaining('the words of the store') };
     await expect(put()).rejects.toMatchObject(failure);
     await expect(put()).rejects.toThrow(`${status} ${code}`);
@@ -150,13 +150,13 @@ describe('a response to a create', () => {
   });
 
   it('that never arrives times out with an unknown outcome', async () => {
-    stub.script(hangingAnswer(0));
+    stub.script(hangingResponse(0));
     const late = { kind: 'timeout', message: expect.stringContaining('unknown') };
     await expect(store.put('a', body, { timeoutMs: 50 })).rejects.toMatchObject(late);
   });
 
   it('that is interrupted fails as unavailable', async () => {
-    stub.script(cutAnswer(0));
+    stub.script(cutResponse(0));
     await expect(put()).rejects.toMatchObject({ kind: 'unavailable' });
   });
 });
@@ -165,19 +165,19 @@ describe('a response to a read', () => {
   const headers = { 'content-length': '9' };
 
   it('NoSuchKey means that there is no object', async () => {
-    stub.script(errorAnswer(404, 'NoSuchKey'));
+    stub.script(errorResponse(404, 'NoSuchKey'));
     expect(await store.get('a', get)).toBeUndefined();
     expect(await store.getRange('a', { offset: 0, length: 1 }, call)).toBeUndefined();
   });
 
-  it.each<[string, StubAnswer, ObjectStoreErrorKind]>([
-    ['404 of a proxy is not the word of the store', answer(404, '<html>not found</html>'), 'unavailable'],
-    ['404 without a body neither', answer(404), 'unavailable'],
-    ['body that breaks off', cutAnswer(500), 'unavailable'],
-    ['body that does not tell its length', answer(200, '123456789'), 'unavailable'],
+  it.each<[string, StubResponder, ObjectStoreErrorKind]>([
+    ['404 of a proxy is not the word of the store', reply(404, '<html>not found</html>'), 'unavailable'],
+    ['404 without a body neither', reply(404), 'unavailable'],
+    ['body that breaks off', cutResponse(500), 'unavailable'],
+    ['body of unknown length', reply(200, '123456789'), 'unavailable'],
     [
       'body with another checksum',
-      answer(200, '12345678X', { ...headers, 'x-amz-checksum-crc32': checksum }),
+      reply(200, '12345678X', { ...headers, 'x-amz-checksum-crc32': checksum }),
       'corrupt',
     ],
   ])('%s', async (_, response, kind) => {
@@ -186,44 +186,44 @@ describe('a response to a read', () => {
   });
 
   it('is accepted with or without a checksum', async () => {
-    const checked = answer(200, '123456789', { ...headers, 'x-amz-checksum-crc32': checksum });
-    stub.script(checked, answer(200, '123456789', headers));
+    const checked = reply(200, '123456789', { ...headers, 'x-amz-checksum-crc32': checksum });
+    stub.script(checked, reply(200, '123456789', headers));
     expect(await store.get('a', get)).toEqual(body);
     expect(crc32(body)).toBe(0xcb_f4_39_26);
     expect(await store.get('a', get)).toEqual(body);
   });
 
   it('that stalls mid-body times out', async () => {
-    stub.script(hangingAnswer(500));
+    stub.script(hangingResponse(500));
     await expect(store.get('a', { ...get, timeoutMs: 200 })).rejects.toMatchObject({ kind: 'timeout' });
   });
 
   it('is corrupt if its length differs from the requested range', async () => {
     const range = { offset: 0, length: 4 };
-    stub.script(answer(200, '123456789', headers), answer(206, '123', { 'content-length': '3' }));
+    stub.script(reply(200, '123456789', headers), reply(206, '123', { 'content-length': '3' }));
     await expect(store.getRange('a', range, call)).rejects.toMatchObject({ kind: 'corrupt' });
     await expect(store.getRange('a', range, call)).rejects.toMatchObject({ kind: 'corrupt' });
-    stub.script(errorAnswer(416, 'InvalidRange'));
+    stub.script(errorResponse(416, 'InvalidRange'));
     await expect(store.getRange('a', range, call)).rejects.toMatchObject({ kind: 'corrupt' });
     expect(stub.requests[0]?.headers.range).toBe('bytes=0-3');
   });
 
   it('404 to a HEAD means no object only if the bucket exists', async () => {
-    stub.script(answer(404), answer(200, '<ListBucketResult></ListBucketResult>'));
+    stub.script(reply(404), reply(200, '<ListBucketResult></ListBucketResult>'));
     expect(await store.head('a', call)).toBeUndefined();
-    stub.script(answer(404), errorAnswer(404, 'NoSuchBucket'));
+    stub.script(reply(404), errorResponse(404, 'NoSuchBucket'));
     const noBucket = { kind: 'invalid', message: expect.stringContaining('create the bucket') };
     await expect(store.head('a', call)).rejects.toMatchObject(noBucket);
-    stub.script(answer(404));
+    stub.script(reply(404));
     await expect(store.head('a', call)).rejects.toMatchObject({ kind: 'unavailable' });
   });
 
   it('404 to a HEAD needs only permission to list under the prefix', async () => {
     stub.script((response, request) => {
       const isList = request.query.get('list-type') === '2' && request.query.get('prefix') === 'p/';
-      if (request.path === '/chunks/p/a') answer(404)(response, request);
-      else if (isList) answer(200, '<ListBucketResult></ListBucketResult>')(response, request);
-      else errorAnswer(403, 'AccessDenied')(response, request);
+      if (request.path === '/chunks/p/a') reply(404)(response, request);
+      else if (isList) reply(200, '<ListBucketResult></ListBucketResult>')(response, request);
+      else errorResponse(403, 'AccessDenied')(response, request);
     });
     expect(await store.head('a', call)).toBeUndefined();
     expect(stub.requests.at(-1)?.query.get('max-keys')).toBe('1');
@@ -233,7 +233,7 @@ describe('a response to a read', () => {
     const page = (inside: string): string => `<ListBucketResult>${inside}</ListBucketResult>`;
     const key = (name: string): string => `<Contents><Key>${name}</Key><Size>3</Size></Contents>`;
     const next = '<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>';
-    stub.script(answer(200, page(next)), answer(200, page(key('p/a') + key('p/not ours') + key('p/folder/'))));
+    stub.script(reply(200, page(next)), reply(200, page(key('p/a') + key('p/not ours') + key('p/folder/'))));
     const query = { prefix: '', limit: 10 };
     expect(await store.list(query, call)).toEqual({ objects: [], nextCursor: 't' });
     const last = await store.list({ ...query, cursor: 't' }, call);
@@ -246,15 +246,15 @@ describe('a response to a read', () => {
 it('aborts only stale uploads, across pages', async () => {
   const upload = (name: string, began: string): string =>
     `<Upload><Key>p/${name}</Key><UploadId>id-${name}</UploadId><Initiated>${began}</Initiated></Upload>`;
-  const page = (inside: string): StubAnswer =>
-    answer(200, `<ListMultipartUploadsResult>${inside}</ListMultipartUploadsResult>`);
+  const page = (inside: string): StubResponder =>
+    reply(200, `<ListMultipartUploadsResult>${inside}</ListMultipartUploadsResult>`);
   const next = '<IsTruncated>true</IsTruncated><NextKeyMarker>p/b</NextKeyMarker>';
   const marker = '<NextUploadIdMarker>id-b</NextUploadIdMarker>';
   stub.script(
     page(next + marker + upload('a', '2026-02-01T00:00:00Z') + upload('b', '2026-01-01T00:00:00.999Z')),
-    answer(204),
+    reply(204),
     page(upload('c', '2025-01-01T00:00:00Z') + upload('d', '2026-01-02T00:00:00Z')),
-    answer(204),
+    reply(204),
   );
   const stale = { prefix: '', startedBeforeMs: Date.UTC(2026, 0, 2) };
   expect(await store.abortUploads(stale, call)).toEqual(['b', 'c']);
@@ -279,7 +279,7 @@ describe('with more calls than connections', () => {
       const all = Promise.all(puts(connections + 1));
       await expect.poll(() => held.length).toBe(connections);
       await vi.advanceTimersByTimeAsync(call.timeoutMs / 2);
-      stub.script(answer(200));
+      stub.script(reply(200));
       for (const response of held) response.end();
       expect(new Set(await all)).toEqual(new Set(['created']));
       expect(stub.requests).toHaveLength(connections + 1);
@@ -302,7 +302,7 @@ describe('with more calls than connections', () => {
 });
 
 it('fails in-flight and later calls once it is closed', async () => {
-  stub.script(hangingAnswer(0));
+  stub.script(hangingResponse(0));
   const running = store.put('a', body, call).catch((error: unknown) => error);
   await expect.poll(() => stub.requests.length).toBe(1);
   await store.close();
@@ -322,7 +322,7 @@ describe('a credentials directory, as mounted from a Secret', () => {
 
   it('supplies its current credentials, with an optional session token', async () => {
     write('-1', { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' });
-    stub.script(answer(200), answer(200));
+    stub.script(reply(200), reply(200));
     await store.put('a', body, call);
     expect(sent()?.[1]).toBe('id-1');
     expect(stub.requests.at(-1)?.headers['x-amz-security-token']).toBeUndefined();
@@ -351,7 +351,7 @@ it('reports an invalid credentials file without revealing its contents', async (
 });
 
 it('treats an object that is listed without a timestamp as new, so that it is not collected by age', async () => {
-  stub.script(answer(200, '<ListBucketResult><Contents><Key>p/a</Key></Contents></ListBucketResult>'));
+  stub.script(reply(200, '<ListBucketResult><Contents><Key>p/a</Key></Contents></ListBucketResult>'));
   const { objects } = await store.list({ prefix: '', limit: 1 }, call);
   expect(objects[0]?.modifiedMs).toBeGreaterThan(Date.UTC(2020, 0));
 });

@@ -19,7 +19,7 @@ import { decodeFrame, FrameEncoder, partMaxItems } from './frame-codec.ts';
 import { isCompactHeartbeat } from './raft-message-codec.ts';
 import { arbitraryFrame, everyMessageType } from './testing/arbitrary-frames.ts';
 
-const roomy = 8 * 1024 * 1024;
+const generous = 8 * 1024 * 1024;
 
 function decoded(parts: readonly Uint8Array[]): PeerFrame {
   const frames = parts.map((part) => {
@@ -42,7 +42,7 @@ function decoded(parts: readonly Uint8Array[]): PeerFrame {
 }
 
 it('round-trips every frame, preserving message order across groups', () => {
-  const encoder = new FrameEncoder(roomy);
+  const encoder = new FrameEncoder(generous);
   fc.assert(
     fc.property(arbitraryFrame, (frame) => {
       const { parts, tooLarge } = encoder.encode(frame);
@@ -82,7 +82,7 @@ it('limits the items per part to what a receiver accepts', () => {
     message.from = 1;
     return { shard, message };
   });
-  const { parts } = new FrameEncoder(roomy).encode(frameOf({ raft }));
+  const { parts } = new FrameEncoder(generous).encode(frameOf({ raft }));
   expect(parts).toHaveLength(2);
   expect(decoded(parts).raft.map(({ shard }) => shard)).toEqual(raft.map(({ shard }) => shard));
 });
@@ -129,7 +129,7 @@ function expectedSnapshot({ metadata: { confState, index, term } }: Snapshot, da
 }
 
 it('is wire-compatible with the generated protobuf code in both directions', () => {
-  const encoder = new FrameEncoder(roomy);
+  const encoder = new FrameEncoder(generous);
   fc.assert(
     fc.property(arbitraryFrame, (frame) => {
       const bytes = new Uint8Array(encoder.encode(frame).parts[0] ?? []);
@@ -161,7 +161,7 @@ it('distinguishes a full disk from unknown free space, and truncates long proble
     supportedLevel: 1,
   };
   const through = (heartbeat: NodeHeartbeat): NodeHeartbeat | undefined =>
-    decoded(new FrameEncoder(roomy).encode(frameOf({ heartbeat })).parts).heartbeat;
+    decoded(new FrameEncoder(generous).encode(frameOf({ heartbeat })).parts).heartbeat;
   expect(through({ ...rest, diskFreeBytes: 0 })?.diskFreeBytes).toBe(0);
   expect(through({ ...rest, diskFreeBytes: undefined })?.diskFreeBytes).toBeUndefined();
   const long = through({
@@ -176,7 +176,7 @@ it('distinguishes a full disk from unknown free space, and truncates long proble
 
 it('encodes each type, kind and status as the protobuf enum value of the same name', () => {
   const generatedOf = (frame: PeerFrame) =>
-    fromBinary(PeerFrameSchema, new Uint8Array(new FrameEncoder(roomy).encode(frame).parts[0] ?? []));
+    fromBinary(PeerFrameSchema, new Uint8Array(new FrameEncoder(generous).encode(frame).parts[0] ?? []));
   for (const type of everyMessageType) {
     const message = Object.assign(newMessage(type, 2), { from: 1, term: 7, rejectHint: 9 });
     const generated = generatedOf(frameOf({ raft: [{ shard: 1, message }] }));
@@ -203,7 +203,7 @@ it('encodes plain heartbeats in compact form', () => {
     shard,
     message: Object.assign(newMessage(type, 2), { from: 1, term: 3, commit: 4, context: new Uint8Array([1]) }),
   }));
-  const [part] = new FrameEncoder(roomy).encode(frameOf({ raft })).parts;
+  const [part] = new FrameEncoder(generous).encode(frameOf({ raft })).parts;
   const generated = fromBinary(PeerFrameSchema, part ?? new Uint8Array(0));
   expect([generated.messages.length, generated.heartbeats.length, generated.heartbeatResponses.length]).toEqual([
     0, 1, 1,
@@ -211,7 +211,7 @@ it('encodes plain heartbeats in compact form', () => {
 });
 
 it('returns a fault instead of throwing, for any input', () => {
-  const encoder = new FrameEncoder(roomy);
+  const encoder = new FrameEncoder(generous);
   const damaged = fc
     .tuple(arbitraryFrame, fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { maxLength: 5 }), fc.nat())
     .map(([frame, changes, cut]) => {
@@ -282,7 +282,7 @@ it('rejects a part with too many replica IDs, however they are spread and encode
     return { shard: 1, message: Object.assign(newMessage('MsgApp', 2), { from: 1, snapshot }) };
   };
   const outcomes = (raft: readonly GroupMessage[]): string[] => {
-    const single = new Uint8Array(new FrameEncoder(roomy).encode(frameOf({ raft })).parts[0] ?? []);
+    const single = new Uint8Array(new FrameEncoder(generous).encode(frameOf({ raft })).parts[0] ?? []);
     const packed = toBinary(PeerFrameSchema, fromBinary(PeerFrameSchema, single));
     return [single, packed].map(decodeFrame).map((frame) => ('fault' in frame ? frame.fault : 'accepted'));
   };
@@ -300,7 +300,7 @@ it('does not count entries as items, since senders limit them by bytes only', ()
     data,
   }));
   const message = Object.assign(newMessage('MsgApp', 2), { from: 1, term: 1, entries });
-  const { parts } = new FrameEncoder(roomy).encode(frameOf({ raft: [{ shard: 1, message }] }));
+  const { parts } = new FrameEncoder(generous).encode(frameOf({ raft: [{ shard: 1, message }] }));
   expect(decoded(parts).raft[0]?.message.entries.length).toBe(entries.length);
 });
 
@@ -311,7 +311,7 @@ it('rejects a part with too many entries, however they are spread', () => {
       const entries = Array.from({ length }, () => entry);
       return { shard: 1, message: Object.assign(newMessage('MsgProp', 2), { from: 1, entries }) };
     });
-    const frame = decodeFrame(new FrameEncoder(roomy).encode(frameOf({ raft })).parts[0] ?? new Uint8Array(0));
+    const frame = decodeFrame(new FrameEncoder(generous).encode(frameOf({ raft })).parts[0] ?? new Uint8Array(0));
     return 'fault' in frame ? frame.fault : 'accepted';
   };
   expect(outcome([2 ** 19])).toBe('accepted');
@@ -319,7 +319,7 @@ it('rejects a part with too many entries, however they are spread', () => {
 });
 
 it('skips fields from a later version', () => {
-  const known = new FrameEncoder(roomy).encode(frameOf({ clockMs: 12, mapEpoch: 3 })).parts[0] ?? new Uint8Array(0);
+  const known = new FrameEncoder(generous).encode(frameOf({ clockMs: 12, mapEpoch: 3 })).parts[0] ?? new Uint8Array(0);
   // Fields 100 to 103: varint of ten bytes, bytes, fixed64, fixed32.
   const later = [
     0xa0,
@@ -345,7 +345,7 @@ it('skips fields from a later version', () => {
 });
 
 it('copies entry data, so that a retained entry does not pin its frame', () => {
-  const [part] = new FrameEncoder(roomy).encode(
+  const [part] = new FrameEncoder(generous).encode(
     frameOf({ raft: [{ shard: 1, message: appendOf(1, new Uint8Array(100)) }] }),
   ).parts;
   const frame = decodeFrame(Buffer.from(part ?? []));

@@ -37,19 +37,19 @@ function stream(address: string): RawStream {
   return opened;
 }
 
-const honest = { clusterId: 'c', fromNodeId: 'node-a', toNodeId: 'node-b', protocolVersion };
+const valid = { clusterId: 'c', fromNodeId: 'node-a', toNodeId: 'node-b', protocolVersion };
 
 it.each([
-  ['another cluster', { ...honest, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
-  ['no cluster', { ...honest, clusterId: '' }, 'belongs to cluster c'],
-  ['a protocol that is too old', { ...honest, protocolVersion: 1 }, 'versions 2 to 2'],
+  ['another cluster', { ...valid, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
+  ['no cluster', { ...valid, clusterId: '' }, 'belongs to cluster c'],
+  ['a protocol that is too old', { ...valid, protocolVersion: 1 }, 'versions 2 to 2'],
   [
     'another node in mind',
-    { ...honest, toNodeId: 'node-x' },
+    { ...valid, toNodeId: 'node-x' },
     'expected node node-x at this address, but reached node node-b',
   ],
-  ['its own name', { ...honest, fromNodeId: 'node-b' }, 'cannot connect to itself'],
-  ['a larger id than this node', { ...honest, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
+  ['its own name', { ...valid, fromNodeId: 'node-b' }, 'cannot connect to itself'],
+  ['a larger id than this node', { ...valid, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
 ])('rejects a caller with %s, and explains why', async (_what, hello, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const caller = stream(b.address).hello(hello);
@@ -68,7 +68,7 @@ it.each([
   ['supports it', { supportedLevel: 2 }, undefined],
 ])('checks the feature level of a caller that %s', async (_what, more, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
-  const caller = stream(b.address).hello({ ...honest, ...more });
+  const caller = stream(b.address).hello({ ...valid, ...more });
   await fixture.until(() => (words === undefined ? b.peers.isConnected('node-a') : caller.ended !== undefined));
   if (words !== undefined) expect(caller.ended).toContain(words);
 });
@@ -79,7 +79,7 @@ it.each([
 ])('interprets a hello with %j as feature level %d', async (more, level) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   expect(b.peers.supportedLevelOf('node-a')).toBeUndefined();
-  stream(b.address).hello({ ...honest, ...more });
+  stream(b.address).hello({ ...valid, ...more });
   await fixture.until(() => b.peers.isConnected('node-a'));
   expect(b.peers.supportedLevelOf('node-a')).toBe(level);
 });
@@ -88,9 +88,9 @@ it('connects to peers whose DNS names resolve late, as for new pods', async () =
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const a = await fixture.addNode({ nodeId: 'node-a', clusterId: 'c', handler: handlers.a });
   let isKnown = false;
-  let asked = 0;
+  let requestCount = 0;
   const lookup = vi.spyOn(promises, 'lookup').mockImplementation(async () => {
-    asked++;
+    requestCount++;
     if (!isKnown) throw Object.assign(new Error('getaddrinfo ENOTFOUND'), { code: 'ENOTFOUND' });
     const all: unknown = [{ address: '127.0.0.1', family: 4 }];
     return all as LookupAddress;
@@ -99,10 +99,10 @@ it('connects to peers whose DNS names resolve late, as for new pods', async () =
     const named = b.address.replace('127.0.0.1', 'links-1.links-nodes.web.svc');
     await expect(a.peers.call(named, utf8('who'), 2000)).rejects.toThrow('did not respond');
     a.peers.setPeers(new Map([['node-b', named]]));
-    await fixture.until(() => asked > 2);
+    await fixture.until(() => requestCount > 2);
     isKnown = true;
     await fixture.until(() => a.peers.isConnected('node-b'));
-    expect(fromUtf8(await a.peers.call(named, utf8('who'), 10_000))).toBe('answer to who');
+    expect(fromUtf8(await a.peers.call(named, utf8('who'), 10_000))).toBe('response to who');
   } finally {
     lookup.mockRestore();
   }
@@ -110,7 +110,7 @@ it('connects to peers whose DNS names resolve late, as for new pods', async () =
 
 it('accepts a caller with a newer protocol version', async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
-  stream(b.address).hello({ ...honest, protocolVersion: protocolVersion + 7 });
+  stream(b.address).hello({ ...valid, protocolVersion: protocolVersion + 7 });
   await fixture.until(() => b.peers.isConnected('node-a'));
 });
 
@@ -121,7 +121,7 @@ it('rejects a caller that does not begin with a hello', async () => {
     await fixture.until(() => caller.ended !== undefined);
     expect(caller.ended).toContain('did not begin with a hello');
   }
-  expect(b.observer.refused).toBe(3);
+  expect(b.observer.rejected).toBe(3);
   expect(b.observer.lines).toEqual([
     'warn rejected a peer stream {"peer":"127.0.0.1","refusal":"the stream did not begin with a hello"}',
   ]);
@@ -147,7 +147,7 @@ it('logs a rejection once on each side, however often the peer retries', async (
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'other', handler: handlers.b });
   a.peers.setPeers(new Map([['node-b', b.address]]));
   await fixture.until(() => a.observer.lines.length > 0 && b.observer.lines.length > 0);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   expect(a.observer.lines).toHaveLength(1);
   expect(a.observer.lines[0]).toContain('node node-b belongs to cluster other');
   expect(b.observer.lines).toHaveLength(1);
@@ -155,9 +155,9 @@ it('logs a rejection once on each side, however often the peer retries', async (
 
 it("replaces a peer's older stream with its newest one", async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
-  const older = stream(b.address).hello(honest);
+  const older = stream(b.address).hello(valid);
   await fixture.until(() => b.peers.isConnected('node-a'));
-  const newer = stream(b.address).hello(honest);
+  const newer = stream(b.address).hello(valid);
   await fixture.until(() => older.ended !== undefined);
   expect(older.ended).toContain('newer stream');
   expect(handlers.b.disconnects).toEqual(['node-a']);
@@ -170,7 +170,7 @@ it("replaces a peer's older stream with its newest one", async () => {
 
 it('drops an invalid frame and keeps the stream open', async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
-  const caller = stream(b.address).hello(honest);
+  const caller = stream(b.address).hello(valid);
   caller.write(new Uint8Array([255, 255, 255])).write(new Uint8Array([64, 9]));
   await fixture.until(() => handlers.b.frames.length === 1);
   expect(handlers.b.frames[0]?.frame.mapEpoch).toBe(9);
@@ -183,7 +183,7 @@ it('starts dialing when it joins a cluster', async () => {
   const a = await fixture.addNode({ nodeId: 'node-a', clusterId: () => identity.clusterId, handler: handlers.a });
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   a.peers.setPeers(new Map([['node-b', b.address]]));
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   expect(a.peers.isConnected('node-b')).toBe(false);
   identity.clusterId = 'c';
   await fixture.until(() => a.peers.isConnected('node-b'));
@@ -193,7 +193,7 @@ it('disconnects from a node that is no longer a peer', async () => {
   const { a, b } = await pair();
   a.peers.setPeers(new Map());
   await fixture.until(() => handlers.b.disconnects.length === 1);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   expect(a.peers.isConnected('node-b')).toBe(false);
   expect(b.peers.isConnected('node-a')).toBe(false);
 });
@@ -231,7 +231,7 @@ it('drops Raft messages for a slow peer at the queue limit, and replies at twice
     a.peers.send('node-b', frameOf({ raft: [{ shard: 1, message }], replies: [reply], mapEpoch: i }));
   }
   await fixture.until(() => handlers.b.frames.length > 0);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   const replies = handlers.b.frames.flatMap(({ frame }) => frame.replies.map(({ id }) => id));
   // Each frame is 130 kB, so two fit. After that, only the 30 kB replies are queued, up to 500 kB.
   expect(handlers.b.messages().map((message) => message.entries[0]?.index)).toEqual([1, 2]);

@@ -12,8 +12,8 @@ import type { PeerTls } from './peer-certificates.ts';
 import { GrpcFixture } from './testing/grpc-fixture.ts';
 
 /** Creates a CA, and a certificate that it issues for the loopback address. */
-function makeTls(folder: string, name: string): PeerTls {
-  const file = (suffix: string) => join(folder, `${name}-${suffix}`);
+function makeTls(directory: string, name: string): PeerTls {
+  const file = (suffix: string) => join(directory, `${name}-${suffix}`);
   const openssl = (...args: string[]) => execFileSync('openssl', args, { stdio: 'ignore' });
   const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
   openssl(
@@ -57,18 +57,18 @@ function certificatesOf(tls: PeerTls | undefined): PeerCertificates | undefined 
 }
 
 describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () => {
-  let folder: string;
+  let directory: string;
   let ours: PeerTls;
   let theirs: PeerTls;
   let fixture: GrpcFixture;
   let handlers: { a: RecordingHandler; b: RecordingHandler };
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'peer-tls-'));
-    ours = makeTls(folder, 'ours');
-    theirs = makeTls(folder, 'theirs');
+    directory = mkdtempSync(join(tmpdir(), 'peer-tls-'));
+    ours = makeTls(directory, 'ours');
+    theirs = makeTls(directory, 'theirs');
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
   beforeEach(() => {
     fixture = new GrpcFixture();
     handlers = { a: new RecordingHandler(), b: new RecordingHandler() };
@@ -88,7 +88,7 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     await fixture.until(() => a.peers.isConnected('node-b') && b.peers.isConnected('node-a'));
     b.peers.send('node-a', frameOf({ mapEpoch: 3 }));
     await fixture.until(() => handlers.a.frames.length === 1);
-    expect(fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000))).toBe('answer to who');
+    expect(fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000))).toBe('response to who');
   });
 
   it('keeps existing connections, and uses the current certificates for new ones', async () => {
@@ -105,9 +105,9 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
       handler: new RecordingHandler(),
       tls: new PeerCertificates(theirs),
     });
-    expect(fromUtf8(await c.peers.call(b.address, utf8('who'), 10_000))).toBe('answer to who');
+    expect(fromUtf8(await c.peers.call(b.address, utf8('who'), 10_000))).toBe('response to who');
     certificates.a?.replace(theirs);
-    expect(fromUtf8(await c.peers.call(a.address, utf8('who'), 10_000))).toBe('answer to who');
+    expect(fromUtf8(await c.peers.call(a.address, utf8('who'), 10_000))).toBe('response to who');
     // A node that has removed the old CA rejects peers that still present the old certificate.
     certificates.b?.replace(theirs);
     const late = await fixture.addNode({
@@ -124,18 +124,18 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     'a caller of another CA',
     'a listener without TLS',
     'a listener of another CA',
-  ])('does not connect to %s', async (whom) => {
-    const foreign: PeerTls = whom.startsWith('a caller') ? { ...theirs, ca: ours.ca } : { ...theirs };
+  ])('does not connect to %s', async (peer) => {
+    const foreign: PeerTls = peer.startsWith('a caller') ? { ...theirs, ca: ours.ca } : { ...theirs };
     const sides = {
       'a caller without a certificate': { a: undefined, b: ours },
       'a caller of another CA': { a: foreign, b: ours },
       'a listener without TLS': { a: ours, b: undefined },
       'a listener of another CA': { a: ours, b: foreign },
-    }[whom];
-    if (sides === undefined) throw new Error(whom);
+    }[peer];
+    if (sides === undefined) throw new Error(peer);
     const { a, b } = await nodes(sides);
     await fixture.until(() => a.observer.lines.some((line) => line.includes('cannot connect to a peer')));
-    const cause = whom === 'a listener without TLS' ? /wrong version number/ : /respond: [^.]*certificate[^.]*$/;
+    const cause = peer === 'a listener without TLS' ? /wrong version number/ : /respond: [^.]*certificate[^.]*$/;
     await expect(a.peers.call(b.address, utf8('who'), 2000)).rejects.toThrow(cause);
     expect(a.peers.isConnected('node-b') || b.peers.isConnected('node-a')).toBe(false);
   });

@@ -82,7 +82,7 @@ it('limits the combined rate of all snapshots', async () => {
   for (const source of sources) a.peers.sendSnapshot('node-b', source);
   await fixture.until(() => parts() === 1);
   for (const expected of [2, 3, 4]) {
-    await fixture.aWhile();
+    await fixture.waitBriefly();
     expect(parts()).toBe(expected - 1);
     time.advance(500);
     await fixture.until(() => parts() === expected);
@@ -96,7 +96,7 @@ it("pauses for less than the receiver's timeout, however low its rate is", async
   const source = new TextSource('slow', ['1'.repeat(500), '2'.repeat(500)]);
   a.peers.sendSnapshot('node-b', source);
   await fixture.until(() => handler.snapshotEvents.length === 2);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   time.advance(60_000);
   await fixture.until(() => source.outcomes.length > 0);
   expect(source.outcomes).toEqual(['finished']);
@@ -111,7 +111,7 @@ it('reads from two sources at a time, lets sixteen more wait, and fails the rest
   await fixture.until(() => sources.slice(18).every((source) => source.outcomes.length > 0));
   expect(sources.map((source) => source.outcomes.join())).toEqual([...Array<string>(18).fill(''), 'failed', 'failed']);
   time.advance(5000);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   expect(sources.slice(2).map((source) => source.pulled)).toEqual(Array(18).fill(0));
   await a.peers.close();
   await fixture.until(() => sources.every((source) => source.outcomes.length > 0));
@@ -139,10 +139,10 @@ it('respects backpressure, and times out on a receiver that never reads', async 
   const source = new EndlessSource(limits.snapshotChunkMaxBytes);
   a.peers.sendSnapshot('node-b', source);
   await fixture.until(() => source.pulled > 0);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   const pulled = source.pulled;
   expect(pulled).toBeLessThan(10);
-  await fixture.aWhile();
+  await fixture.waitBriefly();
   expect(source.pulled).toBe(pulled);
   expect(source.outcomes).toEqual([]);
   time.advance(30_000);

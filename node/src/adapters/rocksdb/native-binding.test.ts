@@ -10,15 +10,15 @@ import { loadBinding } from './native-binding.ts';
 const oldCpu = 'processor\t: 0\nflags\t\t: fpu sse sse2 ssse3 cx16 sse4_1 sse4_2 popcnt lahf_lm\nbugs\t\t:\n';
 const newCpu = oldCpu.replace('popcnt', 'popcnt abm avx2 bmi1 bmi2 fma movbe');
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'binding-'));
+  directory = mkdtempSync(join(tmpdir(), 'binding-'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Writes a module that stands in for the binding. */
 function moduleOf(name: string, content: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, content);
   return path;
 }

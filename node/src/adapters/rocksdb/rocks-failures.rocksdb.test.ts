@@ -79,7 +79,7 @@ function cutManifest(bytes: number, directory = path): void {
   truncateSync(manifest, statSync(manifest).size - bytes);
 }
 
-async function expectRefusal(reason: RegExp, directory = path): Promise<void> {
+async function expectRejection(reason: RegExp, directory = path): Promise<void> {
   const before = readdirSync(directory);
   const opening = RocksKvEngine.open({ path: directory }).then(async (engine) => engine.close());
   await expect(opening).rejects.toThrow(StoreCorruptError);
@@ -100,7 +100,7 @@ describe('a store whose disk is full', () => {
     const shell = `ulimit -f 400; exec "${process.execPath}" "${writerScript}" "${path}" 100000 1000`;
     const output = await runWriter('/bin/sh', ['-c', shell], /refuses|reads/);
     expect(output).toContain('failed StoreFailedError');
-    expect(output).toContain('refuses StoreFailedError');
+    expect(output).toContain('rejects StoreFailedError');
     expect(Number(/written (\d+)\nfailed/.exec(output)?.[1])).toBeGreaterThan(100);
   });
 });
@@ -157,7 +157,7 @@ describe('a store that lost files', () => {
   it.each([[['a']], [['a', 'b']]])('is rejected without its write-ahead log, after writes of %j', async (keys) => {
     await writeInRuns(...keys);
     rmSync(fileOf(/\.log$/));
-    await expectRefusal(/but no write-ahead log/);
+    await expectRejection(/but no write-ahead log/);
   });
 
   it('opens without a write-ahead log when a crash interrupted its creation', async () => {
@@ -172,7 +172,7 @@ describe('a store that lost files', () => {
   it.each([1, 60, 150])('is rejected, and keeps its tables, when its manifest lacks %i bytes', async (bytes) => {
     await writeInRuns('a', 'b');
     cutManifest(bytes);
-    await expectRefusal(/MANIFEST-\d+ is truncated/);
+    await expectRejection(/MANIFEST-\d+ is truncated/);
   });
 
   it('is rejected after a crash if its manifest lacks the records written at startup', async () => {
@@ -182,7 +182,7 @@ describe('a store that lost files', () => {
     copyStoreFiles(path, crashed);
     await engine.close();
     cutManifest(60, crashed);
-    await expectRefusal(/is truncated/, crashed);
+    await expectRejection(/is truncated/, crashed);
   });
 
   it('is rejected after a clean shutdown if its manifest lacks a flush', async () => {
@@ -193,7 +193,7 @@ describe('a store that lost files', () => {
     await expect.poll(() => statSync(manifest).size, { timeout: 20_000 }).toBeGreaterThan(sizeAtStart);
     await engine.close();
     truncateSync(manifest, sizeAtStart);
-    await expectRefusal(/is truncated/);
+    await expectRejection(/is truncated/);
   });
 
   it('opens when a crash interrupted a write to its manifest', async () => {
@@ -261,19 +261,19 @@ describe('a reader on another thread', () => {
     const engine = await RocksKvEngine.open({ path });
     putText(engine, 'a', '1');
     const worker = new Worker(join(import.meta.dirname, 'testing', 'reader-worker.ts'), { workerData: engine.handle });
-    const answer = (): Promise<unknown> => new Promise((resolve) => worker.once('message', resolve));
-    const ask = (key: string): Promise<unknown> => {
-      const next = answer();
+    const response = (): Promise<unknown> => new Promise((resolve) => worker.once('message', resolve));
+    const request = (key: string): Promise<unknown> => {
+      const next = response();
       worker.postMessage(key, []);
       return next;
     };
-    expect(await answer()).toBe('ready');
-    expect(await ask('a')).toBe('1');
-    expect(await ask('b')).toBe('nothing');
+    expect(await response()).toBe('ready');
+    expect(await request('a')).toBe('1');
+    expect(await request('b')).toBe('nothing');
     putText(engine, 'b', '2');
-    expect(await ask('b')).toBe('2');
+    expect(await request('b')).toBe('2');
     await engine.close();
-    expect(await ask('b')).toBe('StoreFailedError: the store is closed');
+    expect(await request('b')).toBe('StoreFailedError: the store is closed');
     const exited = new Promise((resolve) => worker.once('exit', resolve));
     worker.postMessage('end', []);
     expect(await exited).toBe(0);

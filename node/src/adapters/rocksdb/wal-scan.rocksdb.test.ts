@@ -144,9 +144,9 @@ describe('a store that was killed', () => {
     copyStoreFiles(path, alone);
 
     expect(checkWal(path)).toMatchObject({ kind: 'corrupt', file: basename(log) });
-    const refusal = RocksKvEngine.open({ path });
-    await expect(refusal).rejects.toThrow(StoreCorruptError);
-    await expect(refusal).rejects.toThrow(
+    const rejection = RocksKvEngine.open({ path });
+    await expect(rejection).rejects.toThrow(StoreCorruptError);
+    await expect(rejection).rejects.toThrow(
       /is corrupt at byte \d+: record checksum mismatch, but a good record follows/,
     );
     // Retrying must not bypass the check.

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
 test.skipIf(!existsSync('/dev/full'))('drops log lines while the disk is full, and writes later ones', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'logger-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, 'log');
+  const directory = mkdtempSync(join(tmpdir(), 'logger-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'log');
   // A newly opened file gets the lowest free descriptor, which here is standard output.
   const program = `
     import { closeSync, openSync } from 'node:fs';
@@ -21,7 +21,7 @@ test.skipIf(!existsSync('/dev/full'))('drops log lines while the disk is full, a
     closeSync(1);
     openSync(${JSON.stringify(file)}, 'w');
     logger.info({}, 'written');`;
-  const ran = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
-  expect(ran).toMatchObject({ status: 0 });
+  const result = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
+  expect(result).toMatchObject({ status: 0 });
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ msg: 'written' });
 });

@@ -48,25 +48,25 @@ describe.skipIf(process.platform !== 'linux')('the priority of a thread', () => 
         require('node:worker_threads').parentPort.postMessage([nice('/proc/thread-self/stat'), nice('/proc/self/stat')]);
       });`;
     const worker = new Worker(script, { eval: true });
-    const [told] = (await once(worker, 'message')) as [readonly [string, string]];
+    const [received] = (await once(worker, 'message')) as [readonly [string, string]];
     await worker.terminate();
-    const [own, main] = told.map(Number);
+    const [own, main] = received.map(Number);
     expect(own).toBe(Math.min(19, (main ?? 0) + 7));
   });
 });
 
 describe('systemTimers', () => {
   it('run scheduled callbacks but not cancelled ones', async () => {
-    const ran: string[] = [];
-    const cancel = systemTimers.after(0, () => ran.push('cancelled'));
+    const result: string[] = [];
+    const cancel = systemTimers.after(0, () => result.push('cancelled'));
     cancel();
     await new Promise<void>((resolve) => {
       systemTimers.after(0, () => {
-        ran.push('kept');
+        result.push('kept');
         resolve();
       });
     });
-    expect(ran).toEqual(['kept']);
+    expect(result).toEqual(['kept']);
   });
 
   it('do not fire a very long delay at once', async () => {

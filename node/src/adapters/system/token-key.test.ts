@@ -5,24 +5,24 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openTokenKey } from './token-key.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'token-key-'));
+  directory = mkdtempSync(join(tmpdir(), 'token-key-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 test("a node's key is persistent and readable only by its owner", () => {
-  const key = openTokenKey(folder);
-  expect(openTokenKey(folder).equals(key)).toBe(true);
-  expect(statSync(join(folder, 'token-key')).mode & 0o777).toBe(0o600);
+  const key = openTokenKey(directory);
+  expect(openTokenKey(directory).equals(key)).toBe(true);
+  expect(statSync(join(directory, 'token-key')).mode & 0o777).toBe(0o600);
 });
 
 test.each(['', '-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n'])(
   'a key that cannot be read is replaced: %j',
   (text) => {
-    writeFileSync(join(folder, 'token-key'), text);
-    const key = openTokenKey(folder);
+    writeFileSync(join(directory, 'token-key'), text);
+    const key = openTokenKey(directory);
     expect(key.asymmetricKeyType).toBe('ed25519');
-    expect(openTokenKey(folder).equals(key)).toBe(true);
+    expect(openTokenKey(directory).equals(key)).toBe(true);
   },
 );

@@ -7,46 +7,46 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { readTogether } from './file-snapshot.ts';
 import { WatchedFiles } from './watched-files.ts';
 
-let folder: string;
+let directory: string;
 let opened: WatchedFiles<string>[];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'followed-'));
+  directory = mkdtempSync(join(tmpdir(), 'followed-'));
   opened = [];
 });
 afterEach(() => {
   for (const files of opened) files.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-/** As the kubelet does it: a folder a version, and a link that is replaced at once. */
+/** Like the kubelet, uses one directory per version and replaces a symlink atomically. */
 function mountSecret(version: string, files: Readonly<Record<string, string>>): void {
-  mkdirSync(join(folder, version));
+  mkdirSync(join(directory, version));
   for (const [name, text] of Object.entries(files)) {
-    writeFileSync(join(folder, version, name), text);
+    writeFileSync(join(directory, version, name), text);
     try {
-      symlinkSync(join('..data', name), join(folder, name));
+      symlinkSync(join('..data', name), join(directory, name));
     } catch {
       // It is there from the version before.
     }
   }
-  symlinkSync(version, join(folder, '..next'));
-  renameSync(join(folder, '..next'), join(folder, '..data'));
+  symlinkSync(version, join(directory, '..next'));
+  renameSync(join(directory, '..next'), join(directory, '..data'));
 }
 
 function follow(names: readonly string[], parse: (texts: readonly (string | undefined)[]) => string) {
   const seen: string[] = [];
-  const troubles: string[] = [];
+  const errors: string[] = [];
   const files = new WatchedFiles(
-    names.map((name) => join(folder, name)),
+    names.map((name) => join(directory, name)),
     (contents) => parse(contents.map((bytes) => bytes?.toString())),
     {
       onChange: (value) => seen.push(value),
-      onError: (error) => troubles.push(error instanceof Error ? error.message : String(error)),
+      onError: (error) => errors.push(error instanceof Error ? error.message : String(error)),
     },
     1,
   );
   opened.push(files);
-  return { files, seen, troubles };
+  return { files, seen, troubles: errors };
 }
 
 test('files of a mounted Secret are read again together when it is replaced', async () => {
@@ -58,8 +58,8 @@ test('files of a mounted Secret are read again together when it is replaced', as
   expect(seen).toEqual(['b/b']);
 });
 
-test('what cannot be used leaves the old value and is told once, until it is changed again', async () => {
-  const path = join(folder, 'f');
+test('invalid content keeps the old value, and is reported once per change', async () => {
+  const path = join(directory, 'f');
   writeFileSync(path, 'one');
   const { files, seen, troubles } = follow(['f'], ([text]) => {
     if (text === undefined || text === 'bad') throw new Error(`cannot use ${text}`);
@@ -75,8 +75,8 @@ test('what cannot be used leaves the old value and is told once, until it is cha
   expect([files.value, seen]).toEqual(['three', ['three']]);
 });
 
-test('a change that cannot be read is told once, and counts as soon as it can be read', async () => {
-  const path = join(folder, 'f');
+test('an unreadable change is reported once, and applied as soon as it is readable', async () => {
+  const path = join(directory, 'f');
   writeFileSync(path, 'one');
   const { files, seen, troubles } = follow(['f'], ([text]) => text ?? '');
   writeFileSync(path, 'three');
@@ -96,7 +96,7 @@ test('a change that cannot be read is told once, and counts as soon as it can be
   expect([files.value, troubles]).toEqual(['three', [`cannot read ${path}: EMFILE`]]);
 });
 
-test('a beginning that cannot be used is thrown', () => {
+test('throws if the initial content is invalid', () => {
   expect(() =>
     follow(['missing'], ([text]) => {
       if (text === undefined) throw new Error('there is no file');
@@ -105,8 +105,8 @@ test('a beginning that cannot be used is thrown', () => {
   ).toThrow('there is no file');
 });
 
-test('a file that is none is an error, not an absent one', () => {
-  writeFileSync(join(folder, 'plain'), '');
-  expect(readTogether([join(folder, 'absent')]).contents).toEqual([undefined]);
-  expect(() => readTogether([join(folder, 'plain', 'below')])).toThrow('ENOTDIR');
+test('a path that is not a file is an error, not a missing file', () => {
+  writeFileSync(join(directory, 'plain'), '');
+  expect(readTogether([join(directory, 'absent')]).contents).toEqual([undefined]);
+  expect(() => readTogether([join(directory, 'plain', 'below')])).toThrow('ENOTDIR');
 });

@@ -58,16 +58,16 @@ test.each([
 
 test('reports a missing or damaged file, loads it when it appears, and keeps the last valid version', () => {
   vi.useFakeTimers();
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-countries-'));
-  const path = join(folder, 'countries.mmdb');
-  const troubles: string[] = [];
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-countries-'));
+  const path = join(directory, 'countries.mmdb');
+  const errors: string[] = [];
   const geolocator = new FileGeolocator({ countryFile: path, trustedProxies: [] }, (error) =>
-    troubles.push(String(error)),
+    errors.push(String(error)),
   );
   onTestFinished(() => {
     geolocator.stop();
     vi.useRealTimers();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const countryAfter = (contents: Buffer | string) => {
     writeFileSync(path, contents);
@@ -78,5 +78,5 @@ test('reports a missing or damaged file, loads it when it appears, and keeps the
   expect(countryAfter(countryFile({ '192.0.2.0/24': 'DE' }))).toBe('DE');
   expect(countryAfter('half a download')).toBe('DE');
   expect(countryAfter(countryFile({ '192.0.0.0/16': 'FR' }))).toBe('FR');
-  expect(troubles).toEqual([expect.stringContaining('does not exist'), expect.stringContaining('not an MMDB file')]);
+  expect(errors).toEqual([expect.stringContaining('does not exist'), expect.stringContaining('not an MMDB file')]);
 });

@@ -12,25 +12,27 @@ import { plaintextWarning } from './client-flags.ts';
 import { tlsContextOf } from './grpc-tls.ts';
 
 it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects unusable TLS flags', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-tls-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-tls-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const tls = {
-    ...makePair(folder, 'node'),
-    ca: makePair(folder, 'app').cert,
+    ...makePair(directory, 'node'),
+    ca: makePair(directory, 'app').cert,
     requestCert: true,
     rejectUnauthorized: false,
   };
   const grpc = await startGrpc({ tls, authenticator: newAuthenticator(() => [], true) });
   onTestFinished(async () => grpc.close());
   const list = async (...flags: readonly string[]) =>
-    runCli(['stream', 'list', `--grpc=127.0.0.1:${grpc.port}`, `--grpc-ca-file=${folder}/node.pem`, ...flags]);
-  const cert = `--grpc-cert-file=${folder}/app.pem`;
-  expect(await list(cert, `--grpc-key-file=${folder}/app.key`)).toMatchObject({ exitCode: 0, err: '' });
+    runCli(['stream', 'list', `--grpc=127.0.0.1:${grpc.port}`, `--grpc-ca-file=${directory}/node.pem`, ...flags]);
+  const cert = `--grpc-cert-file=${directory}/app.pem`;
+  expect(await list(cert, `--grpc-key-file=${directory}/app.key`)).toMatchObject({ exitCode: 0, err: '' });
   expect((await list()).exitCode).toBe(1);
-  const otherName = ['stream', 'list', `--grpc=localhost:${grpc.port}`, `--grpc-ca-file=${folder}/node.pem`];
+  const otherName = ['stream', 'list', `--grpc=localhost:${grpc.port}`, `--grpc-ca-file=${directory}/node.pem`];
   expect((await runCli(otherName)).exitCode).toBe(exitCodes.unavailable.code);
   expect((await list(cert)).err).toContain('must be used together');
-  expect((await list(cert, `--grpc-key-file=${folder}/node.key`)).err).toContain('cannot use the client certificate');
+  expect((await list(cert, `--grpc-key-file=${directory}/node.key`)).err).toContain(
+    'cannot use the client certificate',
+  );
   expect((await list(cert, `--grpc-key-file=${import.meta.filename}`)).err).toContain('not a PEM file');
   expect((await list('--grpc-plaintext')).err).toContain('cannot be combined');
 });

@@ -22,7 +22,7 @@ test("reports a refused connection if all of a host's addresses refuse it", asyn
 });
 
 test('does not report a refused connection if one address fails differently', () => {
-  const refused = Object.assign(new Error('connect ECONNREFUSED ::1:1'), { code: 'ECONNREFUSED' });
+  const rejected = Object.assign(new Error('connect ECONNREFUSED ::1:1'), { code: 'ECONNREFUSED' });
   const silent = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
-  expect(networkFailure(new AggregateError([refused, silent])).isConnectionRefused).toBe(false);
+  expect(networkFailure(new AggregateError([rejected, silent])).isConnectionRefused).toBe(false);
 });

@@ -5,13 +5,13 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
-import type { Ran } from '../testing/fake-io.ts';
+import type { CliResult } from '../testing/fake-io.ts';
 
 let api: ApiFixture;
 beforeEach(async () => void (api = await startApi()));
 afterEach(async () => api.server.close());
 
-async function run(line: string, token = adminToken): Promise<Ran> {
+async function run(line: string, token = adminToken): Promise<CliResult> {
   return runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
 }
 

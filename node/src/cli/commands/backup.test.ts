@@ -50,7 +50,7 @@ it('creates, lists, verifies and deletes backups', { tags: ['slow'] }, async () 
   bucket.corrupt(name, 20);
   expect(await backup('verify')).toMatchObject({ exitCode: 1, out: expect.stringContaining(name) });
   expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining(name) });
-  const status = await api.ask('GET', '/api/v1/admin/backups:status', { token: adminToken });
+  const status = await api.request('GET', '/api/v1/admin/backups:status', { token: adminToken });
   expect(status.body).toMatchObject({ problem: { reason: 'BackupDamaged' }, verification: { damaged: [{ name }] } });
 
   const grpc = await startGrpc({ backups });

@@ -8,17 +8,17 @@ import type { ApiFixture } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
 
 let api: ApiFixture;
-const folder = mkdtempSync(join(tmpdir(), 'shortlink-change-'));
+const directory = mkdtempSync(join(tmpdir(), 'shortlink-change-'));
 beforeAll(async () => {
   api = await startApi();
 });
 afterAll(async () => {
   await api.server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function change(text: string | Uint8Array, ...flags: readonly string[]) {
-  const file = join(folder, 'changes.json');
+  const file = join(directory, 'changes.json');
   writeFileSync(file, text);
   return runCli(['change', file, '--api', api.origin, ...flags], { SHORTLINK_TOKEN: apiToken });
 }
@@ -27,8 +27,8 @@ test('applies the changes in a file atomically', async () => {
   const link = { createLink: { code: 'hello', url: 'https://example.com/' } };
   const made = await change(JSON.stringify([link, { putKey: { key: 'hello', value: 'a' } }]));
   expect(made).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^changed at revision \d+$/), err: '' });
-  const refused = await change(JSON.stringify([{ deleteKey: { key: 'hello' } }, link]));
-  expect(refused).toMatchObject({
+  const rejected = await change(JSON.stringify([{ deleteKey: { key: 'hello' } }, link]));
+  expect(rejected).toMatchObject({
     exitCode: 4,
     out: '',
     err: expect.stringContaining('part 1: the code is already in use'),
@@ -40,8 +40,8 @@ test('applies the changes in a file atomically', async () => {
 test('reports a missing or invalid file', async () => {
   expect(await change('[')).toMatchObject({ exitCode: 2, err: expect.stringContaining('cannot read') });
   expect(await change('{}')).toMatchObject({ exitCode: 2, err: expect.stringContaining('must contain a JSON array') });
-  const ran = await runCli(['change', join(folder, 'none'), '--api', api.origin]);
-  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('ENOENT') });
+  const result = await runCli(['change', join(directory, 'none'), '--api', api.origin]);
+  expect(result).toMatchObject({ exitCode: 2, err: expect.stringContaining('ENOENT') });
 });
 
 function appending(stream: string, message: string): string {
@@ -68,8 +68,8 @@ test.each([
   ['latin1', '"ü"'],
   ['utf16le', '"\uD800"'],
 ] as const)('rejects a file in %s that cannot be decoded losslessly', async (encoding, message) => {
-  const ran = await change(Buffer.from(appending('wrong', message), encoding));
-  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('not valid UTF-8 or UTF-16') });
+  const result = await change(Buffer.from(appending('wrong', message), encoding));
+  expect(result).toMatchObject({ exitCode: 2, err: expect.stringContaining('not valid UTF-8 or UTF-16') });
 });
 
 test.each(['\u001B]0;title\u0007', String.raw`[{"putKey": {"\u001b]0;title\u009b": 1}}]`])(

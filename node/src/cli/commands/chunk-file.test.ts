@@ -9,19 +9,19 @@ import { runCli } from '../testing/fake-io.ts';
 const golden = fileURLToPath(new URL('../../core/chunk/testdata/golden-v1.chunk', import.meta.url));
 const digest = 'f178a01c106ee3157a4256f48aedd568c298625a51a1fdce13747a9131c822b6';
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-chunk-'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-chunk-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** A copy of the golden chunk with one byte changed. */
 function broken(at: number): string {
   const bytes = readFileSync(golden);
   bytes[at] = (bytes[at] ?? 0) ^ 1;
-  const path = join(folder, `broken-${at}.chunk`);
+  const path = join(directory, `broken-${at}.chunk`);
   writeFileSync(path, bytes);
   return path;
 }
@@ -80,7 +80,7 @@ describe('chunk verify', () => {
   it.each([
     ['a file that is none', ['README.md'], 1, /not a chunk/],
     ['a file that is not there', ['nothing.chunk'], 3, /ENOENT/],
-    ['a folder', ['node'], 1, /cannot read/],
+    ['a directory', ['node'], 1, /cannot read/],
     ['a place of another kind', ['https://example.com/x'], 2, /must be a file path/],
     ['an object without a name', ['s3://bucket'], 2, /must be a file path/],
     ['a name that no object has', ['s3://bucket/a//b'], 2, /non-empty segments/],

@@ -40,12 +40,12 @@ const cluster = { clusterId: 'c', self: {}, nodes: [{ id: 'aa', name: 'node0' }]
 
 test('shows what generations wait for, a page of chunks, and the next cursor', async () => {
   const api = await apiWithBodies({ shards: [shard(1, 'chunk-1')], cursor: 'next' }, cluster);
-  const ran = await runCli(['chunk', 'list', '--shard', '1', '--limit', '1', '--api', api.url]);
-  expect(ran).toMatchObject({ exitCode: 0, err: '' });
-  expect(ran.out).toMatch(/^1 +5 +placed +9 +300 +2030-01-01T\S+ +1 +object-5 +200 +node0 +copies on 1 more node$/m);
-  expect(ran.out).toMatch(/^1 +4 +2 +40 +1024 +0$/m);
-  expect(ran.out).toMatch(/^1 +chunk-1 +1–3 +1 +20 +512 +node0, bb$/m);
-  expect(ran.out).toMatch(/^more: --cursor next$/m);
+  const result = await runCli(['chunk', 'list', '--shard', '1', '--limit', '1', '--api', api.url]);
+  expect(result).toMatchObject({ exitCode: 0, err: '' });
+  expect(result.out).toMatch(/^1 +5 +placed +9 +300 +2030-01-01T\S+ +1 +object-5 +200 +node0 +copies on 1 more node$/m);
+  expect(result.out).toMatch(/^1 +4 +2 +40 +1024 +0$/m);
+  expect(result.out).toMatch(/^1 +chunk-1 +1–3 +1 +20 +512 +node0, bb$/m);
+  expect(result.out).toMatch(/^more: --cursor next$/m);
   expect(api.seen[0]?.url).toBe('/api/v1/chunks?shard=1&limit=1');
 });
 
@@ -54,14 +54,14 @@ test('merges the pages of a shard', async () => {
     { shards: [shard(1, 'a')], cursor: 'x' },
     { shards: [shard(1, 'b'), shard(2)], cursor: null },
   );
-  const ran = await runCli(['chunk', 'list', '--all', '--limit', '1', '--output', 'json', '--api', api.url]);
-  expect(JSON.parse(ran.out)).toEqual({ shards: [shard(1, 'a', 'b'), shard(2)], cursor: null });
+  const result = await runCli(['chunk', 'list', '--all', '--limit', '1', '--output', 'json', '--api', api.url]);
+  expect(JSON.parse(result.out)).toEqual({ shards: [shard(1, 'a', 'b'), shard(2)], cursor: null });
   expect(api.seen.map(({ url }) => url)).toEqual(['/api/v1/chunks?limit=1', '/api/v1/chunks?limit=1&cursor=x']);
 });
 
 test('omits chunks with --limit 0', async () => {
   const api = await apiWithBodies({ shards: [shard(1)], cursor: null }, cluster);
-  const ran = await runCli(['chunk', 'list', '--limit', '0', '--api', api.url]);
-  expect(ran.out).not.toContain('LEVEL');
-  expect(ran.out).not.toContain('more:');
+  const result = await runCli(['chunk', 'list', '--limit', '0', '--api', api.url]);
+  expect(result.out).not.toContain('LEVEL');
+  expect(result.out).not.toContain('more:');
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, test } from 'vitest';
-import type { Answer } from '../testing/fake-api.ts';
+import type { FakeResponse } from '../testing/fake-api.ts';
 import { runCli } from '../testing/fake-io.ts';
 import { apiWith } from '../testing/test-api.ts';
 
@@ -13,7 +13,7 @@ const job = (fields: Readonly<Record<string, unknown>>) => ({
   ...fields,
 });
 const running = { status: 202, body: job({ state: 'running' }) };
-const done = (fields: Readonly<Record<string, unknown>>): Answer => ({ status: 200, body: job(fields) });
+const done = (fields: Readonly<Record<string, unknown>>): FakeResponse => ({ status: 200, body: job(fields) });
 
 describe('chunk gc', () => {
   const collections = [
@@ -33,13 +33,13 @@ describe('chunk gc', () => {
     'waits for the job on the node that has it, and shows what was deleted and what stays',
     { tags: ['slow'] },
     async () => {
-      const away = 'http://127.0.0.1:1';
+      const unavailable = 'http://127.0.0.1:1';
       const api = await apiWith(running, running, done({ collections }));
-      const ran = await runCli(['chunk', 'gc', '--api', `${away},${api.url}`]);
-      expect(ran).toMatchObject({ exitCode: 0, err: '' });
-      expect(ran.out).toMatch(/^1 +old +5 +garbage +deleted$/m);
-      expect(ran.out).toMatch(/^1 +young +6 +garbage +stays: it was replaced too recently$/m);
-      expect(ran.out).toMatch(/^1 +3 +0 +1$/m);
+      const result = await runCli(['chunk', 'gc', '--api', `${unavailable},${api.url}`]);
+      expect(result).toMatchObject({ exitCode: 0, err: '' });
+      expect(result.out).toMatch(/^1 +old +5 +garbage +deleted$/m);
+      expect(result.out).toMatch(/^1 +young +6 +garbage +stays: it was replaced too recently$/m);
+      expect(result.out).toMatch(/^1 +3 +0 +1$/m);
       expect(api.seen.map(({ method, url }) => `${method} ${url}`)).toEqual([
         'POST /api/v1/admin/chunks:gc',
         'GET /api/v1/admin/chunks/job',
@@ -58,9 +58,9 @@ describe('chunk gc', () => {
 
   test('only looks with --dry-run, and prints JSON', async () => {
     const api = await apiWith(done({ collections }));
-    const ran = await runCli(['chunk', 'gc', '--dry-run', '--output', 'json', '--api', api.url]);
-    expect(ran.exitCode).toBe(0);
-    expect(JSON.parse(ran.out)).toEqual({ dryRun: true, shards: collections });
+    const result = await runCli(['chunk', 'gc', '--dry-run', '--output', 'json', '--api', api.url]);
+    expect(result.exitCode).toBe(0);
+    expect(JSON.parse(result.out)).toEqual({ dryRun: true, shards: collections });
     expect(api.seen[0]?.body).toEqual({ dryRun: true });
   });
 
@@ -68,10 +68,10 @@ describe('chunk gc', () => {
     const problem = { title: 'Name already in use', detail: 'this node has such a job already' };
     const busy = await apiWith({ status: 409, body: problem });
     expect(await runCli(['chunk', 'gc', '--api', busy.url])).toMatchObject({ exitCode: 4, out: '' });
-    const failed = await apiWith(running, done({ state: 'failed', message: 'the store is away' }));
+    const failed = await apiWith(running, done({ state: 'failed', message: 'the store is unavailable' }));
     expect(await runCli(['chunk', 'gc', '--api', failed.url])).toMatchObject({
       exitCode: 5,
-      err: expect.stringContaining('the store is away'),
+      err: expect.stringContaining('the store is unavailable'),
     });
     const restarted = await apiWith(running, done({ id: 1 }));
     expect((await runCli(['chunk', 'gc', '--api', restarted.url])).err).toContain('restarted');
@@ -120,8 +120,8 @@ describe('chunk scrub', () => {
   });
 
   test('prints JSON, also when it fails', async () => {
-    const ran = await scrubbed([finding('missing', null)], '--output', 'json');
-    expect(ran.exitCode).toBe(1);
-    expect(JSON.parse(ran.out)).toEqual({ repair: false, shards: scrub(finding('missing', null)) });
+    const result = await scrubbed([finding('missing', null)], '--output', 'json');
+    expect(result.exitCode).toBe(1);
+    expect(JSON.parse(result.out)).toEqual({ repair: false, shards: scrub(finding('missing', null)) });
   });
 });

@@ -23,7 +23,7 @@ import { readCachedMap, readIdentity, readReplicaRecords } from '../../engine/st
 import { create, engineAt, write } from '../../engine/testing/engine-client.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-let folder: string;
+let directory: string;
 let from: string;
 let clusterId: string;
 /** A copy of the objects, for tests that need a cluster that was never restored. */
@@ -31,12 +31,12 @@ let untouched: string;
 
 /** Creates the objects of a cluster that has links in chunks and in a checkpoint. */
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-rebuild-'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-rebuild-'));
   const old = await ChunkCluster.start({ nodes: 3 });
   for (let i = 0; i < 40; i++) await write(old.cluster, engineAt(old.cluster, 0), create(`a${i}`, `https://x/${i}`));
   await old.until('a chunk and a checkpoint', () => old.objects('/manifests/00000001/').length > 1);
   clusterId = engineAt(old.cluster, 0).volume.clusterId ?? '';
-  const objects = join(folder, 'objects');
+  const objects = join(directory, 'objects');
   from = pathToFileURL(objects).href;
   const store = await FileObjectStore.open(objects);
   for (const name of old.objects(''))
@@ -46,12 +46,12 @@ beforeAll(async () => {
   cpSync(objects, untouched, { recursive: true });
 });
 afterAll(() => {
-  for (const one of [folder, untouched]) rmSync(one, { recursive: true, force: true });
+  for (const one of [directory, untouched]) rmSync(one, { recursive: true, force: true });
 });
 
 describe('cluster rebuild', () => {
   it('rejects invalid arguments before changing anything', async () => {
-    const data = join(folder, 'refused');
+    const data = join(directory, 'refused');
     const adopt = ['--adopt', '--set', 'objectStore.url=file:///elsewhere'];
     const other = await runCli(['cluster', 'rebuild', '--from', from, '--data', data, ...adopt]);
     expect(other.exitCode).toBe(2);
@@ -69,46 +69,46 @@ describe('cluster rebuild', () => {
   });
 
   it('is suggested by dev when the node directories are gone but the objects exist', async () => {
-    const { exitCode, err } = await runCli(['dev', '--nodes', '1', '--data', folder]);
+    const { exitCode, err } = await runCli(['dev', '--nodes', '1', '--data', directory]);
     expect(exitCode).toBe(4);
     expect(err).toContain(`formation is refused: the object store ${from} already contains cluster ${clusterId}`);
     expect(err).toContain('On Kubernetes, delete the ShortLinkCluster and re-create it with bootstrap.fromObjectStore');
-    expect(existsSync(join(folder, 'node0'))).toBe(false);
+    expect(existsSync(join(directory, 'node0'))).toBe(false);
   });
 
   it('writes node directories that belong to one new cluster', async () => {
     const set = ['--nodes', '2', '--base-port', '26000', '--set', 'redirect.status=307'];
-    const made = await runCli(['cluster', 'rebuild', '--from', from, '--data', folder, ...set, '--output', 'json']);
+    const made = await runCli(['cluster', 'rebuild', '--from', from, '--data', directory, ...set, '--output', 'json']);
     expect(made).toMatchObject({ exitCode: 0, err: expect.stringMatching(/no authentication.*\n.*no backups/) });
     const report = JSON.parse(made.out) as { clusterId: string; shards: { chunkRows: number; asOfMs: number }[] };
     expect(report).toMatchObject({ from: clusterId, damaged: [], problems: [], nodes: [{ name: 'node0' }, {}] });
-    expect(report).toMatchObject({ nodes: [{ folder: join(folder, 'node0') }, {}] });
+    expect(report).toMatchObject({ nodes: [{ folder: join(directory, 'node0') }, {}] });
     expect(report.shards[0]?.chunkRows).toBeGreaterThan(0);
     expect(
-      readdirSync(folder)
+      readdirSync(directory)
         .filter((name) => name !== 'refused')
         .toSorted(),
     ).toEqual(['node0', 'node1', 'objects']);
     for (const name of ['node0', 'node1']) {
-      const text = readFileSync(join(folder, name, 'config.yaml'), 'utf8');
+      const text = readFileSync(join(directory, name, 'config.yaml'), 'utf8');
       expect(text).toContain('status: 307');
       // The relative URL keeps working if all directories are moved together.
       expect(text).toContain('url: file:../objects');
-      const store = await RocksKvEngine.open({ path: join(folder, name, 'store'), mustExist: true });
+      const store = await RocksKvEngine.open({ path: join(directory, name, 'store'), mustExist: true });
       const identity = readIdentity(store);
       expect(identity).toMatchObject({ name, clusterId: report.clusterId });
-      expect(readFileSync(join(folder, name, 'node-id'), 'utf8').trim()).toBe(identity?.nodeId);
+      expect(readFileSync(join(directory, name, 'node-id'), 'utf8').trim()).toBe(identity?.nodeId);
       expect(readCachedMap(store)).toMatchObject({ clusterId: report.clusterId, epoch: 1 });
       expect(readReplicaRecords(store).map(({ shard }) => shard)).toEqual([0, 1]);
       await store.close();
     }
-    const again = await runCli(['cluster', 'rebuild', '--from', from, '--data', folder]);
+    const again = await runCli(['cluster', 'rebuild', '--from', from, '--data', directory]);
     expect(again.exitCode).toBe(4);
     expect(again.err).toContain('already contains nodes');
   });
 
   it('rejects a second restore into another object store, and names the first one', { tags: ['slow'] }, async () => {
-    const base = join(folder, 'moved');
+    const base = join(directory, 'moved');
     cpSync(untouched, join(base, 'old'), { recursive: true });
     const urlOf = (name: string): string => pathToFileURL(join(base, name)).href;
     const into = async (name: string) => {
@@ -123,7 +123,7 @@ describe('cluster rebuild', () => {
 
   it('warns unless the saved configuration has authentication and backups', async () => {
     const run = async (name: string, set: readonly string[], env = {}) => {
-      const data = join(folder, 'protected', name);
+      const data = join(directory, 'protected', name);
       const flags = [`objectStore.url=file://${data}-objects`, ...set].flatMap((one) => ['--set', one]);
       const source = ['--from', from, '--cluster', clusterId, '--copy'];
       return runCli(['cluster', 'rebuild', ...source, '--data', data, '--nodes', '1', ...flags], env);
@@ -135,7 +135,11 @@ describe('cluster rebuild', () => {
   });
 
   it('refers to ShortLinkCluster fields instead of flags when run in a pod', async () => {
-    const self = ['--node.name=links-0', `--data.dir=${folder}/pinned`, '--cluster.initialNodes=links-0=a.example:1'];
+    const self = [
+      '--node.name=links-0',
+      `--data.dir=${directory}/pinned`,
+      '--cluster.initialNodes=links-0=a.example:1',
+    ];
     const argv = ['cluster', 'rebuild-volume', `--objectStore.url=${from}`, `--cluster=${clusterId}`, ...self];
     const { exitCode, err } = await runCli(argv, { KUBERNETES_SERVICE_HOST: 'kubernetes' });
     expect(exitCode).toBe(1);
@@ -144,9 +148,9 @@ describe('cluster rebuild', () => {
   });
 
   it('creates the volume of the only initial node, idempotently', async () => {
-    const dataDir = join(folder, 'pod', 'data');
+    const dataDir = join(directory, 'pod', 'data');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
-    const target = pathToFileURL(join(folder, 'pod', 'objects')).href;
+    const target = pathToFileURL(join(directory, 'pod', 'objects')).href;
     const run = async (...more: string[]) =>
       runCli(['cluster', 'rebuild-volume', '--from', from, '--again', `--objectStore.url=${target}`, ...self, ...more]);
     const joiner = await run('--cluster.initialNodes=links-1=links-1.example:8083', '--cluster.join=a:1');
@@ -164,8 +168,8 @@ describe('cluster rebuild', () => {
   });
 
   it('treats a volume as empty if its node never joined a cluster', { tags: ['slow'] }, async () => {
-    const dataDir = join(folder, 'unused');
-    const objects = pathToFileURL(join(folder, 'unused-objects')).href;
+    const dataDir = join(directory, 'unused');
+    const objects = pathToFileURL(join(directory, 'unused-objects')).href;
     const argv = ['cluster', 'rebuild-volume', '--from', from, '--again', `--objectStore.url=${objects}`];
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const run = async () => runCli([...argv, ...self, '--cluster.initialNodes=links-0=links-0.example:8083']);
@@ -178,7 +182,7 @@ describe('cluster rebuild', () => {
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8').trim()).not.toBe(nodeId);
 
     // An initial node that has made its promise may belong to a cluster that the others have started.
-    const promised = join(folder, 'promised');
+    const promised = join(directory, 'promised');
     const other = await RocksKvEngine.open({ path: join(promised, 'store') });
     const policy = { shardReplicas: 1, reuseDeadCodes: false };
     new Volume(other, 'links-0', random).promiseTo({ clusterId: 'c', founders: [], initialShards: 1, policy });
@@ -188,11 +192,11 @@ describe('cluster rebuild', () => {
   });
 
   it('leaves the volume of a node that started during the restore untouched', async () => {
-    const dataDir = join(folder, 'late');
-    const objects = pathToFileURL(join(folder, 'late-objects')).href;
+    const dataDir = join(directory, 'late');
+    const objects = pathToFileURL(join(directory, 'late-objects')).href;
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const founder = '--cluster.initialNodes=links-0=links-0.example:8083';
-    const begun = join(folder, 'begun');
+    const begun = join(directory, 'begun');
     const store = await RocksKvEngine.open({ path: begun });
     const policy = { shardReplicas: 1, reuseDeadCodes: false };
     const volume = new Volume(store, 'links-0', new SystemRandom());
@@ -214,7 +218,7 @@ describe('cluster rebuild', () => {
   });
 
   it('resumes after being killed, from the lost cluster or a completed volume', async () => {
-    const dataDir = join(folder, 'killed');
+    const dataDir = join(directory, 'killed');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const founder = '--cluster.initialNodes=links-0=links-0.example:8083';
     const url = `--objectStore.url=${pathToFileURL(untouched).href}`;
@@ -237,11 +241,11 @@ describe('cluster rebuild', () => {
   });
 
   it('prints what was restored and as of when, and reports an earlier restore', async () => {
-    const data = join(folder, 'again');
+    const data = join(directory, 'again');
     const first = ['cluster', 'rebuild', '--from', from, '--cluster', clusterId, '--data', data, '--nodes', '1'];
-    const refused = await runCli(first);
-    expect(refused.exitCode).toBe(1);
-    expect(refused.err).toMatch(/was already rebuilt as cluster/);
+    const rejected = await runCli(first);
+    expect(rejected.exitCode).toBe(1);
+    expect(rejected.err).toMatch(/was already rebuilt as cluster/);
     const { exitCode, out } = await runCli([...first, '--again']);
     expect(exitCode).toBe(0);
     expect(out).toMatch(/^cluster .* was rebuilt as cluster .* of 1 nodes in /);

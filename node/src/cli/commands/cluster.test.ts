@@ -40,9 +40,9 @@ describe('info', () => {
 
   test('reports what a node is waiting for before the cluster forms', async () => {
     const api = await apiWithBodies({ clusterId: null, self: { waitingFor: 'node c of cluster.initialNodes' } });
-    const ran = await runCli(['info', '--api', api.url]);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err).toContain('node c of cluster.initialNodes');
+    const result = await runCli(['info', '--api', api.url]);
+    expect(result.exitCode).toBe(5);
+    expect(result.err).toContain('node c of cluster.initialNodes');
   });
 });
 
@@ -50,20 +50,20 @@ describe('ping', () => {
   test('reports the nodes that do not respond', async () => {
     const [api, down] = [await apiWithBodies(both), await apiWithBodies(both)];
     down.close();
-    const [here, there] = [api, down].map((one) => one.url.slice('http://'.length));
-    const other = await apiWithBodies(cluster(node('aa', 'a', here), node('bb', 'b', there)));
-    const ran = await runCli(['ping', '--api', other.url]);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err).toContain('no response from b');
-    expect(ran.out).toMatch(/^a +http\S+ +\d+\.\d$/m);
+    const [first, second] = [api, down].map((one) => one.url.slice('http://'.length));
+    const other = await apiWithBodies(cluster(node('aa', 'a', first), node('bb', 'b', second)));
+    const result = await runCli(['ping', '--api', other.url]);
+    expect(result.exitCode).toBe(5);
+    expect(result.err).toContain('no response from b');
+    expect(result.out).toMatch(/^a +http\S+ +\d+\.\d$/m);
   });
 });
 
 describe('remove-node', () => {
   test('accepts a name, starts the removal and waits until the node is gone', async () => {
     const api = await apiWithBodies(both, {}, both, cluster(node('bb', 'b')));
-    const ran = await runCli(['remove-node', 'a', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode: 0, out: 'a is removed' });
+    const result = await runCli(['remove-node', 'a', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode: 0, out: 'a is removed' });
     expect(api.seen.map((one) => `${one.method} ${one.url}`)).toEqual([
       'GET /api/v1/cluster',
       'POST /api/v1/admin/nodes/aa:remove',
@@ -74,31 +74,31 @@ describe('remove-node', () => {
 
   test('polls other nodes, because the removed node may never learn of its removal', async () => {
     const other = await apiWithBodies(cluster(node('bb', 'b')));
-    const there = other.url.slice('http://'.length);
-    const removed = await apiWithBodies(cluster(node('bb', 'b', there), node('aa', 'a')));
-    const ran = await runCli(['remove-node', 'a', '--api', removed.url, '--timeout', '10s']);
-    expect(ran).toMatchObject({ exitCode: 0, out: 'a is removed' });
+    const second = other.url.slice('http://'.length);
+    const removed = await apiWithBodies(cluster(node('bb', 'b', second), node('aa', 'a')));
+    const result = await runCli(['remove-node', 'a', '--api', removed.url, '--timeout', '10s']);
+    expect(result).toMatchObject({ exitCode: 0, out: 'a is removed' });
   });
 
   test('reports the remaining replicas on timeout', { tags: ['slow'] }, async () => {
     const api = await apiWithBodies(both, {}, both);
-    const ran = await runCli(['remove-node', 'aa', '--timeout', '2000', '--api', api.url]);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err).toContain('a still has 2 replicas');
+    const result = await runCli(['remove-node', 'aa', '--timeout', '2000', '--api', api.url]);
+    expect(result.exitCode).toBe(5);
+    expect(result.err).toContain('a still has 2 replicas');
   });
 
   test('can be undone', async () => {
     const api = await apiWithBodies(both, {});
-    const ran = await runCli(['remove-node', 'a', '--cancel', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode: 0, out: 'a stays' });
+    const result = await runCli(['remove-node', 'a', '--cancel', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode: 0, out: 'a stays' });
     expect(api.seen[1]?.url).toBe('/api/v1/admin/nodes/aa:cancelRemove');
   });
 
   test('lists the existing nodes if the name is unknown', async () => {
     const api = await apiWithBodies(both);
-    const ran = await runCli(['remove-node', 'x', '--api', api.url]);
-    expect(ran.exitCode).toBe(3);
-    expect(ran.err).toContain('the cluster has a, b');
+    const result = await runCli(['remove-node', 'x', '--api', api.url]);
+    expect(result.exitCode).toBe(3);
+    expect(result.err).toContain('the cluster has a, b');
   });
 });
 
@@ -110,8 +110,8 @@ test('transfer sends the id of the node', async () => {
 
 test('add-node prints the configuration of a node that joins through all members', async () => {
   const api = await apiWithBodies(both);
-  const ran = await runCli(['add-node', '--name', 'n', '--peer-address', 'n.x:8083', '--api', api.url]);
-  expect(parse(ran.out)).toMatchObject({
+  const result = await runCli(['add-node', '--name', 'n', '--peer-address', 'n.x:8083', '--api', api.url]);
+  expect(parse(result.out)).toMatchObject({
     node: { name: 'n' },
     peer: { advertise: 'n.x:8083' },
     cluster: { join: ['a:8083', 'b:8083'] },

@@ -18,11 +18,11 @@ const golinks = (links: Record<string, string>): string =>
 
 /** Returns the exit code, and one text for each reported row. */
 async function importTo(origin: string, text: string, ...args: string[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'input'), text);
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'input'), text);
   const env = { SHORTLINK_API: origin, SHORTLINK_TOKEN: apiToken };
-  const { exitCode, out } = await runCli(['import', join(folder, 'input'), '--output', 'json', ...args], env);
+  const { exitCode, out } = await runCli(['import', join(directory, 'input'), '--output', 'json', ...args], env);
   const { rows } = JSON.parse(out) as { rows: RowReport[] };
   return { exitCode, rows: rows.map(({ line, status, message }) => `${line} ${status}: ${message}`) };
 }
@@ -31,7 +31,7 @@ async function start(level: number) {
   const api = await startApi();
   onTestFinished(async () => api.server.close());
   api.shards.level = level;
-  const get = async (code: string) => api.ask('GET', `/api/v1/links/${code}`);
+  const get = async (code: string) => api.request('GET', `/api/v1/links/${code}`);
   return { ...api, get };
 }
 

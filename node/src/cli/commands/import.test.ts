@@ -9,24 +9,24 @@ import { runCli } from '../testing/fake-io.ts';
 
 async function start(token = apiToken) {
   const api = await startApi();
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
   onTestFinished(async () => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     await api.server.close();
     expect(api.errors).toEqual([]);
   });
   const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
   const importText = async (text: string, ...args: string[]) => {
-    writeFileSync(join(folder, 'input'), text);
-    return cli('import', join(folder, 'input'), ...args);
+    writeFileSync(join(directory, 'input'), text);
+    return cli('import', join(directory, 'input'), ...args);
   };
   const report = async (text: string, ...args: string[]) =>
     JSON.parse((await importText(text, '--output', 'json', ...args)).out) as Record<string, unknown>;
   const exported = async (format: string) => {
-    await cli('export', '--format', format, '--out', join(folder, 'output'));
-    return readFileSync(join(folder, 'output'), 'utf8');
+    await cli('export', '--format', format, '--out', join(directory, 'output'));
+    return readFileSync(join(directory, 'output'), 'utf8');
   };
-  const get = async (code: string) => api.ask('GET', `/api/v1/links/${code}`);
+  const get = async (code: string) => api.request('GET', `/api/v1/links/${code}`);
   return { ...api, importText, report, exported, get };
 }
 
@@ -39,7 +39,7 @@ old.test/bad,javascript:alert(1),,,,,,,
 old.test/tea,https://example.com/other,,,,,,,`;
 
 test('imports the valid rows, reports the others, and changes nothing when it is repeated', async () => {
-  const { importText, report, get, ask, exported } = await start();
+  const { importText, report, get, request, exported } = await start();
   const counts = { created: 3, skipped: 1, invalid: 1, conflict: 1 };
   expect(await report(csv, '--dry-run')).toMatchObject(counts);
   expect(await exported('ndjson')).toBe('');
@@ -61,15 +61,15 @@ test('imports the valid rows, reports the others, and changes nothing when it is
   const before = await exported('ndjson');
   expect(await report(csv)).toMatchObject({ ...counts, created: 0, exists: 3 });
   expect(await exported('ndjson')).toBe(before);
-  expect((await ask('GET', '/api/v1/clicks?code=tea')).body).toMatchObject({ total: 7 });
-  const ranking = (await ask('GET', '/api/v1/links:search?sort=clicks')).body as { links: unknown[] };
+  expect((await request('GET', '/api/v1/clicks?code=tea')).body).toMatchObject({ total: 7 });
+  const ranking = (await request('GET', '/api/v1/links:search?sort=clicks')).body as { links: unknown[] };
   expect(ranking.links[0]).toMatchObject({ code: 'tea', clicks: 7 });
 });
 
 test('a conflict stops the import, or gets the same new code in every run', async () => {
-  const { importText, report, get, ask } = await start();
-  await ask('POST', '/api/v1/links', { body: { code: 'gone', url: 'https://example.com/' } });
-  await ask('DELETE', '/api/v1/links/gone');
+  const { importText, report, get, request } = await start();
+  await request('POST', '/api/v1/links', { body: { code: 'gone', url: 'https://example.com/' } });
+  await request('DELETE', '/api/v1/links/gone');
   const text = 'code,url\nfirst,https://example.com/\ngone,https://example.com/\nlast,https://example.com/';
   expect((await importText(text, '--on-conflict', 'fail')).exitCode).toBe(4);
   expect([(await get('first')).status, (await get('last')).status]).toEqual([200, 404]);
@@ -146,11 +146,11 @@ test('an export pages through every shard', async () => {
 });
 
 test('members import and export only their own links', async () => {
-  const { importText, ask } = await start();
+  const { importText, request } = await start();
   await importText('code,url\nother,https://example.com/\n0-other,https://example.com/');
-  const key = await ask('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role: 'member' } });
+  const key = await request('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role: 'member' } });
   const { token } = key.body as { token: string };
-  const send = async (...links: object[]) => ask('POST', '/api/v1/links:import', { token, body: { links } });
+  const send = async (...links: object[]) => request('POST', '/api/v1/links:import', { token, body: { links } });
   const url = 'https://example.com/';
   expect((await send({ code: 'other', url }, { code: 'mine', url })).body).toMatchObject({
     results: [{ status: 'conflict' }, { status: 'created' }],
@@ -161,14 +161,14 @@ test('members import and export only their own links', async () => {
   const foreign = await importText(`code,url,owner\nb,${url},bob b\nmine,${url},ann`, '--token', token);
   expect(foreign.out).toMatch(/line 2: invalid b: .*--columns creatorId=[^]*1 exists/);
   await send({ code: 'trashed', url });
-  await ask('DELETE', '/api/v1/links/trashed');
+  await request('DELETE', '/api/v1/links/trashed');
   const pages: { links: { code: string }[]; nextCursor?: string }[] = [];
   for (
     let query: string | undefined = '';
     query !== undefined;
     query = pages.at(-1)?.nextCursor?.replace(/^/, '?cursor=')
   )
-    pages.push((await ask('GET', `/api/v1/links:export${query}`, { token })).body as (typeof pages)[number]);
+    pages.push((await request('GET', `/api/v1/links:export${query}`, { token })).body as (typeof pages)[number]);
   expect(pages.flatMap(({ links }) => links)).toMatchObject([
     { code: 'mine' },
     { code: 'trashed', removalReason: 'deleted' },
@@ -191,10 +191,10 @@ const options = {
 
 test.each(['ndjson', 'csv'])('%s carries domains, Unicode codes and options', async (format) => {
   const [source, target] = [await start(adminToken), await start(adminToken)];
-  for (const { ask } of [source, target])
-    await ask('PUT', '/api/v1/domains/a.example', { token: adminToken, body: {} });
+  for (const { request } of [source, target])
+    await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: {} });
   for (const domain of ['default', 'a.example'])
-    await source.ask('POST', '/api/v1/links', { body: { code: '-文档', domain, url, ...options } });
+    await source.request('POST', '/api/v1/links', { body: { code: '-文档', domain, url, ...options } });
   target.shards.nowMs += 1000;
   expect(await target.report(await source.exported(format))).toMatchObject({ created: 2, rows: [], notices: [] });
   expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
@@ -211,27 +211,27 @@ test('NDJSON carries history and tombstones, which can be restored afterwards', 
   const [source, target] = [await start(), await start()];
   const expiring = { expiresAt: '2030-01-01T00:00:01Z', expiredUrl: `${url}late` };
   for (const body of [{ code: 'changed' }, { code: 'deleted' }, { code: 'expired', ...expiring }])
-    await source.ask('POST', '/api/v1/links', { body: { url, ...body } });
+    await source.request('POST', '/api/v1/links', { body: { url, ...body } });
   source.shards.nowMs += 2000;
-  await source.ask('PATCH', '/api/v1/links/changed', { body: { url: `${url}new` } });
-  await source.ask('DELETE', '/api/v1/links/deleted');
+  await source.request('PATCH', '/api/v1/links/changed', { body: { url: `${url}new` } });
+  await source.request('DELETE', '/api/v1/links/deleted');
   target.shards.nowMs += 5000;
   const text = await source.exported('ndjson');
   expect(await target.report(text)).toMatchObject({ created: 3, rows: [] });
   expect(await target.report(text)).toMatchObject({ exists: 3 });
   expect(await target.exported('ndjson')).toBe(text);
   expect((await target.get('deleted')).status).toBe(410);
-  expect((await target.ask('GET', '/api/v1/links:trash')).body).toMatchObject({
+  expect((await target.request('GET', '/api/v1/links:trash')).body).toMatchObject({
     links: [{ code: 'deleted', removedBy: 'app' }, { code: 'expired' }],
   });
   for (const code of ['changed', 'deleted'])
-    expect((await target.ask('POST', '/api/v1/links:restore', { body: { code } })).body).toMatchObject({ url });
+    expect((await target.request('POST', '/api/v1/links:restore', { body: { code } })).body).toMatchObject({ url });
   expect(await source.exported('csv')).not.toContain('deleted');
 });
 
 test('rows go to the domain of their host, and a malformed rule fails only its row', async () => {
-  const { ask, report, get } = await start();
-  await ask('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { aliases: ['www.a.example'] } });
+  const { request, report, get } = await start();
+  await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { aliases: ['www.a.example'] } });
   const text = `short url,url,rules\nWWW.a.example/caf%C3%A9,${url}a,\nb.example/bad,${url},[1]\nb.example/café,${url}b,`;
   expect(await report(text)).toMatchObject({
     created: 2,
@@ -263,9 +263,9 @@ test('a golink alias passes its path to the link that it names', async () => {
 test.each([[], ['--dry-run']])(
   'aliases get the destination of their link, and loops are rejected %s',
   async (...flags) => {
-    const { ask, report, get } = await start();
-    await ask('PUT', '/api/v1/domains/go.example', { token: adminToken, body: {} });
-    await ask('POST', '/api/v1/links', { body: { code: 'old', url: `${url}old?a=1`, forwardQuery: true } });
+    const { request, report, get } = await start();
+    await request('PUT', '/api/v1/domains/go.example', { token: adminToken, body: {} });
+    await request('POST', '/api/v1/links', { body: { code: 'old', url: `${url}old?a=1`, forwardQuery: true } });
     const text = `keyword,destination_url,password
 c,https://go.example/cal#week,
 cal,https://go.example/calendar/,
@@ -299,15 +299,15 @@ about,/team,`;
 );
 
 test('an alias does not follow a code that another link holds', async () => {
-  const { report, ask } = await start();
-  await ask('POST', '/api/v1/links', { body: { code: 'taken', url: `${url}unrelated` } });
+  const { report, request } = await start();
+  await request('POST', '/api/v1/links', { body: { code: 'taken', url: `${url}unrelated` } });
   const text = `code,url\ntaken,${url}\nalias,https://go.example.com/taken`;
   expect(await report(text, '--on-conflict', 'rename')).toMatchObject({ created: 0, renamed: 1, invalid: 1 });
 });
 
 test('a code that starts with a configured host goes to that domain', async () => {
-  const { ask, report, get } = await start();
-  await ask('PUT', '/api/v1/domains/s.example', { token: adminToken, body: {} });
+  const { request, report, get } = await start();
+  await request('PUT', '/api/v1/domains/s.example', { token: adminToken, body: {} });
   expect(
     await report(`source,target\ns.example/menu,${url}\nnode.js/docs,${url}\n/s.example/path,${url}`),
   ).toMatchObject({
@@ -321,7 +321,7 @@ test.each(['ndjson', 'csv', 'shlink-csv'])(
   async (format) => {
     const [source, target] = [await start(), await start()];
     const link = { code: 'null', url, title: 'null', tags: ['null'] };
-    await source.ask('POST', '/api/v1/links', { body: link });
+    await source.request('POST', '/api/v1/links', { body: link });
     await target.report(await source.exported(format));
     expect((await target.get('null')).body).toMatchObject(link);
   },

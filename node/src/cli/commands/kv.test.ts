@@ -59,16 +59,16 @@ test('stale reads report their age on stderr, even for a missing key', async () 
   grpc.shards.staleAgeMs = 3_600_000;
   const note = /^shortlink: changes from the last 36\d\d s may be missing/;
   await run(['set', 'colour', 'blue']);
-  for (const asked of [['get', 'colour'], ['get', 'none'], ['scan'], ['scan', 'none']]) {
-    expect((await run([...asked, '--consistency', 'stale'])).err).toMatch(note);
-    expect((await run(asked)).err).not.toMatch(note);
+  for (const args of [['get', 'colour'], ['get', 'none'], ['scan'], ['scan', 'none']]) {
+    expect((await run([...args, '--consistency', 'stale'])).err).toMatch(note);
+    expect((await run(args)).err).not.toMatch(note);
   }
 });
 
 test('tries the next node when one accepts the connection but never responds', { tags: ['slow'] }, async () => {
   const silent = await silentAddress();
-  const ran = await run(['set', 'a', 'b', '--timeout', '1h'], `${silent.host},${address}`);
-  expect(ran).toMatchObject({ exitCode: 0, err: '' });
+  const result = await run(['set', 'a', 'b', '--timeout', '1h'], `${silent.host},${address}`);
+  expect(result).toMatchObject({ exitCode: 0, err: '' });
   expect(silent.connections()).toBe(1);
 });
 
@@ -76,9 +76,9 @@ test('reports a node that is silent until the timeout as unavailable', async () 
   const silent = await silentAddress();
   // The gRPC deadline and the command's deadline can expire in either order.
   const all = Array.from({ length: 20 }, async () => run(['get', 'a', '--timeout', '100ms'], silent.host));
-  for (const ran of await Promise.all(all)) {
-    expect(ran).toMatchObject({ exitCode: 5, out: '' });
-    expect(ran.err).not.toContain('another node');
+  for (const result of await Promise.all(all)) {
+    expect(result).toMatchObject({ exitCode: 5, out: '' });
+    expect(result.err).not.toContain('another node');
   }
 });
 
@@ -104,8 +104,8 @@ test.each([0, 2000])(
     const bind = promisify(server.bindAsync.bind(server));
     const port = await bind('127.0.0.1:0', ServerCredentials.createInsecure());
     const next = await silentAddress();
-    const ran = await run(['scan', '--output', 'json', '--timeout', '1h'], `127.0.0.1:${port},${next.host}`);
-    expect(JSON.parse(ran.out)).toHaveLength(8);
+    const result = await run(['scan', '--output', 'json', '--timeout', '1h'], `127.0.0.1:${port},${next.host}`);
+    expect(JSON.parse(result.out)).toHaveLength(8);
     expect(next.connections()).toBe(0);
   },
 );
@@ -145,24 +145,24 @@ describe('a token', () => {
   });
 
   test('that is invalid is rejected without being shown', async () => {
-    const ran = await run(['set', 'a', 'b'], address, 'geh\reim');
-    expect(ran).toMatchObject({ exitCode: 2, out: '' });
-    expect(ran.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a valid HTTP header value: use ASCII');
+    const result = await run(['set', 'a', 'b'], address, 'geh\reim');
+    expect(result).toMatchObject({ exitCode: 2, out: '' });
+    expect(result.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a valid HTTP header value: use ASCII');
   });
 
   test('that is valid for HTTP but not gRPC is rejected by key commands', async () => {
-    const ran = await run(['get', 'a'], address, 'gehüim');
-    expect(ran).toMatchObject({ exitCode: 2, out: '' });
-    expect(ran.err).toBe('shortlink: the token contains characters that gRPC cannot send; use ASCII');
+    const result = await run(['get', 'a'], address, 'gehüim');
+    expect(result).toMatchObject({ exitCode: 2, out: '' });
+    expect(result.err).toBe('shortlink: the token contains characters that gRPC cannot send; use ASCII');
   });
 });
 
 test('reports an unavailable node and the reason in one line', async () => {
-  const away = createServer().listen(0, '127.0.0.1');
-  await once(away, 'listening');
-  const host = `127.0.0.1:${(away.address() as AddressInfo).port}`;
-  await new Promise((resolve) => away.close(resolve));
-  const ran = await run(['get', 'a'], host);
-  expect(ran.exitCode).toBe(5);
-  expect(ran.err).toMatch(new RegExp(`^shortlink: ${host}: connect ECONNREFUSED ${host}[^\\n]*$`));
+  const unavailable = createServer().listen(0, '127.0.0.1');
+  await once(unavailable, 'listening');
+  const host = `127.0.0.1:${(unavailable.address() as AddressInfo).port}`;
+  await new Promise((resolve) => unavailable.close(resolve));
+  const result = await run(['get', 'a'], host);
+  expect(result.exitCode).toBe(5);
+  expect(result.err).toMatch(new RegExp(`^shortlink: ${host}: connect ECONNREFUSED ${host}[^\\n]*$`));
 });

@@ -6,7 +6,7 @@ import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../servers/testing/api-fixture.ts';
 import { HostLists } from '../../services/links/host-lists.ts';
 import { runCli } from '../testing/fake-io.ts';
-import type { Ran } from '../testing/fake-io.ts';
+import type { CliResult } from '../testing/fake-io.ts';
 
 let api: ApiFixture;
 beforeEach(async () => void (api = await startApi()));
@@ -15,7 +15,7 @@ afterEach(async () => api.server.close());
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const local = '--allow-network 127.0.0.1 --host-delay 0';
 
-async function check(flags: string): Promise<Ran> {
+async function check(flags: string): Promise<CliResult> {
   return runCli(`link check ${flags}`.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
 }
 
@@ -28,7 +28,7 @@ test('reports each dead destination as JSON, and exits with 1', async () => {
   await api.links.create({ code: 'off', url: `${origin}/404` }, options);
   await api.links.update('off', { disabled: true }, options);
   await api.links.create({ code: 'down', url: `${origin}/404` }, options);
-  await api.ask('POST', '/api/v1/links:block', { body: { code: 'down' }, token: adminToken });
+  await api.request('POST', '/api/v1/links:block', { body: { code: 'down' }, token: adminToken });
   const { exitCode, out, err } = await check(`${local} --output json`);
   expect(JSON.parse(out)).toEqual({
     links: 3,

@@ -28,9 +28,9 @@ test('removes options', async () => {
 });
 
 test('reads a password from a UTF-16 file', async () => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-password-'));
-  writeFileSync(join(folder.path, 'p'), '\uFEFFé', 'utf16le');
-  expect((await update('--password-file', join(folder.path, 'p'))).body).toEqual({ password: 'é' });
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-password-'));
+  writeFileSync(join(directory.path, 'p'), '\uFEFFé', 'utf16le');
+  expect((await update('--password-file', join(directory.path, 'p'))).body).toEqual({ password: 'é' });
 });
 
 test.each([

@@ -8,17 +8,17 @@ const link = { code: 'abc', url: 'https://example.com/', revision: 7 };
 describe('link create', () => {
   test('sends the given fields and prints the link', async () => {
     const api = await apiWith({ status: 201, body: link });
-    const ran = await runCli(['link', 'create', link.url, '--code', 'abc', '--creator-id', 'me', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode: 0, err: '' });
-    expect(ran.out).toMatch(/^code +abc$/m);
+    const result = await runCli(['link', 'create', link.url, '--code', 'abc', '--creator-id', 'me', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode: 0, err: '' });
+    expect(result.out).toMatch(/^code +abc$/m);
     expect(api.seen[0]).toMatchObject({ method: 'POST', url: '/api/v1/links' });
     expect(api.seen[0]?.body).toEqual({ url: link.url, code: 'abc', creatorId: 'me' });
   });
 
   test('retries with the same idempotency key after a broken connection or a 503', async () => {
     const api = await apiWith('drop', { status: 503, body: { title: 'busy' } }, { status: 201, body: link });
-    const ran = await runCli(['link', 'create', link.url, '--api', api.url, '--output', 'json']);
-    expect(JSON.parse(ran.out)).toEqual(link);
+    const result = await runCli(['link', 'create', link.url, '--api', api.url, '--output', 'json']);
+    expect(JSON.parse(result.out)).toEqual(link);
     const keys = api.seen.map((one) => one.headers['idempotency-key']);
     expect(keys).toHaveLength(3);
     expect(new Set(keys).size).toBe(1);
@@ -70,9 +70,9 @@ describe('link create', () => {
 
   test('names a node that hangs when no other one is left', async () => {
     const hung = await apiWith('hang');
-    const ran = await runCli(['link', 'get', 'a', '--api', hung.url, '--timeout', '50ms']);
-    expect(ran).toMatchObject({ exitCode: 5, out: '' });
-    expect(ran.err).toBe(`shortlink: cannot reach the cluster: ${hung.url}: request timed out`);
+    const result = await runCli(['link', 'get', 'a', '--api', hung.url, '--timeout', '50ms']);
+    expect(result).toMatchObject({ exitCode: 5, out: '' });
+    expect(result.err).toBe(`shortlink: cannot reach the cluster: ${hung.url}: request timed out`);
   });
 
   test('sends the token from the environment, unless a flag overrides it', async () => {
@@ -85,8 +85,8 @@ describe('link create', () => {
 
   test.each(['two words', 'a\tb', 'gehüim'])('sends the token %j, which a proxy may require', async (token) => {
     const api = await apiWith({ status: 201, body: link });
-    const ran = await runCli(['link', 'create', link.url], { SHORTLINK_API: api.url, SHORTLINK_TOKEN: token });
-    expect(ran).toMatchObject({ exitCode: 0, err: '' });
+    const result = await runCli(['link', 'create', link.url], { SHORTLINK_API: api.url, SHORTLINK_TOKEN: token });
+    expect(result).toMatchObject({ exitCode: 0, err: '' });
     expect(api.seen[0]?.headers['authorization']).toBe(`Bearer ${token}`);
   });
 });
@@ -157,23 +157,23 @@ describe('exit codes', () => {
     [429, 5],
   ])("status %i maps to %i, with the problem's details", async (status, exitCode) => {
     const api = await apiWith({ status, body: { title: 'No', detail: 'because', field: 'url' } });
-    const ran = await runCli(['link', 'get', 'abc', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode, out: '', err: 'shortlink: No: because (url)' });
+    const result = await runCli(['link', 'get', 'abc', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode, out: '', err: 'shortlink: No: because (url)' });
   });
 
   test('a cluster that stays unavailable maps to 5, with the last error', { tags: ['slow'] }, async () => {
     const api = await apiWith({ status: 503, body: { title: 'No leader' } });
-    const ran = await runCli(['link', 'get', 'abc', '--api', api.url, '--timeout', '2000']);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err).toContain('No leader');
+    const result = await runCli(['link', 'get', 'abc', '--api', api.url, '--timeout', '2000']);
+    expect(result.exitCode).toBe(5);
+    expect(result.err).toContain('No leader');
   });
 
   test('a cluster that is down fails without waiting for the deadline', async () => {
     const down = await apiWith('drop');
     down.close();
-    const ran = await runCli(['link', 'get', 'abc', '--api', down.url, '--timeout', '1h']);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err).toContain('ECONNREFUSED');
+    const result = await runCli(['link', 'get', 'abc', '--api', down.url, '--timeout', '1h']);
+    expect(result.exitCode).toBe(5);
+    expect(result.err).toContain('ECONNREFUSED');
   });
 });
 
@@ -198,8 +198,8 @@ test('link list --all follows the cursors', async () => {
     { status: 200, body: { links: [link], cursor: 'c1' } },
     { status: 200, body: { links: [{ ...link, code: 'def' }], cursor: null } },
   );
-  const ran = await runCli(['link', 'list', '--creator-id', 'me', '--all', '--limit', '1', '--api', api.url]);
-  expect(ran.out.split('\n').map((line) => line.split(' ')[0])).toEqual(['CODE', 'abc', 'def']);
+  const result = await runCli(['link', 'list', '--creator-id', 'me', '--all', '--limit', '1', '--api', api.url]);
+  expect(result.out.split('\n').map((line) => line.split(' ')[0])).toEqual(['CODE', 'abc', 'def']);
   expect(api.seen.map((one) => one.url)).toEqual([
     '/api/v1/links?creatorId=me&limit=1',
     '/api/v1/links?creatorId=me&limit=1&cursor=c1',

@@ -4,31 +4,31 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { errorAnswer, StubS3 } from '../../adapters/object-store/testing/stub-s3.ts';
+import { errorResponse, StubS3 } from '../../adapters/object-store/testing/stub-s3.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'object-store-'));
+  directory = mkdtempSync(join(tmpdir(), 'object-store-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const check = async (...args: string[]) => runCli(['object-store', 'check', ...args]);
 
 test('a directory passes the check, which leaves nothing behind', { tags: ['slow'] }, async () => {
-  const ran = await check(pathToFileURL(folder).href);
-  expect(ran).toMatchObject({ exitCode: 0, err: '' });
-  expect(ran.out).toMatch(
+  const result = await check(pathToFileURL(directory).href);
+  expect(result).toMatchObject({ exitCode: 0, err: '' });
+  expect(result.out).toMatch(
     /^only one concurrent create succeeds +needed +kept +\d+ races of 32 writers, one winner each$/m,
   );
-  expect(ran.out.split('\n').at(-1)).toBe('safe: the store provides all required guarantees');
-  expect(readdirSync(folder, { recursive: true })).toEqual(['.uploads']);
+  expect(result.out.split('\n').at(-1)).toBe('safe: the store provides all required guarantees');
+  expect(readdirSync(directory, { recursive: true })).toEqual(['.uploads']);
 });
 
 test('--short runs fewer checks, and JSON output has the full report', async () => {
-  const ran = await check(pathToFileURL(folder).href, '--short', '--output', 'json');
-  const report: unknown = JSON.parse(ran.out);
-  expect(report).toMatchObject({ verdict: 'safe', url: pathToFileURL(folder).href });
+  const result = await check(pathToFileURL(directory).href, '--short', '--output', 'json');
+  const report: unknown = JSON.parse(result.out);
+  expect(report).toMatchObject({ verdict: 'safe', url: pathToFileURL(directory).href });
   expect(report).toHaveProperty('promises.0', expect.objectContaining({ id: 'create-once', verdict: 'kept' }));
   expect(report).toHaveProperty('promises.length', 7);
 });
@@ -46,13 +46,13 @@ test('a server that ignores conditional writes is unsafe', async () => {
     const isHead = request.method === 'HEAD';
     if (request.method === 'PUT' || request.method === 'POST' || isHead) response.end();
     else if (request.query.has('list-type')) response.end('<ListBucketResult></ListBucketResult>');
-    else errorAnswer(404, 'NoSuchKey')(response, request);
+    else errorResponse(404, 'NoSuchKey')(response, request);
   });
-  const ran = await check('s3://chunks/x', '--short', '--endpoint', endpoint, '--credentials-file', credentialsFile);
-  expect(ran.exitCode).toBe(1);
-  expect(ran.out.split('\n').at(-1)).toMatch(/^UNSAFE: the store would lose data/);
-  expect(ran.err).toMatch(/^shortlink: UNSAFE/);
-  expect(ran.out).toContain('8 of 8 writers succeeded in creating the same object');
+  const result = await check('s3://chunks/x', '--short', '--endpoint', endpoint, '--credentials-file', credentialsFile);
+  expect(result.exitCode).toBe(1);
+  expect(result.out.split('\n').at(-1)).toMatch(/^UNSAFE: the store would lose data/);
+  expect(result.err).toMatch(/^shortlink: UNSAFE/);
+  expect(result.out).toContain('8 of 8 writers succeeded in creating the same object');
   await stub.close();
 });
 
@@ -60,16 +60,16 @@ test('an unavailable or inaccessible store is distinguished from an unsafe one',
   const stub = new StubS3();
   await stub.listen();
   const { endpoint, credentialsFile } = stub.settings();
-  stub.script(errorAnswer(403, 'AccessDenied'));
+  stub.script(errorResponse(403, 'AccessDenied'));
   const args = ['s3://chunks', '--endpoint', endpoint, '--credentials-file', credentialsFile];
   expect(await check(...args)).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining('AccessDenied') });
-  stub.script(errorAnswer(404, 'NoSuchBucket'));
+  stub.script(errorResponse(404, 'NoSuchBucket'));
   expect(await check(...args)).toMatchObject({
     exitCode: 2,
     out: '',
     err: expect.stringContaining('create the bucket'),
   });
-  stub.script(errorAnswer(500, 'InternalError'));
+  stub.script(errorResponse(500, 'InternalError'));
   expect(await check(...args)).toMatchObject({ exitCode: 5, out: '', err: expect.stringContaining('InternalError') });
   await stub.close();
 });

@@ -76,9 +76,9 @@ describe('ring status', () => {
 
   test('reports an unresponsive meta group leader', async () => {
     const api = await apiWithBodies({ ...cluster, ring: null });
-    const ran = await runCli(['ring', 'status', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode: 5 });
-    expect(ran.err).toContain('the meta group leader is not responding');
+    const result = await runCli(['ring', 'status', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode: 5 });
+    expect(result.err).toContain('the meta group leader is not responding');
   });
 });
 

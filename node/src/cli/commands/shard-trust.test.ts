@@ -7,17 +7,17 @@ import { RocksKvEngine } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { putReplicaRecord, readReplicaRecords } from '../../engine/storage/directory.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-let folder: string;
-const trust = async (shard: string) => runCli(['shard', 'trust', shard, '--data-dir', folder]);
+let directory: string;
+const trust = async (shard: string) => runCli(['shard', 'trust', shard, '--data-dir', directory]);
 const record = (shard: number) => ({ shard, replicaId: 7, highestReplicaId: 7, slot: shard });
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-trust-'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-trust-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 it("clears one shard's diverged flag, and only while the node is stopped", async () => {
-  const path = join(folder, 'store');
+  const path = join(directory, 'store');
   const running = await RocksKvEngine.open({ path });
   const batch = running.batch();
   for (const shard of [1, 2]) putReplicaRecord({ ...record(shard), diverged: true }, batch);
@@ -37,5 +37,5 @@ it("clears one shard's diverged flag, and only while the node is stopped", async
 it('rejects a directory without a volume, and a non-numeric shard', async () => {
   expect(await trust('1')).toMatchObject({ exitCode: 3, err: expect.stringContaining('no volume found') });
   expect(await trust('one')).toMatchObject({ exitCode: 2 });
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
 });

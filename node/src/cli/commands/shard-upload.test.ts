@@ -2,11 +2,11 @@
 import { runProgram } from '@shortlink/common/cli/run.ts';
 import { describe, expect, test } from 'vitest';
 import { shortlink } from '../commands.ts';
-import type { Answer, FakeApi } from '../testing/fake-api.ts';
+import type { FakeResponse, FakeApi } from '../testing/fake-api.ts';
 import { runCli } from '../testing/fake-io.ts';
 import { apiWith } from '../testing/test-api.ts';
 
-const ok = (body: unknown): Answer => ({ status: 200, body });
+const ok = (body: unknown): FakeResponse => ({ status: 200, body });
 const upload = (shard: number, sealed: number | null, waitFor: number | null) => {
   return { shard, sealedGeneration: sealed, waitForGeneration: waitFor };
 };
@@ -27,28 +27,28 @@ function requests(api: FakeApi): string[] {
 describe('shard upload', () => {
   test('seals one shard and reports its upload state', async () => {
     const api = await apiWith(ok(upload(3, 7, 7)));
-    const ran = await runCli(['shard', 'upload', '3', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode: 0, err: '' });
-    expect(ran.out).toMatch(/^3 +7 +on its way$/m);
+    const result = await runCli(['shard', 'upload', '3', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode: 0, err: '' });
+    expect(result.out).toMatch(/^3 +7 +on its way$/m);
     expect(requests(api)).toEqual(['POST /api/v1/admin/shards/3:upload']);
   });
 
   test('seals all shards, and reports which had nothing new', async () => {
     const api = await apiWith(ok({ results: [upload(1, 7, 7), upload(2, null, 4), upload(3, null, null)] }));
-    const ran = await runCli(['shard', 'upload', '--all', '--api', api.url]);
-    expect(ran.exitCode).toBe(0);
-    expect(ran.out).toMatch(/^2 +nothing new; generation 4 is on its way$/m);
-    expect(ran.out).toMatch(/^3 +in the object store already$/m);
+    const result = await runCli(['shard', 'upload', '--all', '--api', api.url]);
+    expect(result.exitCode).toBe(0);
+    expect(result.out).toMatch(/^2 +nothing new; generation 4 is on its way$/m);
+    expect(result.out).toMatch(/^3 +in the object store already$/m);
     expect(requests(api)).toEqual(['POST /api/v1/admin/shards:upload']);
   });
 
   test('fails with the reason of each shard that failed, and still shows the others', async () => {
     const error = { title: 'Node overloaded', detail: '16 generations already wait for the object store' };
     const api = await apiWith(ok({ results: [upload(1, 7, 7), { shard: 2, error }] }));
-    const ran = await runCli(['shard', 'upload', '--all', '--api', api.url]);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err).toBe('shortlink: shard 2: 16 generations already wait for the object store');
-    expect(ran.out).toMatch(/^1 +7 +on its way$/m);
+    const result = await runCli(['shard', 'upload', '--all', '--api', api.url]);
+    expect(result.exitCode).toBe(5);
+    expect(result.err).toBe('shortlink: shard 2: 16 generations already wait for the object store');
+    expect(result.out).toMatch(/^1 +7 +on its way$/m);
   });
 
   test('requires either one shard or --all', async () => {
@@ -62,9 +62,9 @@ describe('shard upload', () => {
       status: 412,
       body: { title: 'Precondition failed', detail },
     });
-    const ran = await runCli(['shard', 'upload', '--all', '--wait', '--api', api.url]);
-    expect(ran.exitCode).toBe(4);
-    expect(ran.err).toContain('set objectStore.url');
+    const result = await runCli(['shard', 'upload', '--all', '--wait', '--api', api.url]);
+    expect(result.exitCode).toBe(4);
+    expect(result.err).toContain('set objectStore.url');
   });
 });
 
@@ -77,9 +77,9 @@ describe('shard upload --wait', () => {
       { status: 503, body: { title: 'no leader' } },
       ok(page(1, { 8: [['export', 1]] })),
     );
-    const ran = await runCli(['shard', 'upload', '--all', '--wait', '--output', 'json', '--api', api.url]);
-    expect(ran).toMatchObject({ exitCode: 0, err: '' });
-    expect(JSON.parse(ran.out)).toEqual({
+    const result = await runCli(['shard', 'upload', '--all', '--wait', '--output', 'json', '--api', api.url]);
+    expect(result).toMatchObject({ exitCode: 0, err: '' });
+    expect(JSON.parse(result.out)).toEqual({
       results: [
         { ...upload(1, 7, 7), retired: true },
         { ...upload(2, null, null), retired: true },
@@ -95,9 +95,9 @@ describe('shard upload --wait', () => {
       ['export', 1],
     ];
     const api = await apiWith(ok(upload(1, 7, 7)), ok(page(1, { 6: waits, 7: [['older', 1]] })));
-    const ran = await runCli(['shard', 'upload', '1', '--wait', '--timeout', '2000', '--api', api.url]);
-    expect(ran.exitCode).toBe(5);
-    expect(ran.err.split('\n')).toEqual([
+    const result = await runCli(['shard', 'upload', '1', '--wait', '--timeout', '2000', '--api', api.url]);
+    expect(result.exitCode).toBe(5);
+    expect(result.err.split('\n')).toEqual([
       'shortlink: timed out after 2000 ms; the upload continues in the background',
       'shortlink: generation 6 of shard 1 waits for digests from 1 more replica and its upload to the object store',
       'shortlink: generation 7 of shard 1 waits for 1 older generation',

@@ -47,13 +47,13 @@ test('messages are appended, read, listed, trimmed and deleted', async () => {
 });
 
 test('a file of any size round-trips as one message', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-stream-'));
-  const [film, long, note] = ['film', 'long', 'note'].map((name) => join(folder, name)) as [string, string, string];
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-stream-'));
+  const [video, long, note] = ['film', 'long', 'note'].map((name) => join(directory, name)) as [string, string, string];
   const value = randomBytes(3 * 1024 * 1024 + 1);
-  writeFileSync(film, value);
+  writeFileSync(video, value);
   writeFileSync(long, Buffer.alloc(20 * 1024 * 1024));
   writeFileSync(note, 'short');
-  const appended = await stream('append', 'films', '--file', film, '--create', '--content-type', 'video/mp4');
+  const appended = await stream('append', 'films', '--file', video, '--create', '--content-type', 'video/mp4');
   expect(appended).toMatchObject({ exitCode: 0, out: 'appended 1', err: '' });
   expect(await stream('append', 'films', '--file', note)).toMatchObject({ exitCode: 0, out: 'appended 2' });
   const got = await stream('get', 'films', '1');
@@ -71,16 +71,16 @@ test('a file of any size round-trips as one message', async () => {
     // A node can report the full size only if the client declares it before the first piece.
     err: expect.stringContaining('message must be at most 8388608 bytes (streams.maxMessageBytes), got 20971520'),
   });
-  expect(await stream('append', 'films', '--file', join(folder, 'none'))).toMatchObject({ exitCode: 1, out: '' });
-  expect((await stream('append', 'films', '--file', folder)).err).toContain(`${folder} cannot be read`);
+  expect(await stream('append', 'films', '--file', join(directory, 'none'))).toMatchObject({ exitCode: 1, out: '' });
+  expect((await stream('append', 'films', '--file', directory)).err).toContain(`${directory} cannot be read`);
   expect((await stream('append', 'films', 'text', '--file', note)).exitCode).toBe(2);
   expect((await stream('get', 'films', '3')).exitCode).toBe(3);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('an oversized text is a usage error, as over HTTP', async () => {
-  const ran = await stream('append', 'news', 'x'.repeat(1536 * 1024), '--create');
-  expect(ran).toMatchObject({ exitCode: 2, err: expect.stringContaining('at most') });
+  const result = await stream('append', 'news', 'x'.repeat(1536 * 1024), '--create');
+  expect(result).toMatchObject({ exitCode: 2, err: expect.stringContaining('at most') });
 });
 
 test('JSON output escapes terminal control characters', async () => {
@@ -91,9 +91,9 @@ test('JSON output escapes terminal control characters', async () => {
 describe('read', () => {
   test('prints how to continue when it reaches its limit', async () => {
     await stream('append', 'news', 'one', 'two', 'three', '--create');
-    const ran = await stream('read', 'news', '--limit', '2', '--output', 'json');
-    expect(JSON.parse(ran.out)).toMatchObject([{ number: 1 }, { number: 2 }]);
-    expect(ran).toMatchObject({ exitCode: 0, err: expect.stringContaining('--from 3') });
+    const result = await stream('read', 'news', '--limit', '2', '--output', 'json');
+    expect(JSON.parse(result.out)).toMatchObject([{ number: 1 }, { number: 2 }]);
+    expect(result).toMatchObject({ exitCode: 0, err: expect.stringContaining('--from 3') });
     expect(await streamJson('read', 'news', '--limit', '3')).toHaveLength(3);
     expect(await streamJson('read', 'news', '--from', '4')).toEqual([]);
   });
@@ -155,9 +155,9 @@ test.each([
   [['append', 'news'], '--file -'],
   [['read', 'news', '--from', '0'], '--from'],
 ])('invalid input is rejected: %j', async (args, message) => {
-  const ran = await stream(...args);
-  expect(ran).toMatchObject({ exitCode: 2, out: '' });
-  expect(ran.err).toContain(message);
+  const result = await stream(...args);
+  expect(result).toMatchObject({ exitCode: 2, out: '' });
+  expect(result.err).toContain(message);
 });
 
 /** Runs `shortlink stream follow` until `stop`, which simulates a closed output pipe. */
@@ -231,14 +231,14 @@ test('follow reports deleted and lost messages, and exits when the stream is clo
 
 test('suggests --grpc if the token may not list the nodes', async () => {
   const api = await apiWith({ status: 403, body: { title: 'Permission denied' } });
-  const ran = await runCli(['stream', 'read', 'news', '--api', api.url], {});
-  expect(ran).toMatchObject({ exitCode: 1, err: expect.stringMatching(/Permission denied.*--grpc/) });
+  const result = await runCli(['stream', 'read', 'news', '--api', api.url], {});
+  expect(result).toMatchObject({ exitCode: 1, err: expect.stringMatching(/Permission denied.*--grpc/) });
 });
 
 test('a JSON stream accepts files with a byte order mark, and other streams keep it', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-bom-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, 'a.json');
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-bom-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'a.json');
   await stream('append', 'json', '--create', '--content-type', 'application/json');
   for (const encoding of ['utf16le', 'utf8'] as const) {
     writeFileSync(file, '\uFEFF{"a":"é"}', encoding);

@@ -6,7 +6,7 @@ import type { ApiFixture } from '../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../servers/testing/signed-in.ts';
 import { signIn } from '../../services/access/people.ts';
 import { runCli } from '../testing/fake-io.ts';
-import type { Ran } from '../testing/fake-io.ts';
+import type { CliResult } from '../testing/fake-io.ts';
 
 const url = 'https://example.com/';
 const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
@@ -14,7 +14,7 @@ let api: ApiFixture;
 beforeEach(async () => void (api = await startApi()));
 afterEach(async () => api.server.close());
 
-async function run(line: string): Promise<Ran> {
+async function run(line: string): Promise<CliResult> {
   return runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
 }
 

@@ -7,14 +7,14 @@ import type { ApiFixture } from '../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../servers/testing/signed-in.ts';
 import { signIn } from '../../services/access/people.ts';
 import { runCli } from '../testing/fake-io.ts';
-import type { Ran } from '../testing/fake-io.ts';
+import type { CliResult } from '../testing/fake-io.ts';
 import { apiWithBodies } from '../testing/test-api.ts';
 
 let api: ApiFixture;
 beforeEach(async () => void (api = await startApi()));
 afterEach(async () => api.server.close());
 
-async function run(line: string, token = adminToken): Promise<Ran> {
+async function run(line: string, token = adminToken): Promise<CliResult> {
   return runCli(line.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
 }
 
@@ -39,7 +39,7 @@ test('an email address that two users share selects neither', async () => {
 
 test('lists and revokes personal keys', async () => {
   const { session } = await signedIn(api, 'ann', ['members']);
-  const created = await api.ask('POST', '/api/v1/personal-keys', { ...session, body: { name: 'laptop' } });
+  const created = await api.request('POST', '/api/v1/personal-keys', { ...session, body: { name: 'laptop' } });
   const { id, token } = created.body as CreatedPersonalKey;
   expect((await run('api-key list --personal', token)).out).toMatch(/laptop +personal +ann +active/);
   expect((await run('api-key list')).out).toMatch(/laptop +personal/);

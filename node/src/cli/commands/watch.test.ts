@@ -67,8 +67,8 @@ test('--json prints the same events as HTTP, and --from resumes at a bookmark', 
   const args = ['spring', '--key', 'no', '--prefix', 'st', '--json'];
   const first = watch(args);
   await expect.poll(() => first.out.at(-1)).toContain('"mark"');
-  const told = events(first.out);
-  expect(told).toHaveLength(4);
+  const received = events(first.out);
+  expect(received).toHaveLength(4);
   const value = {
     code: 'spring',
     url: 'https://example.org/a',
@@ -79,7 +79,7 @@ test('--json prints the same events as HTTP, and --from resumes at a bookmark', 
     disabled: false,
     revision: 1,
   };
-  expect(told).toEqual(
+  expect(received).toEqual(
     expect.arrayContaining([
       { event: 'change', kind: 'link', id: 'spring', value, revision: 1 },
       { event: 'change', kind: 'key', id: 'no', deleted: true, revision: expect.any(Number) },
@@ -87,7 +87,7 @@ test('--json prints the same events as HTTP, and --from resumes at a bookmark', 
       { event: 'mark', token: expect.any(String) },
     ]),
   );
-  const { token } = told.at(-1) as { readonly token: string };
+  const { token } = received.at(-1) as { readonly token: string };
   expect(await first.stop()).toBe(0);
   const second = watch([...args, '--from', token]);
   await expect.poll(() => second.out.at(-1)).toContain('"mark"');
@@ -164,11 +164,11 @@ describe('when its node fails', () => {
 
   test('it retries when only the watch has failed', async () => {
     const failing = grpc.watches.open({ codes: ['cold'], keys: [], ranges: [] });
-    vi.spyOn(failing, 'step').mockRejectedValue(new ServiceError('unavailable', 'the chunk is away'));
+    vi.spyOn(failing, 'step').mockRejectedValue(new ServiceError('unavailable', 'the chunk is unavailable'));
     vi.spyOn(grpc.watches, 'open').mockReturnValueOnce(failing);
     const { out, err, stop } = watch(['--prefix', 'st', '--json']);
     await expect.poll(() => events(out)).toMatchObject([{ event: 'mark' }]);
-    expect(err[0]).toContain('the chunk is away');
+    expect(err[0]).toContain('the chunk is unavailable');
     expect(await stop()).toBe(0);
   });
 
@@ -192,25 +192,25 @@ test.each([
   [['-token=geheim'], '-token: use --token (two dashes)'],
 ])('rejects invalid watch arguments: %j', async (args, message) => {
   const env = { SHORTLINK_TOKEN: apiToken, SHORTLINK_GRPC: `127.0.0.1:${grpc.port}` };
-  const ran = await runCli(['watch', ...args], env);
-  expect(ran).toMatchObject({ exitCode: 2, out: '' });
-  expect(ran.err).toContain(message);
-  expect(ran.err).not.toContain('geheim');
+  const result = await runCli(['watch', ...args], env);
+  expect(result).toMatchObject({ exitCode: 2, out: '' });
+  expect(result.err).toContain(message);
+  expect(result.err).not.toContain('geheim');
 });
 
 test('an oversized watch is a usage error', async () => {
   await grpc.close();
   grpc = await startGrpc({ limits: { watchedMaxBytes: 20 } });
   const args = ['watch', '--key', 'k'.repeat(21), '--grpc', `127.0.0.1:${grpc.port}`];
-  const ran = await runCli(args, { SHORTLINK_TOKEN: apiToken });
-  expect(ran).toMatchObject({ exitCode: 2, out: '' });
-  expect(ran.err).toContain('the codes and keys watched by one call must total at most');
+  const result = await runCli(args, { SHORTLINK_TOKEN: apiToken });
+  expect(result).toMatchObject({ exitCode: 2, out: '' });
+  expect(result.err).toContain('the codes and keys watched by one call must total at most');
 });
 
 test('an invalid token ends the command', async () => {
-  const ran = await runCli(['watch', 'a', '--grpc', `127.0.0.1:${grpc.port}`], { SHORTLINK_TOKEN: 'wrong' });
-  expect(ran).toMatchObject({ exitCode: 1, out: '' });
-  expect(ran.err).toContain('valid token');
+  const result = await runCli(['watch', 'a', '--grpc', `127.0.0.1:${grpc.port}`], { SHORTLINK_TOKEN: 'wrong' });
+  expect(result).toMatchObject({ exitCode: 1, out: '' });
+  expect(result.err).toContain('valid token');
 });
 
 test.each(['news/*', 'news*'])('watches %s as a literal stream name, with a warning', async (name) => {

@@ -41,7 +41,7 @@ test('creates, tests, changes, pauses and deletes a webhook, and shows its secre
   expect((await run('list')).out).toMatch(/\/moved +paused +0s .* HTTP 301/);
   await run(`resume ${id}`);
   for (const path of ['/api/v1/webhooks', `/api/v1/webhooks/${id}`]) {
-    const text = JSON.stringify((await api.ask('GET', path, { token: adminToken })).body);
+    const text = JSON.stringify((await api.request('GET', path, { token: adminToken })).body);
     expect(text).toContain('"active"');
     expect(text).not.toMatch(/whsec|[0-9a-f]{64}/);
   }
@@ -59,7 +59,7 @@ test('a test explains that a private address is not allowed', async () => {
 test('a retried create returns the same webhook, but only for ten minutes', async () => {
   const { api, shards } = await start();
   const post = async (body: object) =>
-    api.ask('POST', '/api/v1/webhooks', { body, token: adminToken, headers: { 'idempotency-key': 'once' } });
+    api.request('POST', '/api/v1/webhooks', { body, token: adminToken, headers: { 'idempotency-key': 'once' } });
   const first = await post({ url });
   expect((await post({ url })).body).toEqual(first.body);
   expect((await post({ url: `${url}other` })).status).toBe(422);

@@ -83,8 +83,8 @@ test('an invalid configuration is reported', () => {
 
 test('add-node creates the next directory and prints how to start it', async () => {
   createNodes([], plan([0, 1, 2], { basePort: 9000 }), io);
-  const ran = await runCli(['add-node', '--data', data, '--set', 'node.zone=b']);
-  expect(ran.out).toBe(`start it: npx shortlink node --config ${join(data, 'node3', 'config.yaml')}`);
+  const result = await runCli(['add-node', '--data', data, '--set', 'node.zone=b']);
+  expect(result.out).toBe(`start it: npx shortlink node --config ${join(data, 'node3', 'config.yaml')}`);
   expect(existingNodes(data, io)[3]?.config.node).toMatchObject({ name: 'node3', zone: 'b' });
 });
 

@@ -12,15 +12,15 @@ const worker = join(import.meta.dirname, 'testing', 'dev-worker.ts');
 const limits = { timeout: 60_000 };
 let data: string;
 let dev: ChildProcess;
-let said: string;
+let output: string;
 
 beforeEach(() => {
   data = mkdtempSync(join(tmpdir(), 'run-nodes-'));
-  said = '';
+  output = '';
   const ports = ['redirect', 'api', 'grpc', 'peer', 'ops'].flatMap((name) => ['--set', `${name}.address=127.0.0.1:0`]);
   const argv = [worker, 'dev', '--nodes', '3', '--data', data, ...ports];
   dev = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'pipe'] });
-  dev.stderr?.on('data', (text: Buffer) => (said += text.toString()));
+  dev.stderr?.on('data', (text: Buffer) => (output += text.toString()));
 });
 afterEach(() => {
   dev.kill('SIGKILL');
@@ -44,16 +44,16 @@ test('the launcher survives a deleted directory, node exits and a closed stdout'
   dev.stdout?.destroy();
   rmSync(join(data, 'node0'), { recursive: true });
   process.kill(first, 'SIGKILL');
-  await until(() => said.includes('node0 ended (SIGKILL); the other nodes are still running; its directory'));
+  await until(() => output.includes('node0 ended (SIGKILL); the other nodes are still running; its directory'));
   process.kill(second, 'SIGKILL');
   await until(() =>
-    said.includes('node1 ended (SIGKILL); the other nodes are still running; restart it with: npx shortlink node'),
+    output.includes('node1 ended (SIGKILL); the other nodes are still running; restart it with: npx shortlink node'),
   );
   expect(() => process.kill(pidOf(2), 0)).not.toThrow();
   const ended = once(dev, 'exit');
   dev.kill('SIGTERM');
   expect(await ended).toEqual([0, null]);
-  expect(said).not.toMatch(/^ +at /m);
+  expect(output).not.toMatch(/^ +at /m);
 });
 
 test('no node exits until all have flushed their counts', limits, async () => {
@@ -67,6 +67,6 @@ test('no node exits until all have flushed their counts', limits, async () => {
 test('a node that is stopped alone does not wait for the others', limits, async () => {
   await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
   process.kill(pidOf(1), 'SIGTERM');
-  await until(() => said.includes('node1 ended'));
-  expect(said).toContain('node1 ended (exit code 0)');
+  await until(() => output.includes('node1 ended'));
+  expect(output).toContain('node1 ended (exit code 0)');
 });

@@ -11,14 +11,14 @@ import { createNodes } from './node-directories.ts';
 import type { DevNode } from './node-directories.ts';
 import { startableNodes } from './startable-nodes.ts';
 
-const said: string[] = [];
+const output: string[] = [];
 const unused = { out: () => undefined, outBytes: () => undefined, isOutputGone: () => false, rewrite: undefined };
-const io = { ...unused, err: (line: string) => said.push(line), env: {} };
+const io = { ...unused, err: (line: string) => output.push(line), env: {} };
 let data: string;
 let other: Server;
 let taken: string;
 beforeEach(async () => {
-  said.length = 0;
+  output.length = 0;
   data = mkdtempSync(join(tmpdir(), 'dev-'));
   other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');
@@ -57,7 +57,7 @@ test('a node that is already running is skipped', async () => {
       io,
     ),
   ).toEqual([stopped]);
-  expect(said).toEqual([expect.stringContaining(`is already running (process ${process.pid})`)]);
+  expect(output).toEqual([expect.stringContaining(`is already running (process ${process.pid})`)]);
   await expect(
     startableNodes(
       [running].flatMap((node) => node ?? []),
@@ -68,7 +68,7 @@ test('a node that is already running is skipped', async () => {
 
 test('dev creates no directory if it cannot start', async () => {
   const argv = ['dev', '--nodes', '1', '--data', join(data, 'new'), '--set', `redirect.address=${taken}`];
-  const ran = await runCli(argv);
-  expect(ran).toMatchObject({ exitCode: 4, out: '' });
+  const result = await runCli(argv);
+  expect(result).toMatchObject({ exitCode: 4, out: '' });
   expect(readdirSync(data)).toEqual([]);
 });

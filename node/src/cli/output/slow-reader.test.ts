@@ -37,9 +37,9 @@ test('waiting for output to drain leaks no listeners, and ends when the pipe clo
   await taken;
   expect(stdout.listenerCount('error')).toBe(before);
   io.out('two');
-  const gone = io.outDrained?.();
+  const drained = io.outDrained?.();
   stdout.destroy(Object.assign(new Error('broken pipe'), { code: 'EPIPE' }));
-  await gone;
+  await drained;
   expect(io.isOutputGone()).toBe(true);
 });
 

@@ -22,9 +22,9 @@ const call = { timeoutMs: 5000 };
 const domains = { status: 200, body: { domains: [{ name: 'default', aliases: [] }] } };
 
 function newSite(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-static-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return join(folder, 'site');
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-static-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return join(directory, 'site');
 }
 
 async function start() {
@@ -40,8 +40,8 @@ async function start() {
 }
 
 /** Exports the given pages of links, which a current cluster may be unable to produce. */
-async function exportFrom(site: string, ...answers: Parameters<typeof startFakeApi>[0]) {
-  const api = await startFakeApi([domains, ...answers]);
+async function exportFrom(site: string, ...responses: Parameters<typeof startFakeApi>[0]) {
+  const api = await startFakeApi([domains, ...responses]);
   onTestFinished(api.close);
   return runCli(['export', '--format', 'site', '--out', site], { SHORTLINK_API: api.url });
 }

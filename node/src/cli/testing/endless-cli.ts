@@ -10,15 +10,15 @@ import { shortlink } from '../commands.ts';
 export function startCli(args: readonly string[], env: Io['env'], more: Pick<Io, 'outDrained'> = {}) {
   const out: string[] = [];
   const err: string[] = [];
-  let isGone = false;
+  let isClosed = false;
   const io: Io = {
     out: (line) => out.push(line),
     outBytes: () => undefined,
-    isOutputGone: () => isGone,
+    isOutputGone: () => isClosed,
     err: (line) => err.push(line),
     rewrite: undefined,
     env,
     ...more,
   };
-  return { out, err, ended: runProgram(shortlink, args, io), leave: () => void (isGone = true) };
+  return { out, err, ended: runProgram(shortlink, args, io), leave: () => void (isClosed = true) };
 }

@@ -12,7 +12,7 @@ export interface Seen {
 }
 
 /** `drop` closes the connection without responding, and `hang` leaves it open. */
-export type Answer = Reply | 'drop' | 'hang';
+export type FakeResponse = Reply | 'drop' | 'hang';
 
 interface Reply {
   readonly status: number;
@@ -30,22 +30,22 @@ export interface FakeApi {
 }
 
 /** Starts an HTTP server that sends these responses in order, and then repeats the last one. */
-export async function startFakeApi(answers: readonly Answer[]): Promise<FakeApi> {
+export async function startFakeApi(responses: readonly FakeResponse[]): Promise<FakeApi> {
   const seen: Seen[] = [];
   const server: Server = createServer((request, response) => {
     void text(request).then((body) => {
-      const answer = answers[Math.min(seen.length, answers.length - 1)] ?? 'drop';
+      const result = responses[Math.min(seen.length, responses.length - 1)] ?? 'drop';
       const { method = '', url = '', headers } = request;
       seen.push({ method, url, headers, body: body === '' ? undefined : JSON.parse(body) });
-      if (answer === 'drop') {
+      if (result === 'drop') {
         request.socket.destroy();
         return;
       }
-      if (answer === 'hang') return;
+      if (result === 'hang') return;
       setTimeout(() => {
-        response.writeHead(answer.status, { 'content-type': 'application/json', ...answer.headers });
-        response.end(answer.body === undefined ? '' : JSON.stringify(answer.body));
-      }, answer.afterMs ?? 0);
+        response.writeHead(result.status, { 'content-type': 'application/json', ...result.headers });
+        response.end(result.body === undefined ? '' : JSON.stringify(result.body));
+      }, result.afterMs ?? 0);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -4,7 +4,7 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
 import { shortlink } from '../commands.ts';
 
-export interface Ran {
+export interface CliResult {
   readonly exitCode: number;
   readonly out: string;
   readonly err: string;
@@ -14,7 +14,7 @@ export interface Ran {
 export async function runCli(
   argv: readonly string[],
   env: Io['env'] = {},
-): Promise<Ran & { readonly outBytes: Uint8Array }> {
+): Promise<CliResult & { readonly outBytes: Uint8Array }> {
   const out: string[] = [];
   const err: string[] = [];
   const bytes: Uint8Array[] = [];

@@ -2,11 +2,11 @@
 // Starts fake APIs that are closed when the test has finished.
 import { onTestFinished } from 'vitest';
 import { startFakeApi } from './fake-api.ts';
-import type { Answer, FakeApi } from './fake-api.ts';
+import type { FakeResponse, FakeApi } from './fake-api.ts';
 
 /** The API sends these responses in order, and then repeats the last one. */
-export async function apiWith(...answers: readonly Answer[]): Promise<FakeApi> {
-  const api = await startFakeApi(answers);
+export async function apiWith(...responses: readonly FakeResponse[]): Promise<FakeApi> {
+  const api = await startFakeApi(responses);
   onTestFinished(api.close);
   return api;
 }

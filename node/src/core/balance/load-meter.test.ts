@@ -73,7 +73,7 @@ describe('bestCut', () => {
     expect(bestCut([{ key: utf8('hot'), weight: 9 }, ...sampleOf('z')])?.smallerPercent).toBe(10);
   });
 
-  it('lies within the sample, and never divides the span', () => {
+  it('is within the sample, and never divides the span', () => {
     const key = fc.stringMatching(/^[a-c]{1,3}$/);
     fc.assert(
       fc.property(fc.array(key), key, key, (keys, a, b) => {

@@ -77,12 +77,12 @@ describe('a chunk with changed bytes', () => {
     const dataBytes = bytes.length - summary.tailBytes;
     for (let at = 0; at < dataBytes; at += 11) {
       const reader = await openBytes(flipped(bytes, at, 0x10));
-      const answers = await Promise.allSettled(rows.map(async (row) => reader.get(row.key)));
-      for (const [i, answer] of answers.entries()) {
-        if (answer.status === 'fulfilled') expect(answer.value).toEqual(rows[i]?.value);
-        else expect(answer.reason).toBeInstanceOf(ChunkCorruptError);
+      const responses = await Promise.allSettled(rows.map(async (row) => reader.get(row.key)));
+      for (const [i, response] of responses.entries()) {
+        if (response.status === 'fulfilled') expect(response.value).toEqual(rows[i]?.value);
+        else expect(response.reason).toBeInstanceOf(ChunkCorruptError);
       }
-      expect(answers.some((answer) => answer.status === 'rejected')).toBe(true);
+      expect(responses.some((response) => response.status === 'rejected')).toBe(true);
     }
   });
 

@@ -186,10 +186,10 @@ describe('writing a chunk', () => {
     const [link] = plausibleLinks(1);
     if (link === undefined) throw new Error('no link');
     const day = 86_400_000;
-    const mortal = ['aaaaaaaa', 'bbbbbbbb'].map((code, i) => linkRow({ ...link, code, expiresAtMs: day * (i + 1) }));
-    const { index } = (await openBytes(buildChunk(mortal).bytes)).tail;
+    const expiring = ['aaaaaaaa', 'bbbbbbbb'].map((code, i) => linkRow({ ...link, code, expiresAtMs: day * (i + 1) }));
+    const { index } = (await openBytes(buildChunk(expiring).bytes)).tail;
     expect(index.entry(0).latestExpiryMs).toBe(2 * day);
-    const withTombstone = [...mortal, deadRow('cccccccc', 9, day)];
+    const withTombstone = [...expiring, deadRow('cccccccc', 9, day)];
     const other = (await openBytes(buildChunk(withTombstone).bytes)).tail;
     expect(other.index.entry(0).latestExpiryMs).toBeUndefined();
     expect(other.properties.namespaces[0]?.tombstoneCount).toBe(1);

@@ -16,11 +16,11 @@ import type { ChunkTail } from './tail/chunk-tail.ts';
 import { buildChunk, codec, openBytes, sortedRows, verifyBytes } from './testing/chunks.ts';
 import { deadRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
 
-const mortal = plausibleLinks(12).map((link, i) => linkRow({ ...link, expiresAtMs: 1_900_000_000_000 + i }));
+const expiring = plausibleLinks(12).map((link, i) => linkRow({ ...link, expiresAtMs: 1_900_000_000_000 + i }));
 const { bytes, summary } = buildChunk(
   sortedRows([
     ...rowsOfLinks(plausibleLinks(20)).filter((row) => row.key[0] !== 0x10),
-    ...mortal,
+    ...expiring,
     deadRow('zzzzzzzz', 900, 1_800_000_000_000),
     kvRow(Uint8Array.of(1), Uint8Array.of(2), 901),
   ]),
@@ -30,13 +30,16 @@ beforeAll(async () => {
   tail = (await openBytes(bytes)).tail;
 });
 
-interface Lie {
-  readonly properties?: (truth: ChunkProperties) => ChunkProperties;
-  readonly blocks?: (truth: BlockIndexEntry[]) => BlockIndexEntry[];
+interface Falsification {
+  readonly properties?: (actual: ChunkProperties) => ChunkProperties;
+  readonly blocks?: (actual: BlockIndexEntry[]) => BlockIndexEntry[];
 }
 
 /** Returns the same blocks with a changed tail that has correct checksums. */
-function withLie({ properties = (truth) => truth, blocks = (truth) => truth }: Lie): Uint8Array {
+function withFalsification({
+  properties = (actual) => actual,
+  blocks = (actual) => actual,
+}: Falsification): Uint8Array {
   const start = bytes.length - summary.tailBytes;
   const model = bytes.subarray(start, start + summary.modelBytes);
   const filter = bytes.subarray(start + summary.modelBytes, start + summary.modelBytes + summary.filterBytes);
@@ -58,31 +61,31 @@ function withLie({ properties = (truth) => truth, blocks = (truth) => truth }: L
 }
 
 /** Changes the properties of the first namespace. */
-function first(change: Partial<ChunkProperties['namespaces'][number]>): Lie {
+function first(change: Partial<ChunkProperties['namespaces'][number]>): Falsification {
   return {
-    properties: (truth) => ({
-      ...truth,
-      namespaces: truth.namespaces.map((one, i) => (i === 0 ? { ...one, ...change } : one)),
+    properties: (actual) => ({
+      ...actual,
+      namespaces: actual.namespaces.map((one, i) => (i === 0 ? { ...one, ...change } : one)),
     }),
   };
 }
 
-function firstBlock(change: (truth: BlockIndexEntry) => Partial<BlockIndexEntry>): Lie {
-  return { blocks: (truth) => truth.map((entry, i) => (i === 0 ? { ...entry, ...change(entry) } : entry)) };
+function firstBlock(change: (actual: BlockIndexEntry) => Partial<BlockIndexEntry>): Falsification {
+  return { blocks: (actual) => actual.map((entry, i) => (i === 0 ? { ...entry, ...change(entry) } : entry)) };
 }
 
 describe('verifying a chunk whose checksums are right', () => {
   it('accepts a correct chunk', async () => {
-    expect(withLie({})).toEqual(bytes);
+    expect(withFalsification({})).toEqual(bytes);
     await expect(verifyBytes(bytes)).resolves.toBeUndefined();
   });
 
   const zeros = new Uint8Array(32);
-  const lies: Record<string, Lie> = {
-    'another content digest': { properties: (truth) => ({ ...truth, contentDigest: zeros }) },
-    'another sum of rows': { properties: (truth) => ({ ...truth, rowSum: zeros }) },
-    'other revisions': { properties: (truth) => ({ ...truth, revisions: { first: 0, last: 901 } }) },
-    'no revisions': { properties: (truth) => ({ ...truth, revisions: undefined }) },
+  const falsifications: Record<string, Falsification> = {
+    'another content digest': { properties: (actual) => ({ ...actual, contentDigest: zeros }) },
+    'another sum of rows': { properties: (actual) => ({ ...actual, rowSum: zeros }) },
+    'other revisions': { properties: (actual) => ({ ...actual, revisions: { first: 0, last: 901 } }) },
+    'no revisions': { properties: (actual) => ({ ...actual, revisions: undefined }) },
     'more rows': first({ rowCount: 14 }),
     'no tombstone': first({ tombstoneCount: 0 }),
     'other bytes of rows': first({ rawBytes: 1 }),
@@ -96,17 +99,17 @@ describe('verifying a chunk whose checksums are right', () => {
     'a later expiry of a block': firstBlock(({ latestExpiryMs = 0 }) => ({ latestExpiryMs: latestExpiryMs + 1 })),
     'no expiry of a block': firstBlock(() => ({ latestExpiryMs: undefined })),
     'a separator above the first key': {
-      blocks: (truth) =>
-        truth.map((entry, i) =>
+      blocks: (actual) =>
+        actual.map((entry, i) =>
           i === 1 ? { ...entry, separator: concatBytes(entry.separator, Uint8Array.of(0xff)) } : entry,
         ),
     },
   };
 
-  it.each(Object.keys(lies))('detects %s', async (name) => {
-    const lie = withLie(lies[name] ?? {});
-    expect(lie).not.toEqual(bytes);
-    await expect(verifyBytes(lie)).rejects.toThrow(ChunkCorruptError);
+  it.each(Object.keys(falsifications))('detects %s', async (name) => {
+    const falsified = withFalsification(falsifications[name] ?? {});
+    expect(falsified).not.toEqual(bytes);
+    await expect(verifyBytes(falsified)).rejects.toThrow(ChunkCorruptError);
   });
 
   it('detects missing bytes before the tail', async () => {
@@ -119,9 +122,9 @@ describe('a few bytes that expand to many', () => {
     const group = new ByteWriter().bytes(new Uint8Array(8000).fill(1)).bytes(new Uint8Array(0));
     for (let i = 1; i < 16; i++) group.varint(8000).bytes(Uint8Array.of(i)).bytes(new Uint8Array(0));
     const payload = new ByteWriter().varint(group.length).raw(group.view()).finish();
-    const honest = 8000 * 16 + 15;
-    expect(new RowBlock(payload, { rowCount: 16, rawBytes: honest }).rows()).toHaveLength(16);
-    expect(() => new RowBlock(payload, { rowCount: 16, rawBytes: honest - 1 }).rows()).toThrow(DecodeError);
+    const valid = 8000 * 16 + 15;
+    expect(new RowBlock(payload, { rowCount: 16, rawBytes: valid }).rows()).toHaveLength(16);
+    expect(() => new RowBlock(payload, { rowCount: 16, rawBytes: valid - 1 }).rows()).toThrow(DecodeError);
   });
 
   it('are rejected if the rows of a run share an overlong head', () => {

@@ -35,8 +35,8 @@ describe('raising the feature level', () => {
 it('rejects a new node that was admitted before the level was raised', () => {
   const addresses = { peer: 'x:1', redirect: 'x:2', api: 'x:3', grpc: 'x:4' };
   const node = { id: 'late', name: 'late', zone: '', weight: 100, addresses };
-  const refused = applyMetaCommand(raised, { type: 'putNode', node });
-  expect(refused.result).toMatchObject({ ok: false });
+  const rejected = applyMetaCommand(raised, { type: 'putNode', node });
+  expect(rejected.result).toMatchObject({ ok: false });
   expect(applyMetaCommand(raised, { type: 'putNode', node, supportedLevel: 2 }).result.ok).toBe(true);
   expect(applyMetaCommand(state, { type: 'putNode', node }).result.ok).toBe(true);
 });

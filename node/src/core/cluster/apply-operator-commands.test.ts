@@ -8,7 +8,7 @@ import { formed, mapOf, nodeInfo, run } from './testing/maps.ts';
 
 const minuteMs = 60_000;
 
-function order(state: MetaState, operatorEpoch: number, what: OperatorCommand, timeMs = 0) {
+function applyCommand(state: MetaState, operatorEpoch: number, what: OperatorCommand, timeMs = 0) {
   return applyMetaCommand(state, { type: 'order', operatorEpoch, order: what }, timeMs);
 }
 
@@ -20,7 +20,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(second.result).toMatchObject({ ok: true, operatorEpoch: 2 });
     for (const what of ['hold', 'release', 'hasten', 'drain', 'keep'] as const) {
       for (const epoch of [0, 1, 3]) {
-        const { result, state } = order(second.state, epoch, { type: what, nodeId: 'n1', durationMs: 1 });
+        const { result, state } = applyCommand(second.state, epoch, { type: what, nodeId: 'n1', durationMs: 1 });
         expect(result).toEqual({
           ok: false,
           message: `operator epoch ${epoch} does not match the current epoch 2: another operator has taken over`,
@@ -28,16 +28,21 @@ describe('admin commands from the operator (P-I6)', () => {
         expect(state).toBe(second.state);
       }
     }
-    expect(order(second.state, 2, { type: 'hold', nodeId: 'n1', durationMs: 1 }).result.ok).toBe(true);
+    expect(applyCommand(second.state, 2, { type: 'hold', nodeId: 'n1', durationMs: 1 }).result.ok).toBe(true);
   });
 
   it('need no epoch if there never was an operator', () => {
-    const { result } = order(formed({ nodes: 3, shards: 1 }), 0, { type: 'hasten', nodeId: 'n2' });
+    const { result } = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'hasten', nodeId: 'n2' });
     expect(result.ok).toBe(true);
   });
 
   it('hold a node: it is not marked OUT before the hold ends', () => {
-    const held = order(formed({ nodes: 3, shards: 1 }), 0, { type: 'hold', nodeId: 'n1', durationMs: minuteMs }, 1000);
+    const held = applyCommand(
+      formed({ nodes: 3, shards: 1 }),
+      0,
+      { type: 'hold', nodeId: 'n1', durationMs: minuteMs },
+      1000,
+    );
     const out = { type: 'markOut', nodeId: 'n1', ringEpoch: 1 } as const;
     expect(applyMetaCommand(held.state, out, 1000 + minuteMs - 1).result).toEqual({
       ok: false,
@@ -47,34 +52,38 @@ describe('admin commands from the operator (P-I6)', () => {
   });
 
   it('replace an earlier hold of the same node, and release it', () => {
-    let state = order(formed({ nodes: 3, shards: 1 }), 0, { type: 'hold', nodeId: 'n1', durationMs: 5 }).state;
-    state = order(state, 0, { type: 'hold', nodeId: 'n1', durationMs: minuteMs }, 100).state;
+    let state = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'hold', nodeId: 'n1', durationMs: 5 }).state;
+    state = applyCommand(state, 0, { type: 'hold', nodeId: 'n1', durationMs: minuteMs }, 100).state;
     expect(state.holds).toEqual([{ nodeId: 'n1', untilMs: 100 + minuteMs }]);
-    state = order(state, 0, { type: 'release', nodeId: 'n1' }).state;
+    state = applyCommand(state, 0, { type: 'release', nodeId: 'n1' }).state;
     expect(state.holds).toEqual([]);
     expect(state.events.map(({ kind }) => kind).slice(-3)).toEqual(['held', 'held', 'released']);
   });
 
   it('hasten: mark a node OUT at once, even if it was held', () => {
-    const held = order(formed({ nodes: 3, shards: 1 }), 0, { type: 'hold', nodeId: 'n1', durationMs: minuteMs }).state;
-    const { state } = order(held, 0, { type: 'hasten', nodeId: 'n1' });
+    const held = applyCommand(formed({ nodes: 3, shards: 1 }), 0, {
+      type: 'hold',
+      nodeId: 'n1',
+      durationMs: minuteMs,
+    }).state;
+    const { state } = applyCommand(held, 0, { type: 'hasten', nodeId: 'n1' });
     expect(mapOf(state).nodes.find(({ id }) => id === 'n1')?.isOut).toBe(true);
     expect(state.holds).toEqual([]);
     expect(state.events.at(-1)).toMatchObject({ kind: 'nodeOut', reason: 'operator 0: gone for good' });
   });
 
   it('drain a node, and cancel the drain while the node is a member', () => {
-    const drained = order(formed({ nodes: 3, shards: 1 }), 0, { type: 'drain', nodeId: 'n1' }).state;
+    const drained = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'drain', nodeId: 'n1' }).state;
     expect(mapOf(drained).nodes.find(({ id }) => id === 'n1')?.state).toBe('draining');
     expect(drained.events.at(-1)).toMatchObject({ kind: 'nodeDraining', reason: 'operator 0: is to leave' });
-    const kept = order(drained, 0, { type: 'keep', nodeId: 'n1' }).state;
+    const kept = applyCommand(drained, 0, { type: 'keep', nodeId: 'n1' }).state;
     expect(mapOf(kept).nodes.find(({ id }) => id === 'n1')?.state).toBe('active');
   });
 
   it('cannot cancel the drain of a node whose name was taken over', () => {
     const state = formed({ nodes: 3, shards: 1 });
     const replaced = run(state, { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
-    expect(order(replaced, 0, { type: 'keep', nodeId: 'n1' }).result).toEqual({
+    expect(applyCommand(replaced, 0, { type: 'keep', nodeId: 'n1' }).result).toEqual({
       ok: false,
       message: 'cannot cancel the drain of node n1: node fresh has taken its name n1',
     });
@@ -82,15 +91,15 @@ describe('admin commands from the operator (P-I6)', () => {
 
   it('are rejected for unknown nodes, for the last node, and for invalid durations', () => {
     const state = formed({ nodes: 1, shards: 1 });
-    expect(order(state, 0, { type: 'hasten', nodeId: 'x' }).result.ok).toBe(false);
-    expect(order(state, 0, { type: 'hasten', nodeId: 'n0' }).result.ok).toBe(false);
+    expect(applyCommand(state, 0, { type: 'hasten', nodeId: 'x' }).result.ok).toBe(false);
+    expect(applyCommand(state, 0, { type: 'hasten', nodeId: 'n0' }).result.ok).toBe(false);
     for (const durationMs of [0, -1, 1.5, limits.holdMaxMs + 1, Number.NaN])
-      expect(order(state, 0, { type: 'hold', nodeId: 'n0', durationMs }).result.ok).toBe(false);
+      expect(applyCommand(state, 0, { type: 'hold', nodeId: 'n0', durationMs }).result.ok).toBe(false);
   });
 
   it('delete the hold of a node that is removed', () => {
     let state = formed({ nodes: 4, shards: 1 });
-    state = order(state, 0, { type: 'hold', nodeId: 'n3', durationMs: minuteMs }).state;
+    state = applyCommand(state, 0, { type: 'hold', nodeId: 'n3', durationMs: minuteMs }).state;
     for (const { id } of mapOf(state).meta.filter(({ nodeId }) => nodeId === 'n3'))
       state = run(state, { type: 'removeReplica', shard: 0, replicaId: id });
     state = run(state, { type: 'removeNode', nodeId: 'n3' });
@@ -99,8 +108,8 @@ describe('admin commands from the operator (P-I6)', () => {
   });
 
   it("use the entries' time, which never decreases", () => {
-    const state = order(formed({ nodes: 3, shards: 1 }), 0, { type: 'release', nodeId: 'n1' }, 5000).state;
-    const later = order(state, 0, { type: 'hold', nodeId: 'n1', durationMs: 10 }, 100).state;
+    const state = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'release', nodeId: 'n1' }, 5000).state;
+    const later = applyCommand(state, 0, { type: 'hold', nodeId: 'n1', durationMs: 10 }, 100).state;
     expect(later.timeMs).toBe(5000);
     expect(later.holds).toEqual([{ nodeId: 'n1', untilMs: 5010 }]);
   });

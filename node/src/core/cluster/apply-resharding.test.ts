@@ -34,7 +34,7 @@ function idsOf({ shards }: ClusterMap): number[] {
   return shards.map(({ id }) => id);
 }
 
-describe('a succession in the cluster map', () => {
+describe('a split or merge in the cluster map', () => {
   it('is decided by whichever of completion and abandonment comes first', () => {
     expect(idsOf(mapAfter(split))).toEqual([1]);
     expect(idsOf(mapAfter(split, complete, abandon))).toEqual([2, 3]);

@@ -16,13 +16,13 @@ function idsOf(issuer: number, count: number): readonly string[] {
   return Array.from({ length: count }, (_, i) => formatTokenId({ ...parts, issuedAtMs: i + 1 }, 'r'.repeat(12)));
 }
 
-function deny(state: MetaState, ids: readonly string[], nowMs = 0, entryMs = nowMs) {
+function revoke(state: MetaState, ids: readonly string[], nowMs = 0, entryMs = nowMs) {
   const outcome = applyMetaCommand(state, { type: 'denyTokens', ids, nowMs }, entryMs);
   return { ...outcome, lists: mapOf(outcome.state).deniedTokens ?? [] };
 }
 
 it('a revocation changes the map once, and neither the ring nor the events', () => {
-  const { state, lists } = deny(deny(empty, idsOf(1, 1)).state, [...idsOf(1, 1), 'no id']);
+  const { state, lists } = revoke(revoke(empty, idsOf(1, 1)).state, [...idsOf(1, 1), 'no id']);
   expect(lists).toMatchObject([{ ids: idsOf(1, 1), issuedUpToMs: 0 }]);
   expect(mapOf(state)).toEqual({ ...mapOf(empty), epoch: mapOf(empty).epoch + 1, deniedTokens: lists });
   expect(state.events).toEqual(empty.events);
@@ -30,27 +30,27 @@ it('a revocation changes the map once, and neither the ring nor the events', () 
 });
 
 it('a revocation is rejected below the feature level for signed tokens', () => {
-  expect(deny(old, idsOf(1, 1))).toMatchObject({ result: { ok: false }, lists: [] });
+  expect(revoke(old, idsOf(1, 1))).toMatchObject({ result: { ok: false }, lists: [] });
 });
 
 it('a revocation is dropped once the leader and gateway are both well past its expiry', () => {
-  const { state } = deny(empty, idsOf(1, 1));
+  const { state } = revoke(empty, idsOf(1, 1));
   const overMs = endsAtMs + revocationLimits.marginMs;
-  expect(deny(state, [], overMs - 1, overMs).lists).toHaveLength(1);
-  expect(deny(state, [], overMs, overMs - 1).lists).toHaveLength(1);
-  expect(deny(state, [], overMs).lists).toEqual([]);
+  expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
+  expect(revoke(state, [], overMs, overMs - 1).lists).toHaveLength(1);
+  expect(revoke(state, [], overMs).lists).toEqual([]);
 });
 
 it('a full list replaces its oldest IDs with a cutoff time, sparing other issuers', () => {
   const many = idsOf(2, revocationLimits.idsOfIssuer + 10);
-  expect(deny(empty, [...idsOf(1, 200), ...many.toReversed()]).lists).toMatchObject([
+  expect(revoke(empty, [...idsOf(1, 200), ...many.toReversed()]).lists).toMatchObject([
     { ids: idsOf(1, 200), issuedUpToMs: 0 },
     { ids: many.slice(10).toReversed(), issuedUpToMs: 10 },
   ]);
 });
 
 it('the longest lists are shortened when the total exceeds the limit', () => {
-  const { lists } = deny(
+  const { lists } = revoke(
     empty,
     [24, 250, 250, 250, 250, 250].flatMap((count, i) => idsOf(i, count)),
   );
@@ -59,17 +59,17 @@ it('the longest lists are shortened when the total exceeds the limit', () => {
 });
 
 it('rejects an issuer beyond the limit, and keeps the existing ones', () => {
-  const full = deny(empty, Array.from({ length: revocationLimits.issuers }, (_, i) => idsOf(i, 1)).flat());
+  const full = revoke(empty, Array.from({ length: revocationLimits.issuers }, (_, i) => idsOf(i, 1)).flat());
   expect(full.lists.filter(({ issuedUpToMs }) => issuedUpToMs === 1)).toHaveLength(revocationLimits.issuers);
-  expect(deny(full.state, idsOf(revocationLimits.issuers, 1))).toMatchObject({
+  expect(revoke(full.state, idsOf(revocationLimits.issuers, 1))).toMatchObject({
     result: { ok: false },
     lists: full.lists,
   });
 });
 
 it('a cutoff time is kept until every token that it covers has expired', () => {
-  const { state } = deny(empty, idsOf(1, revocationLimits.idsOfIssuer + 1));
+  const { state } = revoke(empty, idsOf(1, revocationLimits.idsOfIssuer + 1));
   const dayMs = 86_400_000;
-  expect(deny(state, [], dayMs).lists).toMatchObject([{ ids: [], issuedUpToMs: 1 }]);
-  expect(deny(state, [], 1 + dayMs + revocationLimits.marginMs).lists).toEqual([]);
+  expect(revoke(state, [], dayMs).lists).toMatchObject([{ ids: [], issuedUpToMs: 1 }]);
+  expect(revoke(state, [], 1 + dayMs + revocationLimits.marginMs).lists).toEqual([]);
 });

@@ -57,15 +57,15 @@ describe('caches in the cluster map', () => {
     [3000, true, []],
     [3000, false, ['n2']],
     [5000, true, ['n2']],
-  ])('after %i ms of silence (connected: %s), are assigned to %j', (silentMs, isConnected, heirs) => {
+  ])('after %i ms of silence (connected: %s), are assigned to %j', (silentMs, isConnected, owners) => {
     const map = mapOf(run(empty, put('a'), put('b')));
     const settings = { suspectAfterMs: 5000, downAfterMs: 15_000, outAfterMs: 60_000, brakePercent: 50 };
-    const heardOf = (id: string) => ({ silentMs: id === 'n0' ? silentMs : 0, hasHeartbeat: true, steadyMs: 0 });
+    const heartbeatsOf = (id: string) => ({ silentMs: id === 'n0' ? silentMs : 0, hasHeartbeat: true, steadyMs: 0 });
     const commands = planCacheOwners(
       map,
-      assessLiveness(map.nodes, heardOf, settings),
+      assessLiveness(map.nodes, heartbeatsOf, settings),
       (id) => id !== 'n0' || isConnected,
     );
-    expect(commands).toMatchObject(heirs.map((nodeId) => ({ type: 'assignCache', name: 'a', nodeId })));
+    expect(commands).toMatchObject(owners.map((nodeId) => ({ type: 'assignCache', name: 'a', nodeId })));
   });
 });

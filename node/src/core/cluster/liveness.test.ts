@@ -22,27 +22,27 @@ function nodes(count: number, changes: Readonly<Record<number, Partial<NodeInfo>
   });
 }
 
-const states = ({ nodes: judged }: ClusterLiveness): string[] => judged.map(({ state }) => state);
+const states = ({ nodes: assessed }: ClusterLiveness): string[] => assessed.map(({ state }) => state);
 
 describe('a node', () => {
   it('is ALIVE, SUSPECT or DOWN depending on its silence, and OUT only by a decision', () => {
-    const judged = assessLiveness(
+    const assessed = assessLiveness(
       nodes(6, { 5: { isOut: true } }),
       silence(0, 4_999, 5_000, 14_999, 15_000, 0),
       settings,
     );
-    expect(states(judged)).toEqual(['ALIVE', 'ALIVE', 'SUSPECT', 'SUSPECT', 'DOWN', 'OUT']);
+    expect(states(assessed)).toEqual(['ALIVE', 'ALIVE', 'SUSPECT', 'SUSPECT', 'DOWN', 'OUT']);
     expect(states(assessLiveness(nodes(1), silence(10_000_000), settings))).toEqual(['DOWN']);
   });
 });
 
 describe('the brake (P-I7)', () => {
-  const braked = (list: readonly NodeInfo[], heard: (id: string) => HeartbeatHistory): boolean =>
-    assessLiveness(list, heard, settings).brake !== undefined;
+  const isPaused = (list: readonly NodeInfo[], historyOf: (id: string) => HeartbeatHistory): boolean =>
+    assessLiveness(list, historyOf, settings).brake !== undefined;
 
   it('permits repair after the loss of one node of three or of five, and names the DOWN nodes when it is on', () => {
-    expect(braked(nodes(3), silence(0, 0, 20_000))).toBe(false);
-    expect(braked(nodes(5), silence(0, 0, 20_000))).toBe(false);
+    expect(isPaused(nodes(3), silence(0, 0, 20_000))).toBe(false);
+    expect(isPaused(nodes(5), silence(0, 0, 20_000))).toBe(false);
     expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
       '2 of 5 nodes are DOWN (n1, n2), more than 34 %: data movement is paused until nodes recover or are marked OUT',
     );
@@ -50,20 +50,20 @@ describe('the brake (P-I7)', () => {
 
   it('does not count nodes that are already OUT or draining', () => {
     const out = { isOut: true };
-    expect(braked(nodes(5, { 0: out }), silence(99_999, 20_000))).toBe(false);
-    expect(braked(nodes(4, { 0: out, 1: { state: 'draining' } }), silence(99_999, 99_999, 20_000))).toBe(true);
-    expect(braked(nodes(5, { 0: out, 1: { state: 'draining' } }), silence(99_999, 99_999, 20_000))).toBe(false);
+    expect(isPaused(nodes(5, { 0: out }), silence(99_999, 20_000))).toBe(false);
+    expect(isPaused(nodes(4, { 0: out, 1: { state: 'draining' } }), silence(99_999, 99_999, 20_000))).toBe(true);
+    expect(isPaused(nodes(5, { 0: out, 1: { state: 'draining' } }), silence(99_999, 99_999, 20_000))).toBe(false);
   });
 
   it('does not count nodes that are only SUSPECT', () => {
-    expect(braked(nodes(3), silence(0, 6_000, 6_000))).toBe(false);
+    expect(isPaused(nodes(3), silence(0, 6_000, 6_000))).toBe(false);
   });
 
   it('is on if and only if the share of DOWN nodes exceeds the limit, for any number of nodes', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 0, max: 60 }), (count, down) => {
-        const heard = silence(...Array.from({ length: Math.min(down, count) }, () => 20_000));
-        expect(braked(nodes(count), heard)).toBe((Math.min(down, count) / count) * 100 > settings.brakePercent);
+        const historyOf = silence(...Array.from({ length: Math.min(down, count) }, () => 20_000));
+        expect(isPaused(nodes(count), historyOf)).toBe((Math.min(down, count) / count) * 100 > settings.brakePercent);
       }),
     );
   });
@@ -104,9 +104,9 @@ describe('the brake, with several nodes on a machine', () => {
 
 describe('planRing', () => {
   const map = mapOf(formed({ nodes: 5, shards: 1 }));
-  const plan = (heard: (id: string) => HeartbeatHistory, more: Partial<Parameters<typeof planRing>[0]> = {}) => {
+  const plan = (historyOf: (id: string) => HeartbeatHistory, more: Partial<Parameters<typeof planRing>[0]> = {}) => {
     const now = more.map ?? map;
-    const liveness = assessLiveness(now.nodes, heard, settings);
+    const liveness = assessLiveness(now.nodes, historyOf, settings);
     return planRing({ map: now, liveness, holds: [], nowMs: 1000, ...more }, settings);
   };
 
@@ -134,14 +134,14 @@ describe('planRing', () => {
 
   it('readmits a node once its heartbeats are steady, but not while they flap', () => {
     const out = mapOf(run(formed({ nodes: 5, shards: 1 }), { type: 'markOut', nodeId: 'n1', ringEpoch: 1 }));
-    const heard =
+    const historyOf =
       (silentMs: number, steadyMs: number) =>
       (id: string): HeartbeatHistory =>
         id === 'n1'
           ? { silentMs, steadyMs, hasHeartbeat: true }
           : { silentMs: 0, steadyMs: 60_000, hasHeartbeat: true };
-    expect(plan(heard(100, 4_000), { map: out })).toBeUndefined();
-    expect(plan(heard(5_000, 60_000), { map: out })).toBeUndefined();
-    expect(plan(heard(100, 5_000), { map: out })).toMatchObject({ type: 'markBack', nodeId: 'n1' });
+    expect(plan(historyOf(100, 4_000), { map: out })).toBeUndefined();
+    expect(plan(historyOf(5_000, 60_000), { map: out })).toBeUndefined();
+    expect(plan(historyOf(100, 5_000), { map: out })).toMatchObject({ type: 'markBack', nodeId: 'n1' });
   });
 });

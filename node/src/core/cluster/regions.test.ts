@@ -181,8 +181,11 @@ describe('each region has its own (RG-I5)', () => {
     const map = mapOf(withUs(3));
     const settings = { suspectAfterMs: 1, downAfterMs: 2, outAfterMs: 3, brakePercent: 34 };
     const plan = (isDown: (id: string) => boolean) => {
-      const heardOf = (id: string) => ({ silentMs: isDown(id) ? 9 : 0, steadyMs: 9, hasHeartbeat: true });
-      return planRing({ map, liveness: assessLiveness(map.nodes, heardOf, settings), holds: [], nowMs: 0 }, settings);
+      const heartbeatsOf = (id: string) => ({ silentMs: isDown(id) ? 9 : 0, steadyMs: 9, hasHeartbeat: true });
+      return planRing(
+        { map, liveness: assessLiveness(map.nodes, heartbeatsOf, settings), holds: [], nowMs: 0 },
+        settings,
+      );
     };
     expect(plan((id) => id.startsWith('us'))).toBeUndefined();
     expect(plan((id) => id.startsWith('us') || id === 'n2')).toMatchObject({ type: 'markOut', nodeId: 'n2' });

@@ -15,45 +15,45 @@ function leader(incoming: readonly number[], outgoing: readonly number[] = []) {
   return { grantor, acked };
 }
 
-function askOf(from: number, round: number, ask = 1): LeaseRequest {
-  return { kind: 'ask', from, to: 1, term: 2, ask, round };
+function requestOf(from: number, round: number, requestId = 1): LeaseRequest {
+  return { kind: 'ask', from, to: 1, term: 2, ask: requestId, round };
 }
 
 it('a leader grants nothing until a quorum has confirmed it', () => {
   const { grantor } = leader([1, 2, 3]);
-  grantor.recordRequest(askOf(2, 0));
-  expect(grantor.grant(askOf(2, 0), 1000)).toBe(0);
+  grantor.recordRequest(requestOf(2, 0));
+  expect(grantor.grant(requestOf(2, 0), 1000)).toBe(0);
   const round = grantor.newRound(1000);
-  grantor.recordRequest(askOf(2, round));
-  expect(grantor.grant(askOf(2, round), 1300)).toBe(leaseLengthMs - 300);
+  grantor.recordRequest(requestOf(2, round));
+  expect(grantor.grant(requestOf(2, round), 1300)).toBe(leaseLengthMs - 300);
 });
 
 it('a lease ends one length after the latest quorum-confirmed round, despite renewals', () => {
   const { grantor } = leader([1, 2, 3, 4, 5]);
   const round = grantor.newRound(1000);
-  for (const id of [2, 3]) grantor.recordRequest(askOf(id, round));
+  for (const id of [2, 3]) grantor.recordRequest(requestOf(id, round));
   // From now on only one follower is left, which does not make a quorum.
   for (const nowMs of [1500, 2500, 2999]) {
-    grantor.recordRequest(askOf(2, grantor.newRound(nowMs)));
-    expect(nowMs + grantor.grant(askOf(2, 0), nowMs)).toBe(1000 + leaseLengthMs);
+    grantor.recordRequest(requestOf(2, grantor.newRound(nowMs)));
+    expect(nowMs + grantor.grant(requestOf(2, 0), nowMs)).toBe(1000 + leaseLengthMs);
   }
-  expect(grantor.grant(askOf(2, 0), 3000)).toBe(0);
+  expect(grantor.grant(requestOf(2, 0), 3000)).toBe(0);
 });
 
 it('a joint configuration needs confirmation from both halves', () => {
   const { grantor } = leader([1, 2, 3], [1, 4, 5]);
   const round = grantor.newRound(1000);
-  grantor.recordRequest(askOf(2, round));
-  expect(grantor.grant(askOf(2, round), 1000)).toBe(0);
-  grantor.recordRequest(askOf(5, round));
-  expect(grantor.grant(askOf(2, round), 1000)).toBe(leaseLengthMs);
+  grantor.recordRequest(requestOf(2, round));
+  expect(grantor.grant(requestOf(2, round), 1000)).toBe(0);
+  grantor.recordRequest(requestOf(5, round));
+  expect(grantor.grant(requestOf(2, round), 1000)).toBe(leaseLengthMs);
 });
 
 it('changes wait for every lease holder until its lease expires, even after removal', () => {
   const { grantor, acked } = leader([1]);
   expect(grantor.ackedByHolders(1000)).toBe(Number.POSITIVE_INFINITY);
-  grantor.grant(askOf(2, 0), 1000);
-  grantor.grant(askOf(9, 0), 1500);
+  grantor.grant(requestOf(2, 0), 1000);
+  grantor.grant(requestOf(9, 0), 1500);
   acked.set(2, 7);
   expect(grantor.ackedByHolders(2999)).toBe(0);
   expect(grantor.ackedByHolders(3000)).toBe(0);
@@ -64,7 +64,7 @@ it('changes wait for every lease holder until its lease expires, even after remo
 
 it('a returned lease is forgotten, unless a newer one was granted since', () => {
   const { grantor } = leader([1]);
-  grantor.grant(askOf(2, 0, 5), 1000);
+  grantor.grant(requestOf(2, 0, 5), 1000);
   grantor.returned(2, 4);
   expect(grantor.ackedByHolders(1000)).toBe(0);
   grantor.returned(2, 5);

@@ -6,8 +6,19 @@ import { renewIntervalMs, driftMarginMs } from './lease-times.ts';
 
 const term = 3;
 
-function grantOf(ask: number, more: Partial<LeaseGrant> = {}): LeaseGrant {
-  return { kind: 'grant', from: 1, to: 2, term, ask, round: 1, durationMs: 2000, lastIndex: 10, released: 10, ...more };
+function grantOf(requestId: number, more: Partial<LeaseGrant> = {}): LeaseGrant {
+  return {
+    kind: 'grant',
+    from: 1,
+    to: 2,
+    term,
+    ask: requestId,
+    round: 1,
+    durationMs: 2000,
+    lastIndex: 10,
+    released: 10,
+    ...more,
+  };
 }
 
 it('a lease runs from its request, minus the drift margin, once its index is settled', () => {

@@ -38,7 +38,7 @@ const view: FullLifecycle = {
 
 it('CL-I14: only an object that no entry can name any more is an orphan', () => {
   const standing = objectStatuses({ clusterId, shard: 7 }, view);
-  const standings: readonly [string, string][] = [
+  const statuses: readonly [string, string][] = [
     [name(4, 40, 1), 'referenced'],
     [name(5, 50, 1), 'referenced'],
     [name(4, 60, 1), 'referenced'],
@@ -52,7 +52,7 @@ it('CL-I14: only an object that no entry can name any more is an orphan', () => 
     [name(4, 59, 1).replace('chunk', 'other'), 'foreign'],
     [chunkName(clusterId, 8, { generation: 1, index: 1, term: 1 }, '0'.repeat(16)), 'foreign'],
   ];
-  expect(standings.map(([one]) => standing(one))).toEqual(standings.map(([, expected]) => expected));
+  expect(statuses.map(([one]) => standing(one))).toEqual(statuses.map(([, expected]) => expected));
 });
 
 const hourMs = 3_600_000;

@@ -40,8 +40,8 @@ function shard(chunks: readonly ChunkRecord[], generations: readonly GenerationR
 }
 
 /** Returns names of chunks that the ring assigns to `node`, or that it does not. */
-function names(node: string, isMine: boolean): string[] {
-  return Array.from({ length: 40 }, (_, i) => `c${i}`).filter((name) => place(ring, name, 2).includes(node) === isMine);
+function names(node: string, isOwn: boolean): string[] {
+  return Array.from({ length: 40 }, (_, i) => `c${i}`).filter((name) => place(ring, name, 2).includes(node) === isOwn);
 }
 
 it('downloads missing assigned chunks, fewest holders first, and reports its copies', () => {

@@ -69,7 +69,7 @@ const event: fc.Arbitrary<GenerationEvent> = fc.oneof(
   }),
 );
 
-interface Life {
+interface Lifecycle {
   state: GenerationState | 'retired';
   record: GenerationRecord | undefined;
 }
@@ -86,11 +86,11 @@ const facts: LifecycleFacts = {
   votersOutgoing: [],
 };
 
-function step(life: Life, next: GenerationEvent) {
-  if (life.state === 'retired') return undefined;
-  if (life.state === 'active') return stepActive(next, facts);
-  if (life.record === undefined) throw new Error('a sealed generation without a record');
-  return stepSealed(life.state, life.record, next, facts);
+function step(lifecycle: Lifecycle, next: GenerationEvent) {
+  if (lifecycle.state === 'retired') return undefined;
+  if (lifecycle.state === 'active') return stepActive(next, facts);
+  if (lifecycle.record === undefined) throw new Error('a sealed generation without a record');
+  return stepSealed(lifecycle.state, lifecycle.record, next, facts);
 }
 
 /**
@@ -101,13 +101,13 @@ const history = fc.array(fc.oneof({ weight: 3, arbitrary: fc.nat({ max: 8 }) }, 
   maxLength: 60,
 });
 
-function eventOf(life: Life, next: number | GenerationEvent): GenerationEvent {
+function eventOf(lifecycle: Lifecycle, next: number | GenerationEvent): GenerationEvent {
   if (typeof next === 'object') return next;
-  if (life.record === undefined) return { type: 'seal', generation: 1, format: chunkFormat };
-  const exported = life.record.object;
+  if (lifecycle.record === undefined) return { type: 'seal', generation: 1, format: chunkFormat };
+  const exported = lifecycle.record.object;
   if (exported === undefined) return { type: 'exported', generation: 1, object: firstObject, replaces: undefined };
   const common = { generation: 1, object: exported.name };
-  const helpful: readonly GenerationEvent[] = [
+  const advancing: readonly GenerationEvent[] = [
     ...[1, 2, 3].map((replica) => ({
       type: 'digest' as const,
       generation: 1,
@@ -125,7 +125,7 @@ function eventOf(life: Life, next: number | GenerationEvent): GenerationEvent {
     { type: 'retire', ...common, chunkSetVersion: 7 },
     { type: 'retire', ...common, chunkSetVersion: 7 },
   ];
-  const chosen = helpful[next];
+  const chosen = advancing[next];
   if (chosen === undefined) throw new Error('the arbitrary and the list differ');
   return chosen;
 }
@@ -135,13 +135,13 @@ describe('for any entries in any order', () => {
     let retirements = 0;
     fc.assert(
       fc.property(history, (events) => {
-        const life: Life = { state: 'active', record: undefined };
+        const lifecycle: Lifecycle = { state: 'active', record: undefined };
         for (const drawn of events) {
-          const outcome = step(life, eventOf(life, drawn));
+          const outcome = step(lifecycle, eventOf(lifecycle, drawn));
           if (outcome?.kind !== 'advanced') continue;
-          life.state = outcome.to;
-          life.record = decodeGenerationRecord(encodeGenerationRecord(outcome.record));
-          expect(life.record).toEqual(outcome.record);
+          lifecycle.state = outcome.to;
+          lifecycle.record = decodeGenerationRecord(encodeGenerationRecord(outcome.record));
+          expect(lifecycle.record).toEqual(outcome.record);
           if (outcome.to !== 'retired') continue;
           retirements++;
           const { votes, readback, object: exported, holders, placement } = outcome.record;
@@ -162,17 +162,17 @@ describe('for any entries in any order', () => {
   it('CL-I2, CL-I3: transitions are idempotent and report the object that they discard', () => {
     fc.assert(
       fc.property(history, (events) => {
-        const life: Life = { state: 'active', record: undefined };
+        const lifecycle: Lifecycle = { state: 'active', record: undefined };
         for (const drawn of events) {
-          const next = eventOf(life, drawn);
-          const before = life.record?.object?.name;
-          const outcome = step(life, next);
+          const next = eventOf(lifecycle, drawn);
+          const before = lifecycle.record?.object?.name;
+          const outcome = step(lifecycle, next);
           if (outcome?.kind !== 'advanced') continue;
-          life.state = outcome.to;
-          life.record = outcome.record;
+          lifecycle.state = outcome.to;
+          lifecycle.record = outcome.record;
           const after = outcome.record.object?.name;
           expect(outcome.discarded?.name).toBe(before !== undefined && before !== after ? before : undefined);
-          const again = step(life, next);
+          const again = step(lifecycle, next);
           expect(again?.kind ?? 'ignored').toBe('ignored');
         }
       }),

@@ -8,7 +8,7 @@ import { describeDifference, findScripts, runScript, runScriptFile } from './con
 const ownScripts = join(import.meta.dirname, 'testdata');
 const projectRoot = join(import.meta.dirname, '../../../..');
 /**
- * The test scripts of etcd-io/raft are not part of this repository; CONFORMANCE_DATA names the folder that has them.
+ * The test scripts of etcd-io/raft are not part of this repository; CONFORMANCE_DATA names the directory that contains them.
  */
 const etcdScripts = join(process.env['CONFORMANCE_DATA'] ?? join(projectRoot, '../shared/data'), 'etcd-raft');
 

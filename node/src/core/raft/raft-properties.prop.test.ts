@@ -79,7 +79,7 @@ describe('after any schedule', () => {
     const setting = fc.tuple(fc.nat(), fc.constantFrom<readonly number[]>([4, 5, 6], []), electionOptions);
     fc.assert(
       fc.property(schedules(steps), setting, (schedule, [seed, spares, config]) => {
-        const cluster = new Cluster({ seed, voters: [1, 2, 3], spares, config, carefulChanges: true });
+        const cluster = new Cluster({ seed, voters: [1, 2, 3], spares, config, safeChanges: true });
         runSchedule(cluster, schedule);
         const before = cluster.checker.committedIndex;
         const recovered = cluster.recover(300);

@@ -119,11 +119,11 @@ describe('§3.4 a candidate', () => {
 
 it('§3.4 a server grants at most one vote per term, to the first candidate', () => {
   const member = loneMember();
-  const ask = (from: number): boolean | undefined => {
+  const requestVote = (from: number): boolean | undefined => {
     member.node.step(messageFrom(from, 'MsgVote', { term: 1 }));
     return sent(member, 'MsgVoteResp')[0]?.reject;
   };
-  expect([ask(2), ask(3), ask(2)]).toEqual([false, true, false]);
+  expect([requestVote(2), requestVote(3), requestVote(2)]).toEqual([false, true, false]);
   expect(member.storage.initialState().hardState).toMatchObject({ term: 1, vote: 2 });
 });
 

@@ -16,7 +16,7 @@ function readyLeader(): Member {
 }
 
 /** Responds to the pending heartbeats on behalf of these followers. */
-function answerHeartbeats(member: Member, ...from: readonly number[]): void {
+function acknowledgeHeartbeats(member: Member, ...from: readonly number[]): void {
   for (const { to, context } of sent(member, 'MsgHeartbeat')) {
     if (from.includes(to)) member.node.step(messageFrom(to, 'MsgHeartbeatResp', { term: 1, context }));
   }
@@ -27,12 +27,12 @@ describe('§6.4 a read-only query', () => {
   it('uses the commit index at its arrival as read index', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('ctx'));
-    const beats = sent(member, 'MsgHeartbeat');
+    const heartbeats = sent(member, 'MsgHeartbeat');
     member.node.propose([bytes('later')]);
     member.drain();
     member.node.step(messageFrom(2, 'MsgAppResp', { term: 1, index: 2 }));
     expect(member.node.basicStatus().hardState.commit).toBe(2);
-    member.node.step(messageFrom(2, 'MsgHeartbeatResp', { term: 1, context: beats[0]?.context }));
+    member.node.step(messageFrom(2, 'MsgHeartbeatResp', { term: 1, context: heartbeats[0]?.context }));
     member.drain();
     expect(member.readStates).toEqual([{ index: 1, requestContext: bytes('ctx') }]);
   });
@@ -53,17 +53,17 @@ describe('§6.4 a read-only query', () => {
     for (const text of ['a', 'b', 'c']) member.node.readIndex(bytes(text));
     member.drain();
     member.node.tick();
-    answerHeartbeats(member, 3);
+    acknowledgeHeartbeats(member, 3);
     expect(member.readStates.map(({ requestContext }) => requestContext)).toEqual(['a', 'b', 'c'].map(bytes));
   });
 
   it('is confirmed by a round that does not cover later queries', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('a'));
-    const [beat] = sent(member, 'MsgHeartbeat');
+    const [heartbeat] = sent(member, 'MsgHeartbeat');
     member.node.readIndex(bytes('b'));
     member.drain();
-    member.node.step(messageFrom(2, 'MsgHeartbeatResp', { term: 1, context: beat?.context }));
+    member.node.step(messageFrom(2, 'MsgHeartbeatResp', { term: 1, context: heartbeat?.context }));
     member.drain();
     expect(member.readStates.map(({ requestContext }) => requestContext)).toEqual([bytes('a')]);
   });
@@ -71,10 +71,10 @@ describe('§6.4 a read-only query', () => {
   it('is dropped when the leader steps down before it is confirmed', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('ctx'));
-    const [beat] = sent(member, 'MsgHeartbeat');
+    const [heartbeat] = sent(member, 'MsgHeartbeat');
     member.node.step(messageFrom(3, 'MsgVote', { term: 2, index: 1, logTerm: 1 }));
     winElection(member, 3);
-    member.node.step(messageFrom(2, 'MsgHeartbeatResp', { term: 3, context: beat?.context }));
+    member.node.step(messageFrom(2, 'MsgHeartbeatResp', { term: 3, context: heartbeat?.context }));
     member.drain();
     expect(member.readStates).toEqual([]);
   });
@@ -83,7 +83,7 @@ describe('§6.4 a read-only query', () => {
     const member = readyLeader();
     const { lastIndex } = member.node.basicStatus();
     member.node.readIndex(bytes('ctx'));
-    answerHeartbeats(member, 2);
+    acknowledgeHeartbeats(member, 2);
     expect(member.readStates).toHaveLength(1);
     expect(member.node.basicStatus().lastIndex).toBe(lastIndex);
   });
@@ -197,7 +197,7 @@ describe('§6.4 a read that a follower vouches for', () => {
     member.drain();
     expect(member.readStates).toEqual([]);
     member.node.tick();
-    answerHeartbeats(member, 3);
+    acknowledgeHeartbeats(member, 3);
     expect(member.readStates).toEqual([{ index: 1, requestContext: bytes('own') }]);
   });
 

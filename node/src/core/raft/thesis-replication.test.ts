@@ -77,7 +77,7 @@ describe('§3.5 a leader', () => {
     leader.node.propose([bytes('x')]);
     network.settle();
     expect(leader.appliedTexts()).toEqual(['x']);
-    for (let beat = 0; beat < 3; beat++) {
+    for (let heartbeat = 0; heartbeat < 3; heartbeat++) {
       leader.node.tick();
       network.settle();
     }

@@ -48,12 +48,12 @@ it('§3.4 random timeouts end split votes within a few rounds', () => {
 
 it('§3.4 a leader sends heartbeats to all others every heartbeat interval', () => {
   const member = winElection(loneMember({ config: { heartbeatTicks: 3 } }), 2);
-  const beats: number[] = [];
+  const heartbeats: number[] = [];
   for (let tick = 1; tick <= 9; tick++) {
     member.node.tick();
-    beats.push(sent(member, 'MsgHeartbeat').length);
+    heartbeats.push(sent(member, 'MsgHeartbeat').length);
   }
-  expect(beats).toEqual([0, 0, 2, 0, 0, 2, 0, 0, 2]);
+  expect(heartbeats).toEqual([0, 0, 2, 0, 0, 2, 0, 0, 2]);
 });
 
 it('§3.9 a leader whose heartbeats arrive keeps its leadership and term', () => {
@@ -87,13 +87,13 @@ it('§3.4 granting a vote resets the election timer', () => {
 });
 
 it('§6.2 a leader steps down after an election timeout without responses from a quorum', () => {
-  const hearing = winElection(loneMember({ voters: [1, 2, 3, 4, 5], config: { checkQuorum: true } }), 2, 3);
-  const deaf = winElection(loneMember({ voters: [1, 2, 3, 4, 5], config: { checkQuorum: true } }), 2, 3);
+  const connected = winElection(loneMember({ voters: [1, 2, 3, 4, 5], config: { checkQuorum: true } }), 2, 3);
+  const isolated = winElection(loneMember({ voters: [1, 2, 3, 4, 5], config: { checkQuorum: true } }), 2, 3);
   for (let tick = 0; tick < 3 * electionTicks; tick++) {
-    for (const member of [hearing, deaf]) member.node.tick();
-    for (const from of [4, 5]) hearing.node.step(messageFrom(from, 'MsgHeartbeatResp', { term: 1 }));
-    deaf.node.step(messageFrom(4, 'MsgHeartbeatResp', { term: 1 }));
+    for (const member of [connected, isolated]) member.node.tick();
+    for (const from of [4, 5]) connected.node.step(messageFrom(from, 'MsgHeartbeatResp', { term: 1 }));
+    isolated.node.step(messageFrom(4, 'MsgHeartbeatResp', { term: 1 }));
   }
-  expect(hearing.node.basicStatus().role).toBe('leader');
-  expect(deaf.node.basicStatus().role).not.toBe('leader');
+  expect(connected.node.basicStatus().role).toBe('leader');
+  expect(isolated.node.basicStatus().role).not.toBe('leader');
 });

@@ -213,30 +213,33 @@ describe('released bytes', () => {
   it('are stable for rows, as checked by the state hash after a history of commands', () => {
     const shard = new TestShard();
     shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
-    const asked = (fill: number) => ({ key: new Uint8Array(16).fill(fill), fingerprint: new Uint8Array(8).fill(fill) });
+    const dedupOf = (fill: number) => ({
+      key: new Uint8Array(16).fill(fill),
+      fingerprint: new Uint8Array(8).fill(fill),
+    });
     shard.applyAll(
-      createLink('ab', { dedup: asked(1), url: 'u' }),
-      createLink('cd', { dedup: asked(2), url: 'u', expiresAtMs: 1500 }),
-      createLink('zz00zz00', { dedup: asked(3), generated: true, url: 'u' }),
-      createLinks(['aaaa1111', undefined], { dedup: asked(4), rows: newLinkRows([{ expiresAtMs: 9000 }, {}]) }),
-      kvPut('k', '1', { dedup: asked(5) }),
-      kvPut('l', '2', { dedup: asked(6) }),
+      createLink('ab', { dedup: dedupOf(1), url: 'u' }),
+      createLink('cd', { dedup: dedupOf(2), url: 'u', expiresAtMs: 1500 }),
+      createLink('zz00zz00', { dedup: dedupOf(3), generated: true, url: 'u' }),
+      createLinks(['aaaa1111', undefined], { dedup: dedupOf(4), rows: newLinkRows([{ expiresAtMs: 9000 }, {}]) }),
+      kvPut('k', '1', { dedup: dedupOf(5) }),
+      kvPut('l', '2', { dedup: dedupOf(6) }),
     );
     shard.apply({ type: 'seal', generation: 1, format });
     shard.applyAll(
-      updateLink('ab', { dedup: asked(7), url: 'v', expiresAtMs: 8000, disabled: true }),
-      deleteLink('zz00zz00', { dedup: asked(8) }),
-      kvDelete('l', { dedup: asked(9) }),
-      { ...kvBatch(operation('k', '3'), operation('m', undefined), operation('n', '')), dedup: asked(10) },
-      kvPut('k', '1', { dedup: asked(5) }),
+      updateLink('ab', { dedup: dedupOf(7), url: 'v', expiresAtMs: 8000, disabled: true }),
+      deleteLink('zz00zz00', { dedup: dedupOf(8) }),
+      kvDelete('l', { dedup: dedupOf(9) }),
+      { ...kvBatch(operation('k', '3'), operation('m', undefined), operation('n', '')), dedup: dedupOf(10) },
+      kvPut('k', '1', { dedup: dedupOf(5) }),
     );
     shard.timeMs = 2000;
     shard.applyAll(...shard.findExpired(2000), { type: 'stateHashCheck', index: 64, hash: '0123456789abcdef' });
     retireOldest(shard);
     shard.timeMs = 20_000;
     shard.applyAll(
-      createLink('ef', { dedup: asked(11), url: 'u', cold: { version: 1, prior: undefined } }),
-      kvDelete('k', { dedup: asked(12), cold: { version: 1, prior: undefined } }),
+      createLink('ef', { dedup: dedupOf(11), url: 'u', cold: { version: 1, prior: undefined } }),
+      kvDelete('k', { dedup: dedupOf(12), cold: { version: 1, prior: undefined } }),
     );
     expect(toHex(encodeShardState(shard.state))).toBe(
       '020d010da09c0101020007a702e80701010902a09c01e80728011874c60f323b0301020300000000',

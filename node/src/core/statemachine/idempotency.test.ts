@@ -36,9 +36,9 @@ describe('a retry within the window', () => {
   it('returns the code that was drawn first', () => {
     const shard = new TestShard();
     const first = createLink('drawn1aa', { generated: true, dedup: dedup('one') });
-    const answer = shard.apply(first);
+    const response = shard.apply(first);
     const again = { ...first, code: 'drawn2bb', dedup: dedup('one') };
-    expect(shard.apply(again)).toEqual(answer);
+    expect(shard.apply(again)).toEqual(response);
     expect(shard.read({ type: 'link', code: 'drawn2bb' })).toEqual({ kind: 'notFound' });
   });
 

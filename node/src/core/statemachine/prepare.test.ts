@@ -127,9 +127,9 @@ describe('preparing a proposal', () => {
   });
 
   it('draws a code for each row of a batch create that lacks one', () => {
-    const asked = createLinks([undefined, undefined, undefined], { codeLength: 4, codes: undefined });
+    const command = createLinks([undefined, undefined, undefined], { codeLength: 4, codes: undefined });
     const some = createLinks(['zzzz', undefined], { codeLength: 4 });
-    const codes = codesOf(prepare([asked, createLinks([undefined, undefined], { codeLength: 10 }), some]));
+    const codes = codesOf(prepare([command, createLinks([undefined, undefined], { codeLength: 10 }), some]));
     expect(codes.map((code) => code.length)).toEqual([4, 4, 4, 10, 10, 4, 4]);
     expect(codes[5]).toBe('zzzz');
     expect(new Set(codes).size).toBe(7);
@@ -145,11 +145,11 @@ describe('preparing a proposal', () => {
     const shardRange = { start: utf8('abc0'), end: utf8('abc4') };
     shard.applyAll(createLink('abc0'), createLink('abc1'));
     const key = pointKey('abc1');
-    const asked = createLinks([undefined, undefined, undefined], {
+    const command = createLinks([undefined, undefined, undefined], {
       codeLength: 4,
       dedup: { key, fingerprint: new Uint8Array(8) },
     });
-    const codes = codesOf(prepare([createLink('abc1x'), asked], shard, shardRange));
+    const codes = codesOf(prepare([createLink('abc1x'), command], shard, shardRange));
     expect(codes.toSorted()).toEqual(['abc1x', 'abc2', 'abc3', 'none']);
   });
 

@@ -27,12 +27,12 @@ const action = fc.oneof(
   { weight: 1, arbitrary: fc.record({ plain: fc.constantFrom('delete' as const, 'use' as const) }) },
   { weight: 2, arbitrary: fc.record({ limits }) },
 );
-const seldom = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined, freq: 1 });
+const rarely = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined, freq: 1 });
 const step = fc.record({
   elapsedMs: fc.constantFrom(0, 10, 400, 1500),
   seals: fc.boolean(),
   retires: fc.boolean(),
-  merge: seldom(mergeChoice),
+  merge: rarely(mergeChoice),
   name: fc.constantFrom(...names),
   action,
 });
@@ -108,7 +108,7 @@ async function mergeAll(shard: TestShard): Promise<void> {
 }
 
 it('merges keep every visible message and eventually drop all others', { tags: ['slow'] }, async () => {
-  let gone = 0;
+  let deleted = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
       const [shard, plain] = [newShard(), newShard()];
@@ -136,11 +136,11 @@ it('merges keep every visible message and eventually drop all others', { tags: [
       const rows = chunksOf(shard).flatMap(({ object }) => shard.cold.rowsOf(object.name));
       const bytes = rows.map(({ value }) => latin1(value)).join('\n');
       expect(texts.filter((text) => bytes.includes(text))).toEqual(texts.filter((text) => kept.includes(text)));
-      gone += texts.length - kept.length;
+      deleted += texts.length - kept.length;
     }),
     { numRuns: 120 },
   );
-  expect(gone).toBeGreaterThan(500);
+  expect(deleted).toBeGreaterThan(500);
 });
 
 it('a merge ignores a stale head whose stream was later used or had its limit raised', async () => {

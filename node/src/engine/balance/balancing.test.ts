@@ -130,8 +130,8 @@ describe('automatic splits and merges', () => {
     const balanced = await Balanced.start(1, { mergeAfterMs: 5000 });
     await balanced.load(80, 15, () => create(balanced.code(), url));
     expect(balanced.map.shards).toHaveLength(2);
-    const order = { type: 'hold', nodeId: engineAt(balanced.cluster, 0).nodeId, durationMs: 15_000 } as const;
-    expect(await balanced.admin({ type: 'order', operatorEpoch: 0, order })).toEqual({ type: 'accepted' });
+    const command = { type: 'hold', nodeId: engineAt(balanced.cluster, 0).nodeId, durationMs: 15_000 } as const;
+    expect(await balanced.admin({ type: 'order', operatorEpoch: 0, order: command })).toEqual({ type: 'accepted' });
     await balanced.cluster.run(150);
     expect(balanced.map.shards).toHaveLength(2);
     await balanced.cluster.until('a merge', () => balanced.map.shards.length === 1);

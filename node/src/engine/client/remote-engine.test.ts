@@ -7,7 +7,7 @@ import { RemoteEngine } from './remote-engine.ts';
 /** Creates a RemoteEngine whose responses and timers are driven by the test. */
 function setUp() {
   const posted: ToEngine[] = [];
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   const due: (() => void)[] = [];
   let receive: ((batch: readonly FromEngine[]) => void) | undefined;
   const timers: Timers = {
@@ -24,10 +24,10 @@ function setUp() {
   return {
     engine,
     posted,
-    answers,
+    responses,
     due,
-    barrier: () => engine.barrier(1, 500, ({ kind }) => void answers.push(kind)),
-    answer: (id: number) => receive?.([{ type: 'barrier', id, outcome: { kind: 'elsewhere' } }]),
+    barrier: () => engine.barrier(1, 500, ({ kind }) => void responses.push(kind)),
+    respond: (id: number) => receive?.([{ type: 'barrier', id, outcome: { kind: 'elsewhere' } }]),
     endTimers: (count: number) => {
       for (let i = 0; i < count; i++) due.shift()?.();
     },
@@ -35,36 +35,36 @@ function setUp() {
 }
 
 test('requests without a response time out on one shared timer', () => {
-  const { engine, answers, due, barrier, endTimers } = setUp();
+  const { engine, responses, due, barrier, endTimers } = setUp();
   barrier();
-  engine.released(1, 500, (isReleased) => void answers.push(isReleased));
+  engine.released(1, 500, (isReleased) => void responses.push(isReleased));
   engine.submit(
     { kind: 'read', shard: 1, payload: new Uint8Array(), timeoutMs: 500 },
-    (status) => void answers.push(status),
+    (status) => void responses.push(status),
   );
   expect(due).toHaveLength(1);
   endTimers(100);
-  expect([answers, due]).toEqual([['failed', false, 'timeout'], []]);
+  expect([responses, due]).toEqual([['failed', false, 'timeout'], []]);
 });
 
 test('a stall of any length fires one timer and fails no request', () => {
-  const { answers, due, barrier, answer, endTimers } = setUp();
+  const { responses, due, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(1);
-  answer(1);
+  respond(1);
   endTimers(1);
-  expect([answers, due]).toEqual([['elsewhere'], []]);
+  expect([responses, due]).toEqual([['elsewhere'], []]);
 });
 
 test('a hung engine gets one request at a time until it responds', () => {
-  const { posted, answers, barrier, answer, endTimers } = setUp();
+  const { posted, responses, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(100);
   barrier();
   barrier();
-  expect([answers, posted.length]).toEqual([['failed', 'failed'], 2]);
-  answer(1);
+  expect([responses, posted.length]).toEqual([['failed', 'failed'], 2]);
+  respond(1);
   barrier();
-  answer(4);
-  expect([answers, posted.length]).toEqual([['failed', 'failed', 'elsewhere'], 3]);
+  respond(4);
+  expect([responses, posted.length]).toEqual([['failed', 'failed', 'elsewhere'], 3]);
 });

@@ -37,13 +37,13 @@ describe('before a node is removed', () => {
   it('its shards are uploaded before their replicas move to other nodes', async () => {
     const chunks = await loaded();
     const before = replicas(chunks).map(({ nodeId }) => nodeId);
-    const gone = remove(chunks);
+    const removal = remove(chunks);
     await chunks.until(
       'the end of the removal',
       () => {
         const now = replicas(chunks).map(({ nodeId }) => nodeId);
         if (retired(chunks) === 0) expect(now).toEqual(before);
-        return !now.includes(gone);
+        return !now.includes(removal);
       },
       1000,
     );
@@ -54,13 +54,13 @@ describe('before a node is removed', () => {
 
   it('a shard is sealed once, however much is written after that', async () => {
     const chunks = await loaded();
-    const gone = remove(chunks);
+    const removal = remove(chunks);
     let written = 0;
     await chunks.until(
       'the end of the removal',
       () => {
         void write(chunks.cluster, engineAt(chunks.cluster, 0), create(`later${written++}`, 'https://example.com/'));
-        return replicas(chunks).every(({ nodeId }) => nodeId !== gone);
+        return replicas(chunks).every(({ nodeId }) => nodeId !== removal);
       },
       1000,
     );
@@ -73,13 +73,13 @@ describe('before a node is removed', () => {
     const chunks = await loaded({ faults, config: { drainUploadMs: 20_000 } });
     const before = replicas(chunks).map(({ nodeId }) => nodeId);
     const startMs = chunks.cluster.nowMs;
-    const gone = remove(chunks);
+    const removal = remove(chunks);
     await chunks.until(
       'the end of the removal',
       () => {
         const now = replicas(chunks).map(({ nodeId }) => nodeId);
         if (chunks.cluster.nowMs - startMs < 20_000) expect(now).toEqual(before);
-        return !now.includes(gone);
+        return !now.includes(removal);
       },
       2000,
     );
@@ -90,11 +90,15 @@ describe('before a node is removed', () => {
     const faults = { next: () => ({ delayMs: 0, fault: 'torn' as const }) };
     const ring = { suspectAfterMs: 1000, downAfterMs: 2000, outAfterMs: 600_000, brakePercent: 34 };
     const chunks = await loaded({ faults, config: { drainUploadMs: 10_000_000, ring } });
-    const gone = remove(chunks);
-    const place = chunks.nodes.findIndex(({ engine }) => engine.nodeId === gone);
+    const removal = remove(chunks);
+    const place = chunks.nodes.findIndex(({ engine }) => engine.nodeId === removal);
     await chunks.cluster.stop(place);
     const node = chunks.nodes[place];
-    if (node !== undefined) node.isAway = true;
-    await chunks.until('the end of the removal', () => replicas(chunks).every(({ nodeId }) => nodeId !== gone), 2000);
+    if (node !== undefined) node.isUnavailable = true;
+    await chunks.until(
+      'the end of the removal',
+      () => replicas(chunks).every(({ nodeId }) => nodeId !== removal),
+      2000,
+    );
   });
 });

@@ -9,7 +9,7 @@ const reason = 'formation is refused: the bucket holds cluster X';
 describe("when the bucket holds another cluster's manifests", () => {
   it('no cluster forms, and every node reports why', async () => {
     const cluster = new TestCluster(3);
-    cluster.refusal = reason;
+    cluster.rejection = reason;
     await cluster.run(100);
     for (const engine of cluster.engines) {
       expect(engine.volume.clusterId).toBeUndefined();
@@ -19,7 +19,7 @@ describe("when the bucket holds another cluster's manifests", () => {
 
   it('nodes report that they are waiting for an unresponsive object store', async () => {
     const cluster = new TestCluster(3);
-    cluster.refusal = new Promise(() => {});
+    cluster.rejection = new Promise(() => {});
     await cluster.run(100);
     for (const engine of cluster.engines)
       expect(engine.health().waitingFor).toMatch('confirmation that the object store');
@@ -27,15 +27,15 @@ describe("when the bucket holds another cluster's manifests", () => {
 
   it('a cluster forms once the bucket is free', async () => {
     const cluster = new TestCluster(3);
-    cluster.refusal = reason;
+    cluster.rejection = reason;
     await cluster.run(30);
-    cluster.refusal = undefined;
+    cluster.rejection = undefined;
     await cluster.until('formation', () => cluster.engines.every((engine) => engine.health().ready));
   });
 
   it('a member that lost its disk still joins its cluster', async () => {
     const cluster = await formedCluster(3);
-    cluster.refusal = reason;
+    cluster.rejection = reason;
     await cluster.stop(2);
     cluster.platters[2] = new FakePlatter();
     cluster.start(2);

@@ -20,7 +20,7 @@ class Bench {
   diskMs: number | undefined = 0;
   diskFreeBytes: number | undefined;
   shortage: Shortage | undefined;
-  standstills = 0;
+  stalls = 0;
   own = 0;
   readonly sent = new Map<string, NodeHeartbeat[]>();
   readonly connected = new Set(['b', 'c', 'd']);
@@ -62,7 +62,7 @@ class Bench {
       diskFreeBytes: () => this.diskFreeBytes,
       map: () => (map === undefined ? undefined : { ...map, meta }),
       onOwn: () => this.own++,
-      onStall: () => this.standstills++,
+      onStall: () => this.stalls++,
       diskSpace: Object.defineProperty({ own: undefined }, 'own', { get: () => this.shortage }),
     });
   }
@@ -113,7 +113,7 @@ describe('heartbeats', () => {
       bench = new Bench(['a', 'b', 'c'], suspectMs);
       bench.run(100 * tickMs);
       expect(bench.count('b'), `${suspectMs} ms`).toBeGreaterThan(60);
-      expect(bench.standstills).toBe(0);
+      expect(bench.stalls).toBe(0);
     }
   });
 
@@ -129,7 +129,7 @@ describe('heartbeats', () => {
       chunkBytes: 1234,
       diskFreeBytes: 5,
       chunkProblem: 'the disk is full',
-      objectStoreProblem: 'the store is away',
+      objectStoreProblem: 'the store is unavailable',
     };
     bench.heartbeats.setStorageStatus(facts);
     bench.run(suspectAfterMs);
@@ -200,9 +200,9 @@ describe('heartbeats', () => {
     const before = bench.count('b');
     bench.run(tickMs);
     expect(bench.count('b')).toBe(before);
-    expect(bench.standstills).toBe(1);
+    expect(bench.stalls).toBe(1);
     bench.run(suspectAfterMs);
     expect(bench.count('b')).toBeGreaterThan(before);
-    expect(bench.standstills).toBe(1);
+    expect(bench.stalls).toBe(1);
   });
 });

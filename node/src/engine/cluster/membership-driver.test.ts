@@ -17,7 +17,7 @@ class Driven {
   /** The term in which the node leads the meta group. */
   term: number | undefined = 1;
   hasUnapplied = false;
-  onObserve: (order: GroupCommand) => void = () => {};
+  onObserve: (command: GroupCommand) => void = () => {};
   onSend: () => void = () => {};
   readonly driver: MembershipDriver;
   readonly #groups: FakeGroups;
@@ -28,7 +28,7 @@ class Driven {
       map: () => groups.map,
       leadership: () => (this.term === undefined ? undefined : { term: this.term, liveness: groups.liveness() }),
       hasUnapplied: () => this.hasUnapplied,
-      router: { call: async (request) => this.#answer(request) },
+      router: { call: async (request) => this.#respond(request) },
       diskSpace: { wasFull: () => false },
       clock: { nowMs: () => 0, monotonicMs: () => 0 },
       isAnyHeld: () => false,
@@ -39,7 +39,7 @@ class Driven {
     });
   }
 
-  #answer({ kind, shard, payload }: InternalRequest): Uint8Array | undefined {
+  #respond({ kind, shard, payload }: InternalRequest): Uint8Array | undefined {
     const content = decodeJson(payload);
     if (kind === 'control' && (content as GroupCommand).type === 'observe') {
       this.onObserve(content as GroupCommand);
@@ -77,7 +77,7 @@ it('sends each change with the configuration that its group has reported (P-I11)
 });
 
 it.each([
-  ['goes on while it leads', 1, 3],
+  ['continues while it leads', 1, 3],
   ['ends its round when it no longer leads (P-I12)', undefined, 1],
   ['ends its round when it leads in a later term (P-I12)', 3, 1],
 ])('%s', async (_name, term, count) => {
@@ -115,8 +115,8 @@ it('removes no voter based on a report from a deposed leader (P-I13)', async () 
   expect(sent).toEqual([]);
 });
 
-function asksQuorum(order: GroupCommand): boolean {
-  return order.type === 'observe' && order.needsQuorum === true;
+function needsQuorum(command: GroupCommand): boolean {
+  return command.type === 'observe' && command.needsQuorum === true;
 }
 
 it.each(['its successor', 'nobody'])(
@@ -127,8 +127,8 @@ it.each(['its successor', 'nobody'])(
     groups.settle();
     const confirmed = who === 'nobody' ? [] : groups.observe();
     const driven = new Driven(groups);
-    driven.onObserve = (order) =>
-      void vi.spyOn(groups, 'observe').mockReturnValue(asksQuorum(order) ? confirmed : early);
+    driven.onObserve = (command) =>
+      void vi.spyOn(groups, 'observe').mockReturnValue(needsQuorum(command) ? confirmed : early);
     await driven.driver.attempt();
     expect(driven.sent).toEqual([]);
   },
@@ -136,7 +136,7 @@ it.each(['its successor', 'nobody'])(
 
 it('removes no replica when its term ends while it waits for a quorum (P-I12)', async () => {
   const driven = new Driven(givingUp());
-  driven.onObserve = (order) => void (driven.term = asksQuorum(order) ? 3 : driven.term);
+  driven.onObserve = (command) => void (driven.term = needsQuorum(command) ? 3 : driven.term);
   await driven.driver.attempt();
   expect(driven.sent).toEqual([]);
 });
@@ -145,10 +145,10 @@ it('requests no quorum confirmation while there is nothing to remove', async () 
   const groups = growing();
   groups.settle();
   const driven = new Driven(groups);
-  const orders: GroupCommand[] = [];
-  driven.onObserve = (order) => void orders.push(order);
+  const commands: GroupCommand[] = [];
+  driven.onObserve = (command) => void commands.push(command);
   await driven.driver.attempt();
-  expect(orders).toEqual(groups.shards().map(() => ({ type: 'observe' })));
+  expect(commands).toEqual(groups.shards().map(() => ({ type: 'observe' })));
 });
 
 it.each([

@@ -27,7 +27,7 @@ function configured(peer: string, places: readonly string[]): Partial<EngineConf
 }
 
 /** Expects a working cluster in which every node's map has the current addresses. */
-async function expectWhole(cluster: TestCluster, places: readonly string[]): Promise<void> {
+async function expectConverged(cluster: TestCluster, places: readonly string[]): Promise<void> {
   await cluster.until('all nodes to be writable', () => cluster.engines.every((engine) => engine.health().ready));
   const listed = (i: number) => {
     const nodes = engineAt(cluster, i).volume.map?.nodes ?? [];
@@ -45,7 +45,7 @@ describe('nodes whose addresses have changed', () => {
     const cluster = await clusterWithLink(3);
     for (const i of [0, 1, 2]) await cluster.stop(i);
     for (const [i, peer] of moved.entries()) cluster.start(i, configured(peer, moved));
-    await expectWhole(cluster, moved);
+    await expectConverged(cluster, moved);
   });
 
   it('find each other by cluster.join, even if it names one node only', async () => {
@@ -54,7 +54,7 @@ describe('nodes whose addresses have changed', () => {
     for (const i of places.keys()) await cluster.stop(i);
     for (const [i, peer] of places.entries())
       cluster.start(i, { addresses: addressesOf(peer), initialNodes: [], joinAddresses: ['n0:2'] });
-    await expectWhole(cluster, places);
+    await expectConverged(cluster, places);
   });
 
   it.each([0, 1, 2])('find a node that has not moved and still has its old configuration (n%i)', async (staying) => {
@@ -63,7 +63,7 @@ describe('nodes whose addresses have changed', () => {
     const movers = [0, 1, 2].filter((i) => i !== staying);
     for (const i of movers) await cluster.stop(i);
     for (const i of movers) cluster.start(i, configured(places[i] ?? '', places));
-    await expectWhole(cluster, places);
+    await expectConverged(cluster, places);
   });
 
   it.each([0, 1, 2])('notify other nodes that keep running with their old configuration (n%i)', async (mover) => {
@@ -71,7 +71,7 @@ describe('nodes whose addresses have changed', () => {
     const places = moved.map((peer, i) => (i === mover ? peer : `n${i}:1`));
     await cluster.stop(mover);
     cluster.start(mover, configured(places[mover] ?? '', places));
-    await expectWhole(cluster, places);
+    await expectConverged(cluster, places);
   });
 
   it('are identified by ID after swapping addresses', async () => {
@@ -79,14 +79,14 @@ describe('nodes whose addresses have changed', () => {
     const places = ['n1:1', 'n2:1', 'n0:1'];
     for (const i of [0, 1, 2]) await cluster.stop(i);
     for (const [i, peer] of places.entries()) cluster.start(i, configured(peer, places));
-    await expectWhole(cluster, places);
+    await expectConverged(cluster, places);
   });
 
   it('skip an address that belongs to a node of another cluster', async () => {
     const cluster = await clusterWithLink(3);
     const { current } = engineAt(cluster, 1).self;
     for (const i of [0, 1, 2]) await cluster.stop(i);
-    const stranger: FormationResponse = {
+    const foreign: FormationResponse = {
       kind: 'member',
       node: { ...current, addresses: addressesOf('stranger:1') },
       clusterId: 'another cluster',
@@ -95,12 +95,12 @@ describe('nodes whose addresses have changed', () => {
       onFrame: () => expect.unreachable('a frame for another cluster'),
       onDisconnect: () => {},
       onSnapshot: () => expect.unreachable('a snapshot for another cluster'),
-      onCall: async () => encodeJson(stranger),
+      onCall: async () => encodeJson(foreign),
     });
     const joinAddresses = ['stranger:1', ...moved];
     for (const [i, peer] of moved.entries())
       cluster.start(i, { addresses: addressesOf(peer), initialNodes: [], joinAddresses });
-    await expectWhole(cluster, moved);
+    await expectConverged(cluster, moved);
   });
 
   it('keep the address in the map when a request claims an older one', async () => {
@@ -108,12 +108,12 @@ describe('nodes whose addresses have changed', () => {
     await cluster.stop(1);
     const places = ['n0:1', 'n1:2', 'n2:1'];
     cluster.start(1, configured('n1:2', places));
-    await expectWhole(cluster, places);
+    await expectConverged(cluster, places);
     const [first, second] = [engineAt(cluster, 0), engineAt(cluster, 1)];
     const member = { clusterId: second.volume.clusterId, nodeId: second.nodeId, address: 'n1:1' };
-    const answer = await first.onCall(encodeJson({ kind: 'hello', name: 'n1', member }));
-    expect(decodeJson(answer)).toMatchObject({ kind: 'member' });
+    const response = await first.onCall(encodeJson({ kind: 'hello', name: 'n1', member }));
+    expect(decodeJson(response)).toMatchObject({ kind: 'member' });
     await cluster.run(50);
-    await expectWhole(cluster, places);
+    await expectConverged(cluster, places);
   });
 });

@@ -7,10 +7,10 @@ it('assesses the nodes at most once per tick, however many send heartbeats', asy
   const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
   const cluster = await formedCluster(5, { ring });
   await cluster.run(30);
-  const judge = vi.spyOn(FailureDetector.prototype, 'assess');
+  const assess = vi.spyOn(FailureDetector.prototype, 'assess');
   await cluster.run(50);
-  const judgements = judge.mock.calls.length;
-  judge.mockRestore();
-  expect(judgements).toBeGreaterThan(0);
-  expect(judgements).toBeLessThanOrEqual(50);
+  const assessments = assess.mock.calls.length;
+  assess.mockRestore();
+  expect(assessments).toBeGreaterThan(0);
+  expect(assessments).toBeLessThanOrEqual(50);
 });

@@ -138,7 +138,7 @@ describe('nodes with an object store', () => {
   it('retire generations despite timeouts, conflicts, torn writes and lost responses', async () => {
     const faults = new SeededFaults(new SimRandom(7), {
       probability: 1 / 3,
-      faults: ['timeoutAfter', 'lostAnswer', 'torn', 'throttled', 'conflict', 'existsAfterOwn'],
+      faults: ['timeoutAfter', 'lostResponse', 'torn', 'throttled', 'conflict', 'existsAfterOwn'],
       maxDelayMs: 0,
     });
     const chunks = await ChunkCluster.start({ nodes: 3, faults });
@@ -149,14 +149,14 @@ describe('nodes with an object store', () => {
   });
 
   it('keep every row while the store is unavailable, and resume when it returns', async () => {
-    let isAway = true;
-    const faults = { next: () => ({ delayMs: 0, fault: isAway ? ('torn' as const) : undefined }) };
+    let isUnavailable = true;
+    const faults = { next: () => ({ delayMs: 0, fault: isUnavailable ? ('torn' as const) : undefined }) };
     const chunks = await ChunkCluster.start({ nodes: 3, faults });
     await load(chunks, 0, 30);
     for (let round = 0; round < 20; round++) await chunks.round();
     expect(viewOf(chunks.nodes[0])?.generations.length).toBe(2);
     await readAll(chunks, 30);
-    isAway = false;
+    isUnavailable = false;
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
     await readAll(chunks, 30);
   });
@@ -184,11 +184,11 @@ describe('nodes with an object store', () => {
   it('do not retire a generation until a quorum agrees on its digest', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3 });
     const leader = chunks.nodes.find(({ engine }) => engine.host.replicasByShard.get(1)?.isLeader === true);
-    for (const node of chunks.nodes) node.isAway = node !== leader;
+    for (const node of chunks.nodes) node.isUnavailable = node !== leader;
     await load(chunks, 0, 30);
     for (let round = 0; round < 20; round++) await chunks.round();
     expect(viewOf(leader)?.generations.map(({ state }) => state)).toEqual(['active', 'placed']);
-    for (const node of chunks.nodes) node.isAway = false;
+    for (const node of chunks.nodes) node.isUnavailable = false;
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
   });
 

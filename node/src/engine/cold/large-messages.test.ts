@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { create, engineAt, write } from '../testing/engine-client.ts';
-import { digestOf, during, film, servingThread } from '../testing/large-messages.ts';
+import { digestOf, during, video, servingThread } from '../testing/large-messages.ts';
 import { ChunkCluster } from './testing/chunk-cluster.ts';
 
 const mib = 2 ** 20;
@@ -43,7 +43,7 @@ it('a large message is read from chunks, and removed from them when it is delete
 
   const threads = cluster.engines.map((_, i) => servingThread(engineAt(cluster, i), chunks.nodes[i]?.cold));
   const { streams, large } = defined(threads[1], 'serving thread');
-  const message = { headers: [], pieces: film(5 * mib) };
+  const message = { headers: [], pieces: video(5 * mib) };
   const appended = large.append('films', { create: settings }, message, options);
   expect(await during(chunks, appended)).toMatchObject({ verdict: 'done' });
   await fill();
@@ -51,7 +51,7 @@ it('a large message is read from chunks, and removed from them when it is delete
   const page = await during(chunks, streams.read('films', 0, query));
   const found = defined(page?.messages[0], 'message');
   const digest = await during(chunks, digestOf(large.valueOf('films', found, query)));
-  expect(digest).toBe(await digestOf(film(5 * mib)));
+  expect(digest).toBe(await digestOf(video(5 * mib)));
   expect(chunks.nodes[1]?.tiers).not.toEqual([]);
 
   const before = storedBytes();

@@ -33,15 +33,15 @@ it('a reader at the end of a stream reads no chunk', async () => {
 });
 
 it('appends and tail reads continue while chunks are unavailable, but old messages fail', async () => {
-  let isAway = false;
-  const next: ObjectFaults['next'] = () => ({ delayMs: 0, fault: isAway ? 'throttled' : undefined });
+  let isUnavailable = false;
+  const next: ObjectFaults['next'] = () => ({ delayMs: 0, fault: isUnavailable ? 'throttled' : undefined });
   const { chunks, stream } = await withColdMessages({ next });
   const copies = chunks.nodes.map(({ files }) => files);
-  isAway = true;
+  isUnavailable = true;
   for (const { files } of copies) files.clear();
   await stream.append('new');
   expect(await stream.textsFrom(newest)).toEqual([`${newest} m${newest}`, `${newest + 1} new`]);
   await expect(stream.textsFrom(1)).rejects.toThrow('unavailable');
-  isAway = false;
+  isUnavailable = false;
   expect(await stream.textsFrom(1)).toHaveLength(newest + 1);
 });

@@ -63,12 +63,12 @@ describe('the clock guard', () => {
   });
 
   it.each([
-    { nodes: 3, heard: 1 },
-    { nodes: 7, heard: 3 },
-  ])('distrusts a clock that starts ahead while only $heard others of $nodes nodes run', ({ nodes, heard }) => {
+    { nodes: 3, running: 1 },
+    { nodes: 7, running: 3 },
+  ])('distrusts a clock that starts ahead while only $running others of $nodes nodes run', ({ nodes, running }) => {
     const { clock, guard } = guarded();
     expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
-    for (let i = 0; i < heard; i++) guard.observe(`n${i}`, clock.wallMs - 3_600_000);
+    for (let i = 0; i < running; i++) guard.observe(`n${i}`, clock.wallMs - 3_600_000);
     expect(guard.trustedNowMs(nodes)).toBeUndefined();
   });
 

@@ -22,12 +22,12 @@ function leaderOf(cluster: TestCluster) {
 }
 
 /** Sends writes and counts the responses without waiting for them. */
-function send(cluster: TestCluster, codes: readonly string[]): { answered: number } {
-  const seen = { answered: 0 };
+function send(cluster: TestCluster, codes: readonly string[]): { completed: number } {
+  const seen = { completed: 0 };
   for (const code of codes) {
     const payload = encodeList([create(code, 'https://a.example/')], encodeCommand);
     leaderOf(cluster).submit({ kind: 'write', shard, payload, timeoutMs: 20_000 }, (status) => {
-      if (status === 'ok') seen.answered++;
+      if (status === 'ok') seen.completed++;
     });
   }
   return seen;
@@ -40,7 +40,7 @@ describe('group commit', () => {
     await cluster.run(2);
     const seen = send(cluster, ['a']);
     await cluster.pass(0);
-    expect(seen.answered).toBe(1);
+    expect(seen.completed).toBe(1);
     const leader = leaderOf(cluster).host.replicasByShard.get(shard)?.machine.appliedIndex;
     const applied = (): number => replicas(cluster).filter(({ machine }) => machine.appliedIndex === leader).length;
     expect(applied()).toBe(1);
@@ -60,7 +60,7 @@ describe('group commit', () => {
     const writes = vi.spyOn(leader.deps.kv, 'write');
     const seen = send(cluster, ['a']);
     await cluster.pass(20);
-    expect(seen.answered).toBe(1);
+    expect(seen.completed).toBe(1);
     // One write for the entry, and one for its effects.
     expect(writes.mock.calls.map(([, { sync }]) => sync)).toEqual([true, false]);
     const committed = log.lastIndex();
@@ -73,16 +73,16 @@ describe('group commit', () => {
     const cluster = await formedCluster(3);
     const first = send(cluster, ['a', 'b', 'c', 'd']);
     await cluster.pass(0);
-    expect(first.answered).toBe(4);
+    expect(first.completed).toBe(4);
     const second = send(cluster, ['e', 'f']);
     await cluster.pass(4);
-    expect(second.answered).toBe(0);
+    expect(second.completed).toBe(0);
     await cluster.pass(1);
-    expect(second.answered).toBe(2);
+    expect(second.completed).toBe(2);
     // The last bundle had two writes only, so the next one is proposed at once.
     const third = send(cluster, ['g']);
     await cluster.pass(0);
-    expect(third.answered).toBe(1);
+    expect(third.completed).toBe(1);
   });
 });
 
@@ -106,7 +106,7 @@ describe('closely spaced entries (ADR 0040)', () => {
     await cluster.pass(20);
     await sendNow(cluster, 'alone');
     expect(withAll(cluster)).toHaveLength(nodes);
-    for (const code of ['a', 'b', 'c']) expect(await sendNow(cluster, code)).toEqual({ answered: 1 });
+    for (const code of ['a', 'b', 'c']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
     await cluster.pass(24);
     expect(withAll(cluster)).toHaveLength(quorum);
     await cluster.pass(1);
@@ -121,10 +121,10 @@ describe('closely spaced entries (ADR 0040)', () => {
     const needed = withAll(cluster).find((engine) => engine !== leaderOf(cluster));
     cluster.network.cut(defined(needed, 'follower').nodeId);
     const first = await sendNow(cluster, 'c');
-    expect(first.answered).toBe(0);
+    expect(first.completed).toBe(0);
     await cluster.pass(5);
-    expect(first.answered).toBe(1);
-    for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ answered: 1 });
+    expect(first.completed).toBe(1);
+    for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
   });
 
   it('go to all replicas at once if they change a link, which must wait for every lease', async () => {
@@ -135,10 +135,10 @@ describe('closely spaced entries (ADR 0040)', () => {
       [{ type: 'deleteLink', dedup, code: 'a', ifRevision: undefined }] as const,
       encodeCommand,
     );
-    const answers: string[] = [];
-    leaderOf(cluster).submit({ kind: 'write', shard, payload, timeoutMs: 1000 }, (status) => answers.push(status));
+    const responses: string[] = [];
+    leaderOf(cluster).submit({ kind: 'write', shard, payload, timeoutMs: 1000 }, (status) => responses.push(status));
     await cluster.pass(0);
-    expect(answers).toEqual(['ok']);
+    expect(responses).toEqual(['ok']);
     expect(withAll(cluster)).toHaveLength(3);
   });
 });

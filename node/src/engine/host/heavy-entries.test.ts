@@ -53,15 +53,15 @@ it('a turn rewrites at most one message batch, even on a follower that is catchi
   const { cluster, leader, follower } = await clusterWithBatch();
   const turns = [leader, follower].map(bytesOfTurns);
   cluster.network.cut(follower.nodeId);
-  let answered = 0;
+  let completed = 0;
   for (let number = 1; number <= messages; number++) {
     const actors = actorsOf([number % 2 === 0 ? 'token' : undefined]);
     const payload = encodeList([{ ...changeStream('log', 'erase', { number, batch: 1 }), actors }], encodeCommand);
     leader.submit({ kind: 'write', shard: 1, payload, timeoutMs: 20_000 }, (status) => {
-      if (status === 'ok') answered++;
+      if (status === 'ok') completed++;
     });
   }
-  await cluster.until('the deletions', () => answered === messages);
+  await cluster.until('the deletions', () => completed === messages);
   cluster.network.heal(follower.nodeId);
   const applied = (engine: Engine): number => replicaOf(engine).machine.appliedIndex;
   await cluster.until('the follower', () => applied(follower) === applied(leader));

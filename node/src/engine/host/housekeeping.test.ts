@@ -9,7 +9,7 @@ function startLeader() {
   const log = { lastIndex: 10, appliedIndex: 10 };
   /** For each question to the machine, whether it was to search for expired links. */
   const searches: boolean[] = [];
-  const answers: ((reply: Uint8Array | undefined) => void)[] = [];
+  const responses: ((reply: Uint8Array | undefined) => void)[] = [];
   const machine = {
     get appliedIndex() {
       return log.appliedIndex;
@@ -27,7 +27,7 @@ function startLeader() {
     machine,
     status: () => log,
   };
-  const call: Router['call'] = async () => new Promise((resolve) => void answers.push(resolve));
+  const call: Router['call'] = async () => new Promise((resolve) => void responses.push(resolve));
   return {
     log,
     replica,
@@ -36,10 +36,10 @@ function startLeader() {
     /** Returns how many proposals there have been after another round. */
     round: (collects = false) => {
       proposeHousekeeping({ byShard: new Map([[1, replica]]) }, { call }, { nowMs: 1, collects, isDue: true });
-      return answers.length;
+      return responses.length;
     },
-    answer: async (reply: Uint8Array | undefined) => {
-      answers.at(-1)?.(reply);
+    respond: async (reply: Uint8Array | undefined) => {
+      responses.at(-1)?.(reply);
       await new Promise((resolve) => setImmediate(resolve));
     },
   };
@@ -51,7 +51,7 @@ it('proposes housekeeping again when the previous commands are applied', async (
   leader.log.lastIndex = 11;
   expect(leader.round()).toBe(1);
   leader.log.appliedIndex = 11;
-  await leader.answer(new Uint8Array(0));
+  await leader.respond(new Uint8Array(0));
   expect(leader.round()).toBe(2);
 });
 
@@ -59,7 +59,7 @@ it('waits for housekeeping whose request was given up, but that is still in the 
   const leader = startLeader();
   leader.round();
   leader.log.lastIndex = 11;
-  await leader.answer(undefined);
+  await leader.respond(undefined);
   expect(leader.round()).toBe(1);
   leader.log.appliedIndex = 11;
   expect(leader.round()).toBe(2);
@@ -69,7 +69,7 @@ it('does not wait for entries that another leader has replaced', async () => {
   const leader = startLeader();
   leader.round();
   leader.log.lastIndex = 15;
-  await leader.answer(undefined);
+  await leader.respond(undefined);
   Object.assign(leader.log, { lastIndex: 12, appliedIndex: 12 });
   expect(leader.round()).toBe(2);
 });
@@ -79,17 +79,17 @@ it('searches for expired links once a time, and later if other housekeeping is i
   leader.round();
   leader.round(true);
   expect(leader.searches).toEqual([false]);
-  await leader.answer(new Uint8Array(0));
+  await leader.respond(new Uint8Array(0));
   leader.round();
-  await leader.answer(new Uint8Array(0));
+  await leader.respond(new Uint8Array(0));
   leader.round();
   expect(leader.searches).toEqual([false, true, false]);
 });
 
 it('between the regular times, only a shard with urgent housekeeping is asked', () => {
-  const [calm, busy] = [startLeader(), startLeader()];
+  const [idle, busy] = [startLeader(), startLeader()];
   const urgent = { ...busy.replica, shard: 2, machine: { ...busy.replica.machine, hasUrgentHousekeeping: true } };
-  const byShard = new Map([calm.replica, urgent].map((replica) => [replica.shard, replica]));
+  const byShard = new Map([idle.replica, urgent].map((replica) => [replica.shard, replica]));
   proposeHousekeeping({ byShard }, busy, { nowMs: 1, collects: false, isDue: false });
-  expect([calm.searches, busy.searches]).toEqual([[], [false]]);
+  expect([idle.searches, busy.searches]).toEqual([[], [false]]);
 });

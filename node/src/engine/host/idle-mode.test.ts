@@ -11,7 +11,7 @@ const times = { ...testConfig.raft, tickMs: testConfig.tickMs };
 const { electionTicks } = times;
 
 /** Ticks the engines as the ticker of each node does: two ticks at once during a rest. */
-class RestingNodes {
+class IdleNodes {
   readonly #cluster: TestCluster;
   readonly #due = new Map<Engine, { owed: number; next: number; readonly rest: IdleMode }>();
   /** How often engines were ticked. */
@@ -51,7 +51,7 @@ test('nodes without requests rest half of their ticks, and keep their leaders an
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a.example/'));
   await cluster.run(50);
   const terms = termsOf(cluster);
-  const nodes = new RestingNodes(cluster);
+  const nodes = new IdleNodes(cluster);
   await nodes.run(10);
   nodes.calls = 0;
   for (let i = 0; i < 100; i++) {
@@ -65,7 +65,7 @@ test('nodes without requests rest half of their ticks, and keep their leaders an
 test('a leader that falls silent is replaced within the same time', async () => {
   const cluster = await formedCluster(3);
   await cluster.run(50);
-  const nodes = new RestingNodes(cluster);
+  const nodes = new IdleNodes(cluster);
   await nodes.run(20);
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   const others = cluster.engines.filter((engine) => engine !== leader);
@@ -78,16 +78,16 @@ test('a node does not rest while it writes, waits, or cannot reach a leader', as
   const cluster = await formedCluster(3);
   await cluster.run(50);
   const rests = cluster.engines.map((engine) => new IdleMode(engine, times));
-  const looks = (): boolean[] => rests.map((rest) => rest.checkIdle());
-  looks();
-  expect(looks()).toEqual([true, true, true]);
+  const polls = (): boolean[] => rests.map((rest) => rest.checkIdle());
+  polls();
+  expect(polls()).toEqual([true, true, true]);
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a.example/'));
-  expect(looks()).toEqual([false, false, false]);
-  expect(looks()).toEqual([true, true, true]);
+  expect(polls()).toEqual([false, false, false]);
+  expect(polls()).toEqual([true, true, true]);
   const leader = cluster.engines.findIndex(({ replicas }) => replicas.leads(shard));
   const other = (leader + 1) % 3;
   const follower = engineAt(cluster, other);
   cluster.network.cut(follower.nodeId);
   follower.barrier(shard, 1000, () => {});
-  expect(looks()[other]).toBe(false);
+  expect(polls()[other]).toBe(false);
 });

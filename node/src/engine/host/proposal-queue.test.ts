@@ -35,19 +35,19 @@ function entry(index: number, term: number): Entry {
 
 function queued(bytes = 10) {
   const queue = new ProposalQueue();
-  const answers: string[] = [];
+  const responses: string[] = [];
   const add = (name: string, deadlineMs = 1000): void =>
     queue.add({
       payload: new Uint8Array(bytes),
       deadlineMs,
-      respond: (status, payload) => void answers.push(`${name} ${status} ${fromUtf8(payload)}`),
+      respond: (status, payload) => void responses.push(`${name} ${status} ${fromUtf8(payload)}`),
     });
-  return { queue, answers, add };
+  return { queue, responses, add };
 }
 
 describe('the proposal queue', () => {
   it('gives each request of an entry its share of the results', () => {
-    const { queue, answers, add } = queued();
+    const { queue, responses, add } = queued();
     add('a');
     add('b');
     const [a, b] = queue.takeBundle(machine);
@@ -57,11 +57,11 @@ describe('the proposal queue', () => {
       { request: b, from: 2, count: 1, affectsLinks: true },
     ]);
     queue.settle(entry(5, 2), ['x', 'y', 'z'], machine, leases);
-    expect(answers).toEqual(['a ok x,y', 'b ok z']);
+    expect(responses).toEqual(['a ok x,y', 'b ok z']);
   });
 
   it('holds only the responses that reveal a change until the change is released', () => {
-    const { queue, answers, add } = queued();
+    const { queue, responses, add } = queued();
     add('a');
     add('b');
     const [a, b] = queue.takeBundle(machine);
@@ -72,32 +72,32 @@ describe('the proposal queue', () => {
     ]);
     const late = releasedUpTo(4);
     queue.settle(entry(5, 2), ['changed', 'created'], machine, late.leases);
-    expect(answers).toEqual(['b ok created']);
+    expect(responses).toEqual(['b ok created']);
     for (const release of late.waiting) release();
-    expect(answers).toEqual(['b ok created', 'a ok changed']);
+    expect(responses).toEqual(['b ok created', 'a ok changed']);
   });
 
   it('reports that a write failed when another leader’s entry replaced it', () => {
-    const { queue, answers, add } = queued();
+    const { queue, responses, add } = queued();
     add('a');
     const [a] = queue.takeBundle(machine);
     if (a === undefined) throw new Error('a request waits');
     queue.appended(5, 2, [{ request: a, from: 0, count: 1, affectsLinks: true }]);
     queue.settle(entry(5, 3), ['x'], machine, leases);
-    expect(answers).toEqual(['a unavailable the leader changed before the write was committed']);
+    expect(responses).toEqual(['a unavailable the leader changed before the write was committed']);
   });
 
   it('reports an unknown outcome when its own later entry reuses the index', () => {
-    const { queue, answers, add } = queued();
+    const { queue, responses, add } = queued();
     add('a');
     add('b');
     const [a, b] = queue.takeBundle(machine);
     if (a === undefined || b === undefined) throw new Error('two requests wait');
     queue.appended(5, 2, [{ request: a, from: 0, count: 1, affectsLinks: true }]);
     queue.appended(5, 4, [{ request: b, from: 0, count: 1, affectsLinks: true }]);
-    expect(answers).toEqual(['a timeout the leader changed; the outcome is unknown']);
+    expect(responses).toEqual(['a timeout the leader changed; the outcome is unknown']);
     queue.settle(entry(5, 4), ['x'], machine, leases);
-    expect(answers.at(-1)).toBe('b ok x');
+    expect(responses.at(-1)).toBe('b ok x');
   });
 
   it('splits queued requests into entries of bounded size, and never splits a request', () => {
@@ -112,25 +112,25 @@ describe('the proposal queue', () => {
   });
 
   it('distinguishes a timed-out proposal from a write that was never proposed', () => {
-    const { queue, answers, add } = queued();
+    const { queue, responses, add } = queued();
     add('proposed', 100);
     const [proposed] = queue.takeBundle(machine);
     if (proposed === undefined) throw new Error('a request waits');
     queue.appended(5, 2, [{ request: proposed, from: 0, count: 1, affectsLinks: true }]);
     add('waiting', 100);
     queue.expire(99);
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     queue.expire(100);
-    expect(answers.map((answer) => answer.split(' ').slice(0, 2).join(' '))).toEqual([
+    expect(responses.map((response) => response.split(' ').slice(0, 2).join(' '))).toEqual([
       'proposed timeout',
       'waiting unavailable',
     ]);
   });
 
   it('rejects writes when it is full', () => {
-    const { queue, answers, add } = queued(4 * 1024 * 1024);
+    const { queue, responses, add } = queued(4 * 1024 * 1024);
     for (let i = 0; i < 9; i++) add(`r${i}`);
-    expect(answers).toEqual(['r8 overloaded too many writes are queued for this shard; retry with backoff']);
+    expect(responses).toEqual(['r8 overloaded too many writes are queued for this shard; retry with backoff']);
     expect(queue.waitingCount).toBe(8);
   });
 });

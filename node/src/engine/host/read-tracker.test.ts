@@ -68,12 +68,12 @@ describe('the read tracker', () => {
     const { tracker, served, add, start } = tracked();
     add('a');
     start();
-    const stranger = new ReadTracker(8, 1);
-    stranger.add({ ready: () => {}, failed: () => {}, deadlineMs: 1 });
+    const foreign = new ReadTracker(8, 1);
+    foreign.add({ ready: () => {}, failed: () => {}, deadlineMs: 1 });
     const old = new ReadTracker(7, 2);
     old.add({ ready: () => {}, failed: () => {}, deadlineMs: 1 });
     const malformed = [new Uint8Array(0), Uint8Array.of(7), new Uint8Array(16).fill(0xff), new Uint8Array(17)];
-    for (const context of [stranger.startRound(), old.startRound(), ...malformed])
+    for (const context of [foreign.startRound(), old.startRound(), ...malformed])
       if (context !== undefined) tracker.confirm(context, 1);
     tracker.serve(100);
     expect(served).toEqual([]);

@@ -19,7 +19,7 @@ async function orderOf(work: TurnWork): Promise<string[]> {
     sendDurable: () => order.push('sendDurable'),
     flush: async () => new Promise((resolve) => setImmediate(resolve)).then(() => void order.push('flushed')),
     apply: () => order.push('apply'),
-    respond: () => order.push('answer'),
+    respond: () => order.push('respond'),
   });
   return order;
 }
@@ -34,15 +34,15 @@ function responseTo(to: number): Message {
   return { type: 'MsgAppResp', from: self, to } as Message;
 }
 
-const persistFirst = ['sendEarly', 'persist', 'sendDurable', 'apply', 'answer'];
-const persistLast = ['sendEarly', 'apply', 'answer', 'persist', 'sendDurable'];
+const persistFirst = ['sendEarly', 'persist', 'sendDurable', 'apply', 'respond'];
+const persistLast = ['sendEarly', 'apply', 'respond', 'persist', 'sendDurable'];
 
 it('persists first when another replica waits for a message that depends on the batch', async () => {
   expect(await orderOf(appending({ responses: [responseTo(self), responseTo(2)] }))).toEqual(persistFirst);
 });
 
 it.each([
-  { bytes: 300, order: ['sendEarly', 'persist', 'sendDurable', 'flushed', 'apply', 'answer'] },
+  { bytes: 300, order: ['sendEarly', 'persist', 'sendDurable', 'flushed', 'apply', 'respond'] },
   { bytes: 3000, order: persistFirst },
 ])('flushes acknowledgements before apply only if the entries are small: $bytes bytes', async ({ bytes, order }) => {
   const work = appending({ responses: [responseTo(2)] });

@@ -66,10 +66,10 @@ it('keeps a producer that has since written to a recreated stream', () => {
 it('a reader gets the updated head if batches are freed during its read', () => {
   const { shard, step, fill, read } = newWorld();
   fill('a', 3);
-  vi.spyOn(shard.memory, 'scan').mockImplementationOnce((...asked) => {
+  vi.spyOn(shard.memory, 'scan').mockImplementationOnce((...args) => {
     shard.apply(changeStream('a', 'trim', { number: 5 }));
     shard.applyAll(...step());
-    return shard.memory.scan(...asked);
+    return shard.memory.scan(...args);
   });
   expect(read('a')).toMatchObject({ head: { first: 5 }, batches: [{ number: 5 }] });
 });
@@ -107,10 +107,10 @@ it('messages that expired by the clock are kept if an in-flight entry raises the
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));
-  const onItsWay = shard.entry(keepFor(100));
+  const inFlight = shard.entry(keepFor(100));
   shard.timeMs += 20_000;
   const commands = step();
-  shard.applyEntries([onItsWay]);
+  shard.applyEntries([inFlight]);
   shard.applyAll(...commands);
   expect(step()).toEqual([]);
   expect(rows()).toBe(6);

@@ -170,7 +170,7 @@ describe('a corrupt snapshot (nats#7556, nats#4410)', () => {
 });
 
 /** Expects that the last part is rejected, and that the node keeps its previous state, also after a restart. */
-async function expectRefused(cluster: CrashCluster, sink: SnapshotSink, parts: readonly Uint8Array[]): Promise<void> {
+async function expectRejected(cluster: CrashCluster, sink: SnapshotSink, parts: readonly Uint8Array[]): Promise<void> {
   for (const part of parts.slice(0, -1)) sink.part(part);
   expect(() => sink.part(defined(parts.at(-1), 'the end part'))).toThrow(/differs from its header|state/);
   sink.end();
@@ -193,20 +193,20 @@ describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
 
   it('is rejected without rows', async () => {
     const { cluster, sink } = await arriving(shard, { index: 1_000, term: 100 });
-    await expectRefused(cluster, sink, [encodeEndPart(0)]);
+    await expectRejected(cluster, sink, [encodeEndPart(0)]);
   });
 
   it('is rejected when its state cannot be decoded', async () => {
     const { cluster, sink } = await arriving(shard, { index: 1_000, term: 100 });
     const row = { key: shardStateKey({ shard, slot: 1 }), value: encodeJson({}) };
-    await expectRefused(cluster, sink, [encodeRowsPart([row]), encodeEndPart(1)]);
+    await expectRejected(cluster, sink, [encodeRowsPart([row]), encodeEndPart(1)]);
   });
 
   it.each([{ index: 1_000 }, { term: 100 }, { confState }])(
     'is rejected when only its header has %j',
     async (claimed) => {
       const { cluster, sink, parts } = await arriving(shard, claimed);
-      await expectRefused(cluster, sink, parts);
+      await expectRejected(cluster, sink, parts);
     },
   );
 });
@@ -216,5 +216,5 @@ it('rejects a snapshot of the meta group with a malformed map', async () => {
   const { index: appliedIndex, term: appliedTerm, confState } = header.metadata;
   const value = encodeJson({ version: 2, appliedIndex, appliedTerm, confState, state: { map: {} } });
   const row = { key: shardStateKey({ shard: metaShardId, slot: 1 }), value };
-  await expectRefused(cluster, sink, [encodeRowsPart([row]), encodeEndPart(1)]);
+  await expectRejected(cluster, sink, [encodeRowsPart([row]), encodeEndPart(1)]);
 });

@@ -32,12 +32,12 @@ it('a leader whose disk hangs sends no heartbeats and is replaced (cockroach#416
   cluster.engines.forEach((engine, i) => {
     cluster.network.attach(engine.nodeId, `n${i}:1`, {
       onFrame: (from, frame) => {
-        const says = frame.raft.length > 0 || frame.heartbeat !== undefined;
-        if (from === cluster.engine(stuck).nodeId && says) frames++;
+        const hasContent = frame.raft.length > 0 || frame.heartbeat !== undefined;
+        if (from === cluster.engine(stuck).nodeId && hasContent) frames++;
         engine.onFrame(from, frame);
       },
       onDisconnect: (from) => engine.onDisconnect(from),
-      onCall: async (question) => engine.onCall(question),
+      onCall: async (request) => engine.onCall(request),
       onSnapshot: (from, header) => engine.onSnapshot(from, header),
     });
   });

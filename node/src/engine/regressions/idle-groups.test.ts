@@ -15,7 +15,7 @@ async function idleTraffic(initialShards: number, ticks: number): Promise<{ fram
         engine.onFrame(from, frame);
       },
       onDisconnect: (from) => engine.onDisconnect(from),
-      onCall: async (question) => engine.onCall(question),
+      onCall: async (request) => engine.onCall(request),
       onSnapshot: (from, header) => engine.onSnapshot(from, header),
     });
   });

@@ -8,11 +8,11 @@ it('a transfer whose target is gone does not stop writes for long (hashicorp#487
   const leader = cluster.leader();
   const target = (leader + 1) % 3;
   cluster.network.cut(cluster.engine(target).nodeId);
-  const answers: string[] = [];
+  const responses: string[] = [];
   const toNodeId = cluster.engine(target).nodeId;
-  cluster.engine(leader).admin({ type: 'transferLeadership', shard: 1, toNodeId }, ({ type }) => answers.push(type));
-  await cluster.until('the order', () => answers.length > 0);
-  expect(answers).toEqual(['accepted']);
+  cluster.engine(leader).admin({ type: 'transferLeadership', shard: 1, toNodeId }, ({ type }) => responses.push(type));
+  await cluster.until('the order', () => responses.length > 0);
+  expect(responses).toEqual(['accepted']);
   // The leader aborts the transfer within two election timeouts.
   await cluster.run(20);
   await cluster.created([0, 1, 2].find((i) => i !== target && cluster.replica(i).isLeader) ?? leader, 'after');

@@ -10,25 +10,25 @@ import { RingFleet } from '../testing/ring-fleet.ts';
 
 // Nodes forward meta group commands to the current leader, so Raft does not reject commands from a deposed leader.
 
-interface Standstill {
+interface Pause {
   isReached: boolean;
   readonly end: () => void;
 }
 
 /** Stalls the engine's membership round after its first command of this type. */
-function standStillAfter({ router }: Engine, type: MetaCommand['type']): Standstill {
+function pauseAfter({ router }: Engine, type: MetaCommand['type']): Pause {
   const { promise, resolve } = Promise.withResolvers<undefined>();
-  const standstill: Standstill = { isReached: false, end: () => resolve(undefined) };
+  const pause: Pause = { isReached: false, end: () => resolve(undefined) };
   const call = router.call.bind(router);
   vi.spyOn(router, 'call').mockImplementation(async (request) => {
-    const answer = await call(request);
+    const response = await call(request);
     if (request.kind === 'write' && fromUtf8(request.payload).includes(`"${type}"`)) {
-      standstill.isReached = true;
+      pause.isReached = true;
       await promise;
     }
-    return answer;
+    return response;
   });
-  return standstill;
+  return pause;
 }
 
 /** Proposes the commands in one entry, so that one round of the leader sees them all. */
@@ -50,15 +50,15 @@ it('a deposed leader does not remove a node that has since been kept (P-I12)', a
   const fleet = await RingFleet.of(5);
   const idle = fleet.living.filter(({ replicas }) => replicas.byShard.size === 0).map(({ nodeId }) => nodeId);
   const kept = defined(idle.toSorted()[1], 'second node without replicas');
-  const standstill = standStillAfter(fleet.leader, 'removeNode');
+  const pause = pauseAfter(fleet.leader, 'removeNode');
   proposeAll(
     fleet,
     idle.map((nodeId) => ({ type: 'setNodeState', nodeId, state: 'draining' })),
   );
-  await fleet.cluster.until('the first removal', () => standstill.isReached);
+  await fleet.cluster.until('the first removal', () => pause.isReached);
   expect((await fleet.propose({ type: 'setNodeState', nodeId: kept, state: 'active' })).ok).toBe(true);
   await replaceLeader(fleet);
-  standstill.end();
+  pause.end();
   await fleet.cluster.run(20);
   expect(fleet.map.nodes.map(({ id }) => id)).toContain(kept);
 });
@@ -72,20 +72,20 @@ it('a deposed leader does not destroy a replica that has since become a voter (P
   );
   cluster.network.cut(idle.nodeId);
   await cluster.until('DOWN', () => fleet.stateOf(idle) === 'DOWN');
-  const standstill = standStillAfter(fleet.leader, 'removeReplica');
+  const pause = pauseAfter(fleet.leader, 'removeReplica');
   proposeAll(
     fleet,
     fleet.map.shards.map(({ id }) => ({ type: 'addReplica', shard: id, nodeId: idle.nodeId })),
   );
-  await cluster.until('the first removal', () => standstill.isReached);
+  await cluster.until('the first removal', () => pause.isReached);
   cluster.network.heal(idle.nodeId);
   await replaceLeader(fleet);
   const isVoter = (): boolean =>
     fleet.map.shards[1]?.replicas.some(({ nodeId, role }) => nodeId === idle.nodeId && role === 'voter') === true;
-  await cluster.until('the promotion', () => isVoter() && fleet.isWhole(2));
+  await cluster.until('the promotion', () => isVoter() && fleet.isFullyReplicated(2));
   const replica = defined(idle.replicas.byShard.get(2), 'replica');
-  standstill.end();
+  pause.end();
   await cluster.run(20);
   expect(idle.replicas.byShard.get(2) === replica).toBe(true);
-  expect(fleet.isWhole(2)).toBe(true);
+  expect(fleet.isFullyReplicated(2)).toBe(true);
 });

@@ -27,25 +27,25 @@ async function race(
   second: MetaCommand,
 ): Promise<ForwardStatus | undefined> {
   const { cluster, leader } = fleet;
-  const answers = new Map<MetaCommand, ForwardStatus>();
+  const responses = new Map<MetaCommand, ForwardStatus>();
   const submit = (command: MetaCommand): void =>
     leader.submit(
       { kind: 'write', shard: metaShardId, payload: encodeJson([command]), timeoutMs: 20_000 },
-      (status) => void answers.set(command, status),
+      (status) => void responses.set(command, status),
     );
   if (timing === 'in the log') cluster.network.cut(leader.nodeId);
   submit(first);
   if (timing !== 'in the same bundle') await cluster.pass(10);
-  expect(answers.has(first)).toBe(timing === 'applied');
+  expect(responses.has(first)).toBe(timing === 'applied');
   submit(second);
   await cluster.pass(10);
   cluster.network.heal(leader.nodeId);
-  await cluster.until('both answers', () => answers.size === 2);
-  expect(answers.get(first)).toBe('ok');
-  return answers.get(second);
+  await cluster.until('both responses', () => responses.size === 2);
+  expect(responses.get(first)).toBe('ok');
+  return responses.get(second);
 }
 
-function refusalAt(timing: Timing): ForwardStatus {
+function rejectionAt(timing: Timing): ForwardStatus {
   return timing === 'in the log' ? 'unavailable' : 'refused';
 }
 
@@ -81,7 +81,7 @@ describe('a node whose name was taken', () => {
     const fleet = await RingFleet.of(3);
     const old = fleet.other;
     const update: MetaCommand = { type: 'putNode', node: { ...old.self.current, weight: 50 } };
-    expect(await race(fleet, timing, successorOf(old), update)).toBe(refusalAt(timing));
+    expect(await race(fleet, timing, successorOf(old), update)).toBe(rejectionAt(timing));
     expect(stateOf(fleet, 'new')).toBe('active');
   });
 
@@ -119,7 +119,7 @@ describe('a node that was removed', () => {
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
     const update: MetaCommand = { type: 'putNode', node: { ...idle.self.current, weight: 50 } };
-    expect(await race(fleet, timing, { type: 'removeNode', nodeId }, update)).toBe(refusalAt(timing));
+    expect(await race(fleet, timing, { type: 'removeNode', nodeId }, update)).toBe(rejectionAt(timing));
     expect(stateOf(fleet, nodeId)).toBeUndefined();
   });
 
@@ -142,7 +142,7 @@ describe.each(['an administrator', 'an operator'])('a draining node that %s keep
     const { fleet, idle } = await withIdleNode();
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
-    expect(await race(fleet, timing, keep(nodeId), { type: 'removeNode', nodeId })).toBe(refusalAt(timing));
+    expect(await race(fleet, timing, keep(nodeId), { type: 'removeNode', nodeId })).toBe(rejectionAt(timing));
     expect(stateOf(fleet, nodeId)).toBe('active');
   });
 });

@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
 /** Returns the first log index after many writes, while a snapshot at index `travelling`, if given, is in flight. */
-async function firstIndexAfter(travelling: number | undefined): Promise<number> {
+async function firstIndexAfter(inTransit: number | undefined): Promise<number> {
   const cluster = await new CrashCluster({ config: { compactEntries: 10 } }).form();
-  if (travelling !== undefined) cluster.replica(0).snapshotsInFlight.set(2, { term: 1, index: travelling });
+  if (inTransit !== undefined) cluster.replica(0).snapshotsInFlight.set(2, { term: 1, index: inTransit });
   for (let i = 0; i < 80; i++) await cluster.created(0, `l${i}`);
   return cluster.replica(0).log.firstIndex();
 }
@@ -19,15 +19,15 @@ it('a follower that has installed a snapshot continues with entries, not another
   const cluster = await new CrashCluster({ nodes: 3, config: { compactEntries: 10 } }).form();
   await cluster.created(cluster.leader(), 'first');
   const leader = cluster.leader();
-  const away = (leader + 1) % 3;
-  cluster.network.cut(cluster.engine(away).nodeId);
+  const offline = (leader + 1) % 3;
+  cluster.network.cut(cluster.engine(offline).nodeId);
   for (let i = 0; i < 60; i++) await cluster.created(leader, `l${i}`);
   const install = { count: 0 };
-  const handler = cluster.engine(away);
-  cluster.network.attach(handler.nodeId, `n${away}:1`, {
+  const handler = cluster.engine(offline);
+  cluster.network.attach(handler.nodeId, `n${offline}:1`, {
     onFrame: (from, frame) => handler.onFrame(from, frame),
     onDisconnect: (from) => handler.onDisconnect(from),
-    onCall: async (question) => handler.onCall(question),
+    onCall: async (request) => handler.onCall(request),
     onSnapshot: (from, header) => {
       install.count++;
       return handler.onSnapshot(from, header);
@@ -36,6 +36,6 @@ it('a follower that has installed a snapshot continues with entries, not another
   cluster.network.heal(handler.nodeId);
   // Writes continue during and after the transfer of the snapshot.
   for (let i = 60; i < 120; i++) await cluster.created(leader, `l${i}`);
-  await cluster.until('the follower', () => cluster.holds(away, 'l119'));
+  await cluster.until('the follower', () => cluster.holds(offline, 'l119'));
   expect(install.count).toBe(1);
 });

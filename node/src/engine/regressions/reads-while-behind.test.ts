@@ -11,8 +11,8 @@ it('a node that waits for a snapshot forwards reads until it has caught up (H-I1
   const engine = engineAt(cluster, follower);
   const barrier = async () => {
     let outcome: BarrierOutcome | undefined;
-    engine.barrier(1, 5000, (answer) => (outcome = answer));
-    await cluster.until('an answer long before the deadline', () => outcome !== undefined, 5);
+    engine.barrier(1, 5000, (response) => (outcome = response));
+    await cluster.until('a response long before the deadline', () => outcome !== undefined, 5);
     return outcome?.kind;
   };
   const snapshots = new HeldSnapshots(cluster);

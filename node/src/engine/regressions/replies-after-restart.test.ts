@@ -14,7 +14,7 @@ async function restartWithoutReplies(cluster: CrashCluster, i: number): Promise<
       engine.onFrame(from, { ...frame, replies: [] });
     },
     onDisconnect: (from) => engine.onDisconnect(from),
-    onCall: async (question) => engine.onCall(question),
+    onCall: async (request) => engine.onCall(request),
     onSnapshot: (from, header) => engine.onSnapshot(from, header),
   });
   await cluster.form();

@@ -10,9 +10,9 @@ describe('a permanently lost node', () => {
       const victim = fleet.other;
       await fleet.kill(victim);
       await fleet.cluster.until('OUT', () => fleet.node(victim)?.isOut === true, outTicks);
-      await fleet.cluster.until('repair', () => fleet.isWhole(3), 400);
+      await fleet.cluster.until('repair', () => fleet.isFullyReplicated(3), 400);
       await fleet.kill(fleet.leader);
-      await fleet.cluster.until('a second repair', () => fleet.isWhole(3), 400);
+      await fleet.cluster.until('a second repair', () => fleet.isFullyReplicated(3), 400);
       expect(fleet.kinds()).not.toContain('nodeBack');
     },
   );

@@ -37,7 +37,7 @@ describe('a node whose disk is full (P-I18, H-I15)', () => {
     snapshots.finish();
     await cluster.run(20);
     expect(snapshots).toMatchObject({ opened: 1, parts: 0 });
-    expect(snapshots.refusals[0]).toContain('bytes are free');
+    expect(snapshots.rejections[0]).toContain('bytes are free');
 
     cluster.freeBytesByNode.set(follower, 200 * mib);
     await cluster.until('the next snapshot', () => snapshots.opened === 2);

@@ -29,7 +29,7 @@ it("a former leader stops sending its snapshot, and the new leader's snapshot ar
 it('a rejected snapshot is retried with backoff, at most five election timeouts apart', async () => {
   const { cluster, snapshots } = await afterChangeOfLeader();
   await cluster.run(300);
-  expect(snapshots.refusals.length).toBeLessThan(12);
+  expect(snapshots.rejections.length).toBeLessThan(12);
   snapshots.finish();
   await cluster.until('the next snapshot', () => snapshots.opened === 2, 55);
 });

@@ -85,13 +85,13 @@ it('a split copies the events that are recorded behind its scan', async () => {
   const { router } = cluster.node.engine;
   const route = router.route.bind(router);
   const held: (() => void)[] = [];
-  router.route = (request, answer) => {
+  router.route = (request, response) => {
     const isClose =
       request.kind === 'write' &&
       request.shard === 1 &&
       decodeList(request.payload, decodeCommand)[0]?.type === 'close';
-    if (isClose) held.push(() => route(request, answer));
-    else route(request, answer);
+    if (isClose) held.push(() => route(request, response));
+    else route(request, response);
   };
   await cluster.begin(splitAt(1, 'm'));
   await cluster.chunks.untilAtRest('the scan', () => held.length > 0);

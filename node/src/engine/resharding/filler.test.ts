@@ -7,7 +7,7 @@ import { rangePages } from '../../services/kv/kv-range.ts';
 import { newKvWriteMany } from '../../services/kv/write-many.ts';
 import { linearizable, splitAt, ReshardingCluster, timeout } from './testing/resharding-cluster.ts';
 
-describe('a succession under load', () => {
+describe('resharding under load', () => {
   it('copies many pages and large values while clients keep writing', { tags: ['slow'] }, async () => {
     const cluster = await ReshardingCluster.start({ config: { compactEntries: 1000, compactBytes: 1 << 26 } });
     const expected = new Map<string, string | undefined>();

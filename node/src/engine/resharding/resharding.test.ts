@@ -99,7 +99,7 @@ async function valueOf(cluster: ReshardingCluster, key: string): Promise<string 
 describe.each([
   { tier: 'hot', options: {} },
   { tier: 'cold', options: withStore },
-])('a succession of $tier rows', ({ tier, options }) => {
+])('resharding of $tier rows', ({ tier, options }) => {
   it('keeps links, tombstones, history, keys, streams and records through a split and a merge', async () => {
     const cluster = await ReshardingCluster.start(options);
     await populate(cluster);
@@ -125,11 +125,11 @@ describe.each([
     const { router } = cluster.node.engine;
     const route = router.route.bind(router);
     const held: (() => void)[] = [];
-    router.route = (request, answer) => {
+    router.route = (request, response) => {
       const isWrite = request.kind === 'write' && request.shard === 1;
       if (isWrite && decodeList(request.payload, decodeCommand)[0]?.type === 'close')
-        held.push(() => route(request, answer));
-      else route(request, answer);
+        held.push(() => route(request, response));
+      else route(request, response);
     };
     await cluster.begin(splitAt(1, 'm'));
     await cluster.chunks.untilAtRest('the scan', () => held.length > 0);
@@ -149,7 +149,7 @@ describe.each([
 });
 
 describe('requests for a replaced shard', () => {
-  it('get the first response again, even after the shard has been deleted', async () => {
+  it('get the original response again, even after the shard has been deleted', async () => {
     const cluster = await ReshardingCluster.start({ config: { retiredKeepMs: 0 } });
     const create = createLink('z-once');
     const [first] = await cluster.write(create);
@@ -179,18 +179,18 @@ describe('requests for a replaced shard', () => {
       const { router } = cluster.node.engine;
       const route = router.route.bind(router);
       let loseResponse = (): void => {};
-      router.route = (request, answer) => {
+      router.route = (request, response) => {
         router.route = route;
-        loseResponse = () => answer('timeout', utf8('lost'));
+        loseResponse = () => response('timeout', utf8('lost'));
         if (isCommitted) route(request, () => {});
       };
       const requests = ['a', 'z'].map((key) => ({ key: utf8(key), value: utf8(key), ifRevision: 0 }));
-      const answers: boolean[] = [];
-      const written = newKvWriteMany(cluster.dependencies)(requests, timeout, (_, { ok }) => void answers.push(ok));
+      const responses: boolean[] = [];
+      const written = newKvWriteMany(cluster.dependencies)(requests, timeout, (_, { ok }) => void responses.push(ok));
       await cluster.complete(splitAt(1, 'm'));
       loseResponse();
       await cluster.chunks.atRest(written);
-      expect(answers).toEqual([true, true]);
+      expect(responses).toEqual([true, true]);
       expect([await valueOf(cluster, 'a'), await valueOf(cluster, 'z')]).toEqual(['a', 'z']);
     },
   );
@@ -236,7 +236,7 @@ describe('the list of a creator', () => {
   });
 });
 
-describe('an interrupted succession', () => {
+describe('interrupted resharding', () => {
   it('reopens a closed shard when it is cancelled', async () => {
     const cluster = await ReshardingCluster.start();
     const { driver } = cluster.node.engine.member;
@@ -264,8 +264,8 @@ describe('an interrupted succession', () => {
     const { router } = cluster.chunks.cluster.start(0);
     cluster.chunks.restarted(0);
     const route = router.route.bind(router);
-    router.route = (request, answer) =>
-      request.shard === 3 ? answer('unavailable', utf8('down')) : route(request, answer);
+    router.route = (request, response) =>
+      request.shard === 3 ? response('unavailable', utf8('down')) : route(request, response);
     await cluster.chunks.untilAtRest('the reopening', () => isOpen() === true, 150);
     expect(cluster.ids).toEqual([1]);
   });

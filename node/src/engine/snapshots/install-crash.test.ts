@@ -4,8 +4,8 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { FakeDisk } from '../../../sim/disk/disk.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
-import { LifeCluster } from '../cold/testing/life-stages.ts';
-import type { Left } from '../cold/testing/life-stages.ts';
+import { LifecycleCluster } from '../cold/testing/lifecycle-stages.ts';
+import type { Left } from '../cold/testing/lifecycle-stages.ts';
 import { write } from '../testing/engine-client.ts';
 import { appliedIndex, liveRows, strayRows } from '../testing/shard-rows.ts';
 import type { TestCluster } from '../testing/test-cluster.ts';
@@ -41,22 +41,28 @@ function slotRowsOf(kv: KvEngine): SlotRows {
  * another was sealed, and the log was truncated.
  */
 async function oneBehind(): Promise<OneBehind> {
-  const life = await LifeCluster.start();
-  await life.advance('placed');
-  const behind = life.follower;
-  life.leave(behind, false);
-  await life.advance('retired');
-  await life.load();
-  await life.seal();
+  const lifecycle = await LifecycleCluster.start();
+  await lifecycle.advance('placed');
+  const behind = lifecycle.follower;
+  lifecycle.leave(behind, false);
+  await lifecycle.advance('retired');
+  await lifecycle.load();
+  await lifecycle.seal();
   for (let i = 0; i < values.count; i++) {
     const dedup = { key: new Uint8Array(16).fill(100 + i), fingerprint: new Uint8Array(8) };
     const value = new Uint8Array(values.bytes).fill(i);
     const key = utf8(`large${i}`);
-    await write(life.chunks.cluster, life.leader.engine, { type: 'kvPut', dedup, key, value, ifRevision: undefined });
+    await write(lifecycle.chunks.cluster, lifecycle.leader.engine, {
+      type: 'kvPut',
+      dedup,
+      key,
+      value,
+      ifRevision: undefined,
+    });
   }
-  await life.compact();
-  const left = await life.end();
-  const node = life.chunks.nodes.indexOf(behind);
+  await lifecycle.compact();
+  const left = await lifecycle.end();
+  const node = lifecycle.chunks.nodes.indexOf(behind);
   return { left, node, slots: left.platters.map((platter) => slotRowsOf(new FakeDisk(platter.fork()))) };
 }
 
@@ -77,7 +83,7 @@ interface Installed {
 }
 
 /** Starts the node again. It, or the sender of the snapshot, may crash and restart during the transfer. */
-async function comeBack({ left, node, slots }: OneBehind, crash?: Crash): Promise<Installed> {
+async function rejoin({ left, node, slots }: OneBehind, crash?: Crash): Promise<Installed> {
   const rowsByIndex = new Map(slots.map(({ index, rows }) => [index, rows]));
   const staged: number[] = [];
   let restarted: SlotRows | undefined;
@@ -99,18 +105,18 @@ async function comeBack({ left, node, slots }: OneBehind, crash?: Crash): Promis
     cluster.crash(victim, crash.survives === 'nothing' ? 0 : Number.MAX_SAFE_INTEGER);
     restarted = slotRowsOf(cluster.start(victim).deps.kv);
   };
-  const life = await LifeCluster.open(left, onStep);
+  const lifecycle = await LifecycleCluster.open(left, onStep);
   const problems: string[] = [];
   if (restarted !== undefined) {
     if (rowsByIndex.get(restarted.index) !== restarted.rows) problems.push('a mixture');
     if (restarted.strays.length > 0) problems.push('leftovers after the start');
   }
-  const back = life.chunks.restarted(node);
-  await life.caughtUp(back);
+  const back = lifecycle.chunks.restarted(node);
+  await lifecycle.caughtUp(back);
   const after = slotRowsOf(back.engine.deps.kv);
-  if (after.rows !== slotRowsOf(life.leader.engine.deps.kv).rows) problems.push('other rows than the leader');
+  if (after.rows !== slotRowsOf(lifecycle.leader.engine.deps.kv).rows) problems.push('other rows than the leader');
   if (after.strays.length > 0) problems.push('leftovers after the install');
-  if ((await life.misread(back)).length > 0) problems.push('links that are not found');
+  if ((await lifecycle.misread(back)).length > 0) problems.push('links that are not found');
   if (crash !== undefined && restarted === undefined) problems.push('no crash');
   return { staged, restarted, problems };
 }
@@ -120,7 +126,7 @@ describe('C9 and CL-I15: a crash in the middle of an install', () => {
   let staged: readonly number[] = [];
   beforeAll(async () => {
     behind = await oneBehind();
-    ({ staged } = await comeBack(behind));
+    ({ staged } = await rejoin(behind));
   });
 
   it('can occur after many different steps', () => {
@@ -138,7 +144,7 @@ describe('C9 and CL-I15: a crash in the middle of an install', () => {
     const found = new Set<number | undefined>();
     const problems: string[] = [];
     for (let step = first; step <= last; step++) {
-      const outcome = await comeBack(behind, { ...crash, step });
+      const outcome = await rejoin(behind, { ...crash, step });
       problems.push(...outcome.problems.map((problem) => `step ${step}: ${problem}`));
       found.add(outcome.restarted?.index);
     }

@@ -77,10 +77,10 @@ export class DirectNetwork {
       },
       isConnected: (to) => reach(to) !== undefined,
       supportedLevelOf: (to) => reach(to) && newestLevel,
-      call: async (address, question) => {
+      call: async (address, request) => {
         const handler = this.#addresses.get(address);
         if (handler === undefined) throw new Error(`no node listens at ${address}`);
-        return handler.onCall(question);
+        return handler.onCall(request);
       },
       close: async () => {},
     };

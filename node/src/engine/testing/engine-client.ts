@@ -62,9 +62,9 @@ export async function readMany(cluster: Mover, engine: Engine, operations: reado
   let outcome: ReadResult[] | undefined;
   let problem: string | undefined;
   const payload = concatBytes(Uint8Array.of(0), encodeList(operations, encodeReadOp));
-  engine.submit({ kind: 'read', shard: 1, payload, timeoutMs: 20_000 }, (status, answer) => {
-    if (status === 'ok') outcome = decodeList(answer, decodeReadResult);
-    else problem = `${status}: ${fromUtf8(answer)}`;
+  engine.submit({ kind: 'read', shard: 1, payload, timeoutMs: 20_000 }, (status, response) => {
+    if (status === 'ok') outcome = decodeList(response, decodeReadResult);
+    else problem = `${status}: ${fromUtf8(response)}`;
   });
   await cluster.until('a read', () => outcome !== undefined || problem !== undefined);
   if (outcome === undefined) throw new Error(problem);

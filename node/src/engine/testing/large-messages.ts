@@ -49,7 +49,7 @@ export async function digestOf(pieces: Pieces): Promise<string> {
  * Yields deterministic, incompressible bytes. Before each piece, `onPiece` is called with the number of bytes consumed
  * so far.
  */
-export async function* film(bytes: number, onPiece: (taken: number) => void = () => undefined): Pieces {
+export async function* video(bytes: number, onPiece: (taken: number) => void = () => undefined): Pieces {
   for (let taken = 0; taken < bytes; taken += 64 * 1024) {
     onPiece(taken);
     yield createHash('shake256', { outputLength: 64 * 1024 })

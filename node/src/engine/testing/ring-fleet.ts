@@ -78,13 +78,13 @@ export class RingFleet {
 
   async propose(command: MetaCommand): Promise<MetaResult> {
     let result: MetaResult | undefined;
-    void this.leader.member.driver.propose(command).then((answer) => (result = answer));
-    await this.cluster.until('an answer of the meta group', () => result !== undefined);
+    void this.leader.member.driver.propose(command).then((response) => (result = response));
+    await this.cluster.until('a response of the meta group', () => result !== undefined);
     return result ?? expect.fail('no result');
   }
 
   /** Returns true when every group has `voters` voters on running nodes, in the map and in its Raft configuration. */
-  isWhole(voters: number): boolean {
+  isFullyReplicated(voters: number): boolean {
     const living = new Set(this.living.map((engine) => engine.nodeId));
     return [metaShardId, ...this.map.shards.map(({ id }) => id)].every((shard) => {
       const planned = replicasOf(this.map, shard) ?? [];

@@ -25,7 +25,7 @@ export function steppedHandler(handler: PeerHandler, onStep: () => void): PeerHa
   return {
     onFrame: (from, frame) => handler.onFrame(from, frame),
     onDisconnect: (from) => handler.onDisconnect(from),
-    onCall: async (question) => handler.onCall(question),
+    onCall: async (request) => handler.onCall(request),
     onSnapshot: (from, header) => {
       const sink = handler.onSnapshot(from, header);
       return {

@@ -91,7 +91,7 @@ export class TestCluster {
   /** How far the wall clocks of nodes are ahead. */
   readonly aheadMsByNode = new Map<number, number>();
   /** The reason for which the formation guard rejects a new cluster, or undefined to allow it. */
-  refusal: string | undefined | Promise<never>;
+  rejection: string | undefined | Promise<never>;
   nowMs = 1_700_000_000_000;
   #soon: (() => void)[] = [];
   readonly #timers = new Set<{ readonly atMs: number; readonly run: () => void }>();
@@ -144,7 +144,7 @@ export class TestCluster {
         clock: { nowMs: () => this.nowMs + (this.aheadMsByNode.get(i) ?? 0), monotonicMs: () => this.nowMs },
         timers: { after: (delayMs, run) => this.#after(delayMs, run) },
         random: this.#random(),
-        formationGuard: { rejectionReason: async () => this.refusal },
+        formationGuard: { rejectionReason: async () => this.rejection },
         observer: silentObserver,
         diskFreeBytes: () => this.freeBytesByNode.get(i),
         diskShortage: () => this.shortagesByNode.get(i),

@@ -25,9 +25,9 @@ export function describeChunkCodecContract(name: string, codec: ChunkCodec): voi
 
     it('makes text shorter, and with a dictionary shorter still', () => {
       const plain = codec.compress(sentence, { level: 9, dictionary: undefined }).length;
-      const helped = codec.compress(sentence, { level: 9, dictionary: text }).length;
+      const withDictionary = codec.compress(sentence, { level: 9, dictionary: text }).length;
       expect(codec.compress(text, { level: 9, dictionary: undefined }).length).toBeLessThan(text.length / 10);
-      expect(helped).toBeLessThan(plain / 2);
+      expect(withDictionary).toBeLessThan(plain / 2);
     });
 
     it('is deterministic', () => {

@@ -242,7 +242,7 @@ function describeLists(stores: Stores): void {
   });
 }
 
-function describeDeletes(stores: Stores, { racesOnEmptyFolders = false }: StoreTraits): void {
+function describeDeletes(stores: Stores, { racesOnEmptyDirectories = false }: StoreTraits): void {
   describe('deletes', () => {
     it('remove the object for every reader, and may be repeated', async () => {
       const { store, other } = stores();
@@ -268,14 +268,14 @@ function describeDeletes(stores: Stores, { racesOnEmptyFolders = false }: StoreT
 
     it('lose nothing when they run concurrently with creations', async () => {
       const { store, other } = stores();
-      if (racesOnEmptyFolders) await putText(store, 'x/y/anchor', 'a');
+      if (racesOnEmptyDirectories) await putText(store, 'x/y/anchor', 'a');
       await Promise.all(
         Array.from({ length: 8 }, async (_, i) => {
           await store.put(`x/y/gone-${i}`, utf8('x'), call);
           await Promise.all([other.delete(`x/y/gone-${i}`, call), store.put(`x/y/kept-${i}`, utf8('k'), call)]);
         }),
       );
-      if (racesOnEmptyFolders) await store.delete('x/y/anchor', call);
+      if (racesOnEmptyDirectories) await store.delete('x/y/anchor', call);
       expect(await namesIn(store, 'x/')).toEqual(Array.from({ length: 8 }, (_, i) => `x/y/kept-${i}`));
     });
   });

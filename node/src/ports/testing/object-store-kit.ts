@@ -18,7 +18,7 @@ export interface StoreTraits {
   /** False when abandoned uploads are listed only by their full name (MinIO). */
   readonly listsUploadsByPrefix: boolean;
   /** True when a put may fail while the last other object in its directory is deleted (versitygw). */
-  readonly racesOnEmptyFolders?: boolean;
+  readonly racesOnEmptyDirectories?: boolean;
 }
 
 export const call = { timeoutMs: 60_000 };

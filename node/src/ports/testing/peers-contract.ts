@@ -25,7 +25,7 @@ export interface PeersFixture {
   /** Waits until the condition holds. Rejects if it never does. */
   until(condition: () => boolean): Promise<void>;
   /** Waits long enough for connections to be established and messages to arrive. */
-  aWhile(): Promise<void>;
+  waitBriefly(): Promise<void>;
   /** Stops every node. */
   dispose(): Promise<void>;
 }
@@ -37,8 +37,8 @@ export class RecordingHandler implements PeerHandler {
   /** The events of arriving snapshots, in order. */
   readonly snapshotEvents: string[] = [];
   /** Rejects the snapshot with this header, or the part with this text. */
-  refuseHeader: string | undefined;
-  refusePart: string | undefined;
+  rejectHeader: string | undefined;
+  rejectPart: string | undefined;
 
   onFrame(from: NodeId, frame: PeerFrame): void {
     this.frames.push({ from, frame });
@@ -49,11 +49,11 @@ export class RecordingHandler implements PeerHandler {
   }
 
   onSnapshot(from: NodeId, header: Uint8Array) {
-    if (fromUtf8(header) === this.refuseHeader) throw new Error('this snapshot is not wanted');
+    if (fromUtf8(header) === this.rejectHeader) throw new Error('this snapshot is not wanted');
     this.snapshotEvents.push(`${from}: ${fromUtf8(header)}`);
     return {
       part: (bytes: Uint8Array) => {
-        if (fromUtf8(bytes) === this.refusePart) throw new Error('this part is not wanted');
+        if (fromUtf8(bytes) === this.rejectPart) throw new Error('this part is not wanted');
         this.snapshotEvents.push(fromUtf8(bytes));
       },
       end: () => void this.snapshotEvents.push('end'),
@@ -61,11 +61,11 @@ export class RecordingHandler implements PeerHandler {
     };
   }
 
-  async onCall(question: Uint8Array): Promise<Uint8Array> {
-    const text = fromUtf8(question);
-    if (text === 'fail') throw new Error('no answer to that');
+  async onCall(request: Uint8Array): Promise<Uint8Array> {
+    const text = fromUtf8(request);
+    if (text === 'fail') throw new Error('the handler failed');
     if (text === 'be silent') return new Promise<Uint8Array>(() => {});
-    return utf8(`answer to ${text}`);
+    return utf8(`response to ${text}`);
   }
 
   /** Returns the Raft messages in the order of their arrival. */
@@ -144,7 +144,7 @@ export function describePeersContract(name: string, fixture: () => Promise<Peers
     describeFrames(() => world);
     describeConnections(() => world);
     describeSnapshots(() => world);
-    describeQuestions(() => world);
+    describeCalls(() => world);
   });
 }
 
@@ -245,7 +245,7 @@ function describeConnections(world: () => World): void {
     const c = await fixture.addNode({ nodeId: 'node-c', clusterId: undefined, handler: new RecordingHandler() });
     const addresses = new Map([a, b, c].map((node, i) => [`node-${'abc'[i]}`, node.address]));
     for (const node of [a, b, c]) node.peers.setPeers(addresses);
-    await fixture.aWhile();
+    await fixture.waitBriefly();
     for (const node of [a, b, c]) {
       for (const id of addresses.keys()) expect(node.peers.isConnected(id)).toBe(false);
     }
@@ -273,7 +273,7 @@ function describeSnapshots(world: () => World): void {
     a.peers.sendSnapshot(to, source);
     expect(source.outcomes).toEqual([]);
     await world().fixture.until(() => source.outcomes.length > 0);
-    await world().fixture.aWhile();
+    await world().fixture.waitBriefly();
   }
 
   it('delivers a snapshot part by part and closes the source once', async () => {
@@ -291,7 +291,7 @@ function describeSnapshots(world: () => World): void {
   });
 
   it('fails when the receiver rejects the snapshot', async () => {
-    world().handlers.b.refuseHeader = 'header';
+    world().handlers.b.rejectHeader = 'header';
     const source = new TextSource('header', ['one']);
     await send(source);
     expect(world().handlers.b.snapshotEvents).toEqual([]);
@@ -299,7 +299,7 @@ function describeSnapshots(world: () => World): void {
   });
 
   it('fails when the receiver rejects a part, and aborts the sink once', async () => {
-    world().handlers.b.refusePart = 'two';
+    world().handlers.b.rejectPart = 'two';
     const source = new TextSource('header', ['one', 'two', 'three']);
     await send(source);
     expect(world().handlers.b.snapshotEvents).toEqual(['node-a: header', 'one', 'abort']);
@@ -324,7 +324,7 @@ function describeSnapshots(world: () => World): void {
   });
 }
 
-function describeQuestions(world: () => World): void {
+function describeCalls(world: () => World): void {
   it('responds to calls from unknown nodes before a cluster exists', async () => {
     const { fixture, handlers } = world();
     const a = await fixture.addNode({ nodeId: 'node-a', clusterId: undefined, handler: handlers.a });
@@ -332,7 +332,7 @@ function describeQuestions(world: () => World): void {
     const texts = await Promise.all(
       ['one', 'two'].map(async (text) => fromUtf8(await a.peers.call(b.address, utf8(text), 10_000))),
     );
-    expect(texts).toEqual(['answer to one', 'answer to two']);
+    expect(texts).toEqual(['response to one', 'response to two']);
   });
 
   it('rejects a call that fails, times out or reaches no node', async () => {
@@ -348,6 +348,6 @@ function describeQuestions(world: () => World): void {
       handler: new RecordingHandler(),
       address: b.address,
     });
-    expect(fromUtf8(await a.peers.call(again.address, utf8('three'), 10_000))).toBe('answer to three');
+    expect(fromUtf8(await a.peers.call(again.address, utf8('three'), 10_000))).toBe('response to three');
   });
 }

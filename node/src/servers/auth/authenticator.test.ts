@@ -108,7 +108,7 @@ test.each(['limited', 'live'])('a token with the %s scope has only its grants', 
     may('append', 'stream', 'news.ann'),
     may('write', 'code', 'new'),
   ];
-  const refused = [
+  const rejected = [
     may('read', 'code', 'hello'),
     may('watch', 'code', 'new'),
     may('watch', 'code', 'hell'),
@@ -120,7 +120,7 @@ test.each(['limited', 'live'])('a token with the %s scope has only its grants', 
     may('append', 'stream', 'news.bob'),
     may('write', 'stream', 'news.ann'),
   ];
-  expect([new Set(granted), new Set(refused)]).toEqual([new Set([true]), new Set([false])]);
+  expect([new Set(granted), new Set(rejected)]).toEqual([new Set([true]), new Set([false])]);
   expect(authenticator.authenticate(credentials, 'api').kind).toBe('forbidden');
 });
 

@@ -24,19 +24,19 @@ function fixture(keys = testKeys()) {
     if (principal === undefined) throw new Error('the caller has no token that counts');
     return issueToken(signed, principal, { grants, ttlSeconds });
   };
-  const ask = (token: string, ...wanted: readonly Permission[]): AuthResult =>
+  const authorize = (token: string, ...wanted: readonly Permission[]): AuthResult =>
     authenticator.authorize(of(token), wanted);
-  return { clock, file, signed, authenticator, of, issue, ask };
+  return { clock, file, signed, authenticator, of, issue, authorize };
 }
 
 const colour: Permission = { action: 'read', item: 'key', value: 'colour/red' };
 const shape: Permission = { action: 'read', item: 'key', value: 'shape' };
 
 test('a signed token has its grants, the name of its issuer, and no scope', () => {
-  const { issue, ask, authenticator, of } = fixture();
+  const { issue, authorize, authenticator, of } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
-  expect(ask(token, colour)).toMatchObject({ kind: 'granted', actor: { name: 'shop' } });
-  expect(ask(token, shape)).toMatchObject({ kind: 'forbidden' });
+  expect(authorize(token, colour)).toMatchObject({ kind: 'granted', actor: { name: 'shop' } });
+  expect(authorize(token, shape)).toMatchObject({ kind: 'forbidden' });
   expect(authenticator.authenticate(of(token), 'api')).toMatchObject({ kind: 'forbidden' });
 });
 
@@ -49,20 +49,20 @@ test('a signed token exceeds neither the permissions nor the lifetime of its par
 });
 
 test('a signed token expires, and loses permissions that its issuer loses', () => {
-  const { issue, ask, clock, file } = fixture();
+  const { issue, authorize, clock, file } = fixture();
   const { token } = issue('b', ['read prefix=colour/']);
   clock.now += 14 * minuteMs;
-  expect(ask(token, colour).kind).toBe('granted');
+  expect(authorize(token, colour).kind).toBe('granted');
   file.text = `limited ${hash('c')} page | read key=shape`;
-  expect(ask(token, colour).kind).toBe('forbidden');
+  expect(authorize(token, colour).kind).toBe('forbidden');
   file.text = `limited ${hash('c')} page | read prefix=`;
-  expect(ask(token, colour).kind).toBe('granted');
+  expect(authorize(token, colour).kind).toBe('granted');
   clock.now += minuteMs;
-  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
+  expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
   clock.now += 24 * 60 * minuteMs;
-  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
+  expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated' });
   file.text = '';
-  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
+  expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated' });
 });
 
 test('removing a signing key invalidates its tokens, also during a request', () => {
@@ -78,17 +78,17 @@ test('removing a signing key invalidates its tokens, also during a request', () 
 });
 
 test('a token with an unknown key is reported as expired until a day after its expiry', () => {
-  const { issue, ask, signed, clock } = fixture();
+  const { issue, authorize, signed, clock } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   const forged = `${token.slice(0, -86)}${'A'.repeat(86)}`;
-  expect(ask(forged)).toEqual({ kind: 'unauthenticated' });
+  expect(authorize(forged)).toEqual({ kind: 'unauthenticated' });
   signed.keys.useKeys([]);
-  expect(ask(token)).toEqual({ kind: 'unauthenticated', isExpired: true });
-  expect(ask(token.slice(1))).toEqual({ kind: 'unauthenticated' });
+  expect(authorize(token)).toEqual({ kind: 'unauthenticated', isExpired: true });
+  expect(authorize(token.slice(1))).toEqual({ kind: 'unauthenticated' });
   clock.now += 24 * 60 * minuteMs;
-  expect(ask(token)).toEqual({ kind: 'unauthenticated', isExpired: true });
+  expect(authorize(token)).toEqual({ kind: 'unauthenticated', isExpired: true });
   clock.now += 15 * minuteMs;
-  expect(ask(token)).toEqual({ kind: 'unauthenticated' });
+  expect(authorize(token)).toEqual({ kind: 'unauthenticated' });
 });
 
 test.each([0, 1, 2])('a token derived through several nodes depends on the key of node %d', (removed) => {
@@ -97,10 +97,10 @@ test.each([0, 1, 2])('a token derived through several nodes depends on the key o
   const nodes = privateKeys.map((key) => fixture(new TokenKeys(() => key)));
   for (const { signed } of nodes) signed.keys.useKeys(publicKeys);
   const token = nodes.reduce((caller, { issue }) => issue(caller, ['read prefix=colour/']).token, 'a');
-  for (const { signed, ask } of nodes) {
-    expect(ask(token, colour).kind).toBe('granted');
+  for (const { signed, authorize } of nodes) {
+    expect(authorize(token, colour).kind).toBe('granted');
     signed.keys.useKeys(publicKeys.toSpliced(removed, 1));
-    expect(ask(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
+    expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
   }
 });
 
@@ -144,25 +144,25 @@ test.each([
 test('rechecks do not scan all tokens, and notice a removed token', () => {
   const { issue, signed, of, file } = fixture();
   const clients = [of('a'), of(issue('a', ['read prefix=colour/']).token)];
-  let looks = 0;
+  let lookups = 0;
   let tokens = new Proxy(parseTokens(file.text), {
     get: (...access): unknown => {
-      looks++;
+      lookups++;
       return Reflect.get(...access);
     },
   });
   const authenticator = newAuthenticator(() => tokens, false, signed);
   const check = () => clients.map((client) => authenticator.authorize(client, [colour]).kind);
   check();
-  looks = 0;
+  lookups = 0;
   expect(check()).toEqual(['granted', 'granted']);
-  expect(looks).toBe(0);
+  expect(lookups).toBe(0);
   tokens = tokens.slice(1);
   expect(check()).toEqual(['unauthenticated', 'unauthenticated']);
 });
 
 test('revocation affects open requests and derived tokens, but no other token', () => {
-  const { issue, ask, signed, authenticator, of } = fixture();
+  const { issue, authorize, signed, authenticator, of } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ id, token, expiresAtMs }, neighbour] = [issue('a', grants), issue('a', grants)];
   const open = of(issue(token, grants).token);
@@ -170,18 +170,19 @@ test('revocation affects open requests and derived tokens, but no other token', 
   signed.keys.useRevocations([
     { issuer: issuerOf(identityOf('shop')), ids: [id], issuedUpToMs: 0, endsAtMs: expiresAtMs },
   ]);
-  expect(ask(token, colour)).toEqual({ kind: 'unauthenticated' });
+  expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated' });
   expect(authenticator.authorize(open, [colour])).toEqual({ kind: 'unauthenticated' });
-  expect(ask(neighbour.token, colour).kind).toBe('granted');
+  expect(authorize(neighbour.token, colour).kind).toBe('granted');
 });
 
 test('an overflowing revocation list expires the older tokens of its issuer, but not new ones', () => {
-  const { issue, ask, signed, clock } = fixture();
+  const { issue, authorize, signed, clock } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ token, expiresAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];
   const issuedUpToMs = clock.now++;
   const exchanged = issue(token, grants).token;
   signed.keys.useRevocations([{ issuer: issuerOf(identityOf('shop')), ids: [], issuedUpToMs, endsAtMs: expiresAtMs }]);
-  for (const old of [token, exchanged]) expect(ask(old, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
-  for (const good of [ofOther, issue('a', grants, 5)]) expect(ask(good.token, colour).kind).toBe('granted');
+  for (const old of [token, exchanged])
+    expect(authorize(old, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
+  for (const good of [ofOther, issue('a', grants, 5)]) expect(authorize(good.token, colour).kind).toBe('granted');
 });

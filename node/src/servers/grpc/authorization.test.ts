@@ -12,7 +12,7 @@ import type { WatchRequest, WatchResponse } from '@shortlink/proto/watch.ts';
 import { afterEach, expect, it, vi } from 'vitest';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
-import { asApp, hear, startGrpc, withToken } from './testing/grpc-fixture.ts';
+import { asApp, collectResponses, startGrpc, withToken } from './testing/grpc-fixture.ts';
 
 afterEach(() => vi.useRealTimers());
 
@@ -21,14 +21,14 @@ it('a stream closes when its token is revoked', async () => {
   let tokens = testTokens;
   const grpc = await startGrpc({ authenticator: newAuthenticator(() => tokens) });
   const call = serviceClient(WatchService, grpc.client).watch(asApp);
-  const heard = hear(call);
+  const received = collectResponses(call);
   const value = create(AddWatchSchema, { codes: ['a'] });
   call.write(create(WatchRequestSchema, { watchId: 1n, request: { case: 'add', value } }));
-  await expect.poll(() => heard.replies.length).toBeGreaterThan(0);
+  await expect.poll(() => received.replies.length).toBeGreaterThan(0);
   vi.advanceTimersByTime(20_000);
   tokens = [];
   vi.advanceTimersByTime(5000);
-  expect((await heard.ended)?.code).toBe(status.UNAUTHENTICATED);
+  expect((await received.ended)?.code).toBe(status.UNAUTHENTICATED);
   await grpc.close();
 });
 
@@ -38,18 +38,18 @@ it('a stream closes when its token is revoked', async () => {
  */
 async function startWithTokens() {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
-  const state = { tokens: testTokens, asked: 0, endsAfter: Infinity };
+  const state = { tokens: testTokens, lookupCount: 0, endsAfter: Infinity };
   const authenticator = newAuthenticator(() => {
-    state.asked++;
-    return state.asked > state.endsAfter ? [] : state.tokens;
+    state.lookupCount++;
+    return state.lookupCount > state.endsAfter ? [] : state.tokens;
   });
   return { state, grpc: await startGrpc({ authenticator }) };
 }
 
 it.each([
-  { held: 'the request', token: apiToken, looks: 1, laterMs: 5000 },
-  { held: 'the request', token: pageToken, looks: 2, laterMs: 0 },
-  { held: 'its end', token: pageToken, looks: 3, laterMs: 5000 },
+  { held: 'the request', token: apiToken, lookups: 1, laterMs: 5000 },
+  { held: 'the request', token: pageToken, lookups: 2, laterMs: 0 },
+  { held: 'its end', token: pageToken, lookups: 3, laterMs: 5000 },
 ])('nothing is written when $token is revoked while a client delays $held', async (row) => {
   const { state, grpc } = await startWithTokens();
   const key = utf8('colour/a');
@@ -64,7 +64,7 @@ it.each([
     ended.resolve,
   );
   if (row.held === 'its end') call.write(request);
-  await expect.poll(() => state.asked).toBe(row.looks);
+  await expect.poll(() => state.lookupCount).toBe(row.lookups);
   state.tokens = [];
   vi.advanceTimersByTime(row.laterMs);
   if (row.held === 'the request') call.write(request);
@@ -81,7 +81,7 @@ it('a large message is rejected if its permission is revoked during the upload',
   const value = create(AppendRequestSchema, { stream: 'news.a', create: {}, messages: [{}] });
   send({ case: 'append', value });
   send({ case: 'piece', value: utf8('a') });
-  await expect.poll(() => state.asked).toBe(4);
+  await expect.poll(() => state.lookupCount).toBe(4);
   state.tokens = [pageEntry('append stream=old.*')];
   vi.advanceTimersByTime(5000);
   send({ case: 'size', value: 1n });
@@ -90,19 +90,19 @@ it('a large message is rejected if its permission is revoked during the upload',
   await grpc.close();
 });
 
-it.each([1, 2])('a watch is rejected if its token is revoked after %d lookups for its request', async (looks) => {
+it.each([1, 2])('a watch is rejected if its token is revoked after %d lookups for its request', async (lookups) => {
   const { state, grpc } = await startWithTokens();
   const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));
-  const heard = hear(call);
+  const received = collectResponses(call);
   const add = (watchId: bigint, code: string): void => {
     const value = create(AddWatchSchema, { codes: [code] });
     call.write(create(WatchRequestSchema, { watchId, request: { case: 'add', value } }));
   };
   add(1n, 'hello');
   await waitForReply(call, 1n);
-  state.endsAfter = state.asked + looks;
+  state.endsAfter = state.lookupCount + lookups;
   add(2n, 'secret');
-  expect(await Promise.race([heard.ended, waitForReply(call, 2n)])).toMatchObject({ code: status.UNAUTHENTICATED });
+  expect(await Promise.race([received.ended, waitForReply(call, 2n)])).toMatchObject({ code: status.UNAUTHENTICATED });
   await grpc.close();
 });
 

@@ -16,16 +16,16 @@ beforeAll(async () => {
 });
 afterAll(async () => fixture.close());
 
-type Asked = NonNullable<MessageInitShape<typeof PartSchema>['part']>;
+type RequestPart = NonNullable<MessageInitShape<typeof PartSchema>['part']>;
 
-async function change(...parts: readonly Asked[]) {
+async function change(...parts: readonly RequestPart[]) {
   const client = serviceClient(ChangeService, fixture.client);
   return client.change(create(ChangeRequestSchema, { parts: parts.map((part) => ({ part })) }), asApp);
 }
 
 const key = utf8('team');
 const stream = '{team}.log';
-const append = (text: string, more: object = {}): Asked => ({
+const append = (text: string, more: object = {}): RequestPart => ({
   case: 'appendStream',
   value: { stream, messages: [{ value: utf8(text) }], ...more },
 });
@@ -57,20 +57,20 @@ it('returns the same result for each part as the standalone request would', asyn
     { case: 'setFence' },
     { case: 'deleteKey', value: { revision: revision + 1n, existed: true } },
   ]);
-  const gone = await change(
+  const deleted = await change(
     { case: 'deleteLink', value: { code: 'team' } },
     { case: 'deleteStream', value: { stream } },
   );
-  expect(gone.results.map(({ result }) => result)).toMatchObject([
-    { case: 'deleteLink', value: { revision: gone.revision } },
+  expect(deleted.results.map(({ result }) => result)).toMatchObject([
+    { case: 'deleteLink', value: { revision: deleted.revision } },
     { case: 'deleteStream' },
   ]);
 });
 
 it('has no effect when a part is rejected, and names that part', async () => {
-  const put: Asked = { case: 'putKey', value: { key, value: utf8('half') } };
+  const put: RequestPart = { case: 'putKey', value: { key, value: utf8('half') } };
   await change(append('a', { create: {} }));
-  const cases: readonly (readonly [Asked, number, string])[] = [
+  const cases: readonly (readonly [RequestPart, number, string])[] = [
     [append('b', { fence: 'other' }), status.FAILED_PRECONDITION, 'part 1: fence mismatch'],
     [{ case: 'deleteLink', value: { code: 'team' } }, status.NOT_FOUND, 'part 1: the link was deleted'],
     [

@@ -44,19 +44,19 @@ async function failureOf(promise: Promise<unknown>): Promise<GrpcError> {
 test('uploads one shard or all, and reports what was sealed', async () => {
   await createLinks('a', 'z');
   expect((await upload(1)).results).toMatchObject([{ shardId: 1, sealedGeneration: 1n, waitForGeneration: 1n }]);
-  grpc.shards.failures.set(2, new ServiceError('overloaded', 'the object store is away'));
+  grpc.shards.failures.set(2, new ServiceError('overloaded', 'the object store is unavailable'));
   const { results } = await upload();
   expect(results).toMatchObject([
     { shardId: 1, waitForGeneration: 1n },
-    { shardId: 2, error: { kind: 'overloaded', message: 'the object store is away', retryable: true } },
+    { shardId: 2, error: { kind: 'overloaded', message: 'the object store is unavailable', retryable: true } },
   ]);
   expect(results[0]?.sealedGeneration).toBeUndefined();
   expect(results[1]?.waitForGeneration).toBeUndefined();
 });
 
 test('rejects callers without the scope, unknown shards, and nodes without an object store', async () => {
-  const refused = admin().upload(create(UploadRequestSchema), asApp);
-  expect((await failureOf(refused)).code).toBe(status.PERMISSION_DENIED);
+  const rejected = admin().upload(create(UploadRequestSchema), asApp);
+  expect((await failureOf(rejected)).code).toBe(status.PERMISSION_DENIED);
   expect((await failureOf(upload(9))).code).toBe(status.NOT_FOUND);
   const storeless = await startGrpc({ chunks: fakeServices(false).chunks });
   expect(await failureOf(upload(1, storeless))).toMatchObject({

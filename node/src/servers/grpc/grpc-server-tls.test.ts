@@ -16,19 +16,19 @@ import { asAdmin, asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
 describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certificates)', () => {
-  let folder: string;
+  let directory: string;
   let node: Pair;
   let operator: Pair;
-  let stranger: Pair;
+  let foreign: Pair;
   let fixture: GrpcFixture | undefined;
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'grpc-tls-'));
-    node = makePair(folder, 'node');
-    operator = makePair(folder, 'operator');
-    stranger = makePair(folder, 'stranger');
+    directory = mkdtempSync(join(tmpdir(), 'grpc-tls-'));
+    node = makePair(directory, 'node');
+    operator = makePair(directory, 'operator');
+    foreign = makePair(directory, 'stranger');
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
   afterEach(async () => fixture?.close());
 
   /** Starts a server that accepts either the operator's client certificate or a token. */
@@ -51,12 +51,12 @@ describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certifica
     );
   }
 
-  const ask = create(GetStatusRequestSchema);
+  const statusRequest = create(GetStatusRequestSchema);
   const get = create(GetRequestSchema, { key: new Uint8Array(1) });
 
   test('a certificate signed by the CA grants every scope', async () => {
     const { admin, kv } = await start(operator);
-    expect(await codeOf(admin.getStatus(ask))).toBe(status.OK);
+    expect(await codeOf(admin.getStatus(statusRequest))).toBe(status.OK);
     expect(await codeOf(kv.get(get))).toBe(status.OK);
   });
 
@@ -64,23 +64,23 @@ describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certifica
     const { admin, kv } = await start(undefined);
     expect(await codeOf(kv.get(get))).toBe(status.UNAUTHENTICATED);
     expect(await codeOf(kv.get(get, asApp))).toBe(status.OK);
-    expect(await codeOf(admin.getStatus(ask, asApp))).toBe(status.PERMISSION_DENIED);
-    expect(await codeOf(admin.getStatus(ask, asAdmin))).toBe(status.OK);
+    expect(await codeOf(admin.getStatus(statusRequest, asApp))).toBe(status.PERMISSION_DENIED);
+    expect(await codeOf(admin.getStatus(statusRequest, asAdmin))).toBe(status.OK);
   });
 
   test('a replaced certificate applies to new connections', async () => {
     const { kv } = await start(undefined);
     expect(await codeOf(kv.get(get, asApp))).toBe(status.OK);
-    fixture?.server.useCertificate({ cert: stranger.cert, key: stranger.key, ca: operator.cert });
+    fixture?.server.useCertificate({ cert: foreign.cert, key: foreign.key, ca: operator.cert });
     expect(await codeOf(kv.get(get, asApp))).toBe(status.OK);
-    const channel = credentials.createSsl(stranger.cert, operator.key, operator.cert);
+    const channel = credentials.createSsl(foreign.cert, operator.key, operator.cert);
     const later = new Client(`127.0.0.1:${fixture?.port}`, channel);
-    expect(await codeOf(serviceClient(AdminService, later).getStatus(ask))).toBe(status.OK);
+    expect(await codeOf(serviceClient(AdminService, later).getStatus(statusRequest))).toBe(status.OK);
     later.close();
   });
 
   test('a certificate from another CA is rejected', async () => {
-    const { admin } = await start(stranger);
-    expect(await codeOf(admin.getStatus(ask))).toBe(status.UNAUTHENTICATED);
+    const { admin } = await start(foreign);
+    expect(await codeOf(admin.getStatus(statusRequest))).toBe(status.UNAUTHENTICATED);
   });
 });

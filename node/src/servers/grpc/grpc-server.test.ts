@@ -108,9 +108,9 @@ describe('links', () => {
     const page = await links().listLinks(create(linksProto.ListLinksRequestSchema, { creatorId: 'me' }), asApp);
     expect(page).toMatchObject({ links: [{ code: 'a/b' }], nextPageToken: '' });
     await links().deleteLink(create(linksProto.DeleteLinkRequestSchema, { code: 'a/b' }), asApp);
-    const gone = await failureOf(links().getLink(create(linksProto.GetLinkRequestSchema, { code: 'a/b' }), asApp));
-    expect(gone.code).toBe(status.NOT_FOUND);
-    expect(gone.metadata.get(kindTrailer)).toEqual(['gone']);
+    const deleted = await failureOf(links().getLink(create(linksProto.GetLinkRequestSchema, { code: 'a/b' }), asApp));
+    expect(deleted.code).toBe(status.NOT_FOUND);
+    expect(deleted.metadata.get(kindTrailer)).toEqual(['gone']);
   });
 
   test('a batch returns one result per row, in order', async () => {
@@ -158,7 +158,7 @@ describe('links', () => {
 
 describe('streams', () => {
   /** Sends all messages and collects the responses until the stream ends. */
-  async function talk<I, O>(call: ClientDuplexStream<I, O>, messages: readonly I[]): Promise<O[]> {
+  async function exchange<I, O>(call: ClientDuplexStream<I, O>, messages: readonly I[]): Promise<O[]> {
     const replies: O[] = [];
     call.on('data', (reply: O) => replies.push(reply));
     const ended = new Promise<void>((resolve, reject) => {
@@ -179,7 +179,7 @@ describe('streams', () => {
         const put = { key: bytes(i === 77 ? '' : `${'az'[i % 2] ?? ''}${i}`), value: bytes(`${i}`) };
         return create(kvProto.MutateRequestSchema, { requestId: BigInt(i), mutation: { case: 'put', value: put } });
       });
-      const written = await talk(kv().mutate(asApp), puts);
+      const written = await exchange(kv().mutate(asApp), puts);
       expect(new Set(written.map((reply) => reply.requestId)).size).toBe(2000);
       const failed = written.filter((reply) => reply.outcome.case === 'error');
       expect(failed.map((reply) => [reply.requestId, reply.outcome.value])).toMatchObject([
@@ -189,7 +189,7 @@ describe('streams', () => {
         const key = mutation.case === 'put' ? mutation.value.key : bytes('');
         return create(kvProto.ReadRequestSchema, { requestId, read: { case: 'get', value: { key } } });
       });
-      const read = await talk(kv().read(asApp), gets);
+      const read = await exchange(kv().read(asApp), gets);
       for (const { requestId, outcome } of read) {
         if (requestId === 77n) expect(outcome.case).toBe('error');
         else
@@ -235,14 +235,14 @@ describe('streams', () => {
     const requests = mutations.map((mutation, i) =>
       create(linksProto.MutateRequestSchema, { requestId: BigInt(i), ...(mutation ? { mutation } : {}) }),
     );
-    const replies = await talk(links().mutate(asApp), requests);
+    const replies = await exchange(links().mutate(asApp), requests);
     const byId = new Map(replies.map(({ requestId, outcome }) => [requestId, outcome.case]));
     expect([byId.get(0n), byId.get(1n), byId.get(2n)]).toEqual(['create', 'batchCreate', 'error']);
     const changes: MessageInitShape<typeof linksProto.MutateRequestSchema>[] = [
       { mutation: { case: 'update', value: { code: 'a', disabled: true } } },
       { mutation: { case: 'delete', value: { code: 'b' } } },
     ];
-    const changed = await talk(
+    const changed = await exchange(
       links().mutate(asApp),
       changes.map((change) => create(linksProto.MutateRequestSchema, change)),
     );
@@ -252,7 +252,7 @@ describe('streams', () => {
       { read: { case: 'get', value: { code: 'a', consistency: Consistency.STALE } } },
       { read: { case: 'list', value: { creatorId: 'anonymous' } } },
     ];
-    const read = await talk(
+    const read = await exchange(
       links().read(asApp),
       reads.map((each) => create(linksProto.ReadRequestSchema, each)),
     );
@@ -324,9 +324,9 @@ describe('tokens', () => {
     }
     expect(services.shards.calls).toEqual([]);
     const admin = serviceClient(AdminContract, client);
-    const ask = create(GetStatusRequestSchema);
-    expect((await failureOf(admin.getStatus(ask, asApp))).code).toBe(status.PERMISSION_DENIED);
-    expect(await admin.getStatus(ask, withToken(adminToken))).toMatchObject({
+    const statusRequest = create(GetStatusRequestSchema);
+    expect((await failureOf(admin.getStatus(statusRequest, asApp))).code).toBe(status.PERMISSION_DENIED);
+    expect(await admin.getStatus(statusRequest, withToken(adminToken))).toMatchObject({
       nodeId: 'aaaaaaaaaaaaaaaa',
       map: { epoch: 7n, shards: [{ id: 1 }, { id: 2 }] },
       replicas: [{ role: ReplicaRole.LEADER, healthy: true }, {}],
@@ -339,7 +339,7 @@ describe('tokens', () => {
             state: Liveness.ALIVE,
             chunksHeld: 4n,
             chunkProblem: 'the disk is full',
-            storeProblem: 'the store is away',
+            storeProblem: 'the store is unavailable',
           },
         ],
         chunks: { total: 5n, underReplicated: 1n, moving: 2n },
@@ -367,10 +367,10 @@ describe('tokens', () => {
     await admin.removeNode(create(RemoveNodeRequestSchema, { nodeId: 'aaaaaaaaaaaaaaaa' }), withToken(adminToken));
     expect(services.shards.adminRequests.at(-1)).toMatchObject({ type: 'removeNode' });
     services.shards.adminResponse = { type: 'refused', message: 'no' };
-    const refused = admin.removeNode(
+    const rejected = admin.removeNode(
       create(RemoveNodeRequestSchema, { nodeId: 'aaaaaaaaaaaaaaaa' }),
       withToken(adminToken),
     );
-    expect((await failureOf(refused)).code).toBe(status.FAILED_PRECONDITION);
+    expect((await failureOf(rejected)).code).toBe(status.FAILED_PRECONDITION);
   });
 });

@@ -18,7 +18,7 @@ import { ServerReflection, ServerReflectionRequestSchema } from '@shortlink/prot
 import type { ServerReflectionResponse } from '@shortlink/proto/reflection.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { GrpcServer } from './grpc-server.ts';
-import { asApp, hear, startGrpc } from './testing/grpc-fixture.ts';
+import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 
 let ready: boolean;
 let client: Client;
@@ -73,8 +73,8 @@ describe('health and reflection', () => {
     await expect.poll(() => seen).toEqual([ServingStatus.SERVICE_UNKNOWN]);
     const second = watch('');
     second.resume();
-    const refused = new Promise<GrpcError>((resolve) => second.on('error', (error) => resolve(error as GrpcError)));
-    expect((await refused).code).toBe(status.RESOURCE_EXHAUSTED);
+    const rejected = new Promise<GrpcError>((resolve) => second.on('error', (error) => resolve(error as GrpcError)));
+    expect((await rejected).code).toBe(status.RESOURCE_EXHAUSTED);
     await other.close();
     await left;
   });
@@ -114,7 +114,7 @@ describe('health and reflection', () => {
 
   test('v1alpha reflection also lists the services', async () => {
     const call = serviceClient(AlphaReflection, client).serverReflectionInfo(asApp);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     call.end(create(AlphaRequestSchema, { messageRequest: { case: 'listServices', value: '' } }));
     expect(await ended).toBeUndefined();
     const [list] = replies.map(({ messageResponse }) => messageResponse);
@@ -123,7 +123,7 @@ describe('health and reflection', () => {
   });
 
   test('reflection requires a token', async () => {
-    const { ended } = hear(serviceClient(ServerReflection, client).serverReflectionInfo());
+    const { ended } = collectResponses(serviceClient(ServerReflection, client).serverReflectionInfo());
     expect((await ended)?.code).toBe(status.UNAUTHENTICATED);
   });
 });

@@ -20,7 +20,7 @@ import { asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
 const mib = 2 ** 20;
-const patiently = { timeout: 20_000 };
+const longWait = { timeout: 20_000 };
 const newStream = { stream: 's', create: {}, messages: [{ headers: [{ name: 'kind', value: 'film' }] }] };
 let fixture: GrpcFixture;
 let client: ServiceClient<typeof StreamService>;
@@ -109,9 +109,9 @@ it('a call that is cancelled midway leaves no data behind', async () => {
   const { call, response, send } = open(newStream);
   response.catch(() => undefined);
   for (let i = 0; i < 3; i++) send(Buffer.alloc(mib));
-  await expect.poll(() => fixture.shards.storedBytes, patiently).toBeGreaterThan(2 * mib);
+  await expect.poll(() => fixture.shards.storedBytes, longWait).toBeGreaterThan(2 * mib);
   call.cancel();
-  await expect.poll(() => fixture.shards.storedBytes, patiently).toBeLessThan(20_000);
+  await expect.poll(() => fixture.shards.storedBytes, longWait).toBeLessThan(20_000);
   await expect(valueOf(1n)).rejects.toThrow('stream not found');
   expect(fixture.errors).toEqual([]);
 });
@@ -128,5 +128,5 @@ it.each([
   client = serviceClient(StreamService, fixture.client);
   let failure = '';
   begin().response.catch((error: unknown) => (failure = String(error)));
-  await expect.poll(async () => time.pass(20_000).then(() => failure), patiently).toContain('too slow');
+  await expect.poll(async () => time.pass(20_000).then(() => failure), longWait).toContain('too slow');
 });

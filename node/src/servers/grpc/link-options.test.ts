@@ -12,7 +12,7 @@ import {
   UpdateLinkRequestSchema,
 } from '@shortlink/proto/links.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { asAdmin, asApp, hear, startGrpc, withToken } from './testing/grpc-fixture.ts';
+import { asAdmin, asApp, collectResponses, startGrpc, withToken } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
 const url = 'https://example.org/';
@@ -35,13 +35,13 @@ it('sets, returns and clears options', async () => {
     rules: [{ devices: ['ios'], languages: [], url }],
   };
   const call = client.mutate(asApp);
-  const heard = hear(call);
+  const received = collectResponses(call);
   const link = { ...shown, url, code: 'a', password: 'p' };
   call.end(create(MutateRequestSchema, { mutation: { case: 'create', value: { link } } }));
-  await heard.ended;
+  await received.ended;
   const got = await client.getLink(create(GetLinkRequestSchema, { code: 'a' }), asApp);
   expect(got.link).toMatchObject({ ...shown, hasPassword: true });
-  expect(heard.replies[0]?.outcome.value).toMatchObject({ link: got.link });
+  expect(received.replies[0]?.outcome.value).toMatchObject({ link: got.link });
 
   const clearAttributes = ['valid_from', 'expired_url', 'password', 'max_visits', 'forward_query', 'rules'];
   clearAttributes.push('forward_path', 'url_template');
@@ -70,12 +70,12 @@ it('counts each call and each pipelined request against the rate limit of a key'
   );
   const client = serviceClient(LinksService, grpc.client);
   const call = client.read(withToken(token));
-  const heard = hear(call);
+  const received = collectResponses(call);
   for (const requestId of [1n, 2n, 3n])
     call.write(create(ReadRequestSchema, { requestId, read: { case: 'get', value: { code: 'a' } } }));
   call.end();
-  expect(await heard.ended).toBeUndefined();
-  const errors = heard.replies.filter(({ outcome }) => outcome.case === 'error');
+  expect(await received.ended).toBeUndefined();
+  const errors = received.replies.filter(({ outcome }) => outcome.case === 'error');
   expect(errors).toMatchObject([{ requestId: 3n, outcome: { value: { kind: 'rateLimited' } } }]);
   await expect(client.getLink(create(GetLinkRequestSchema, { code: 'a' }), withToken(token))).rejects.toMatchObject({
     code: status.RESOURCE_EXHAUSTED,

@@ -12,7 +12,7 @@ import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/pro
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { pageEntry, pageToken } from '../testing/api-fixture.ts';
-import { hear, startGrpc, withToken } from './testing/grpc-fixture.ts';
+import { collectResponses, startGrpc, withToken } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
 const asPage = withToken(pageToken);
@@ -36,7 +36,7 @@ async function codeOf(call: Promise<unknown>): Promise<number> {
 
 const url = 'https://example.org/';
 
-test('a token with grants is for the requests that they name', async () => {
+test('a token with grants permits only the requests that they cover', async () => {
   const links = serviceClient(linksProto.LinksService, grpc.client);
   const kv = serviceClient(kvProto.KvService, grpc.client);
   const streams = serviceClient(streamsProto.StreamService, grpc.client);
@@ -73,28 +73,28 @@ test('a token with grants is for the requests that they name', async () => {
   expect(await Promise.all(calls.map(async ([, call]) => codeOf(call)))).toEqual(calls.map(([code]) => code));
 });
 
-test('a stream of requests ends with the first one that the token is not for', async () => {
+test('a stream of requests is closed at the first request that the token does not permit', async () => {
   const call = serviceClient(kvProto.KvService, grpc.client).read(asPage);
-  const heard = hear(call);
+  const received = collectResponses(call);
   const get = (requestId: bigint, key: string) =>
     create(kvProto.ReadRequestSchema, { requestId, read: { case: 'get', value: { key: utf8(key) } } });
   call.write(get(1n, 'colour/a'));
-  await expect.poll(() => heard.replies.length).toBe(1);
+  await expect.poll(() => received.replies.length).toBe(1);
   call.write(get(2n, 'secret'));
-  expect((await heard.ended)?.code).toBe(status.PERMISSION_DENIED);
-  expect(heard.replies).toHaveLength(1);
+  expect((await received.ended)?.code).toBe(status.PERMISSION_DENIED);
+  expect(received.replies).toHaveLength(1);
 });
 
-test('a watch ends with its right, and those beside it go on', async () => {
+test('a watch is closed when it loses its permission, and other watches continue', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const call = serviceClient(WatchService, grpc.client).watch(asPage);
-  const heard = hear(call);
+  const received = collectResponses(call);
   const add = (watchId: bigint, watched: object): void => {
     const value = create(AddWatchSchema, watched);
     call.write(create(WatchRequestSchema, { watchId, request: { case: 'add', value } }));
   };
   const eventsOf = (watchId: bigint): readonly unknown[] =>
-    heard.replies.filter((reply) => reply.watchId === watchId).map(({ event }) => event.case);
+    received.replies.filter((reply) => reply.watchId === watchId).map(({ event }) => event.case);
   add(1n, { keys: [utf8('colour/a')] });
   add(2n, { codes: ['hello'] });
   add(3n, { codes: ['other'] });
@@ -109,7 +109,7 @@ test('a watch ends with its right, and those beside it go on', async () => {
   grpc.client.close();
 });
 
-test('a stream that is followed ends with its right', async () => {
+test('following a stream stops when the permission is lost', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const streams = serviceClient(streamsProto.StreamService, grpc.client);
   const message = { stream: 'news.a', create: {}, messages: [{ value: utf8('a') }] };

@@ -12,7 +12,7 @@ import * as linksProto from '@shortlink/proto/links.ts';
 import { afterEach, describe, expect, test } from 'vitest';
 import { apiToken } from '../testing/api-fixture.ts';
 import { kindTrailer } from './grpc-errors.ts';
-import { asApp, hear, startGrpc } from './testing/grpc-fixture.ts';
+import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 import type { FixtureOptions, GrpcFixture } from './testing/grpc-fixture.ts';
 
 const url = 'https://example.org/a';
@@ -64,7 +64,7 @@ describe('back-pressure', () => {
     const server = await start({ limits: { streamMaxMessages: 8 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     for (let i = 0; i < 100; i++) call.write(put(i, `k${i}`));
     call.end();
     await expect.poll(() => writesOf(server)).toBe(8);
@@ -79,7 +79,7 @@ describe('back-pressure', () => {
     const server = await start({ limits: { streamMaxBytes: 1024 * 1024 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     for (let i = 0; i < 10; i++) call.write(put(i, `k${i}`, 600_000));
     call.end();
     await expect.poll(() => writesOf(server)).toBe(1);
@@ -137,7 +137,7 @@ describe('the outcome of a message', () => {
   test('concurrent creates share proposals, each with its own key and response', async () => {
     const server = await start();
     const call = server.linkCalls.mutate(asApp);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     for (let i = 0; i < 100; i++) call.write(createLink(i, `c${i}`, `key ${i}`));
     call.write(createLink(100, 'c7'));
     call.write(createLink(101, 'd8', 'key 8'));
@@ -160,7 +160,7 @@ describe('the outcome of a message', () => {
     server.shards.failures.set(1, new ServiceError('timeout', 'no quorum'));
     server.shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
     const call = server.kvCalls.mutate(asApp);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     call.write(put(1, 'a'));
     call.write(put(2, 'z'));
     call.end();
@@ -179,10 +179,10 @@ describe('the outcome of a message', () => {
     server.shards.write = async () => Promise.reject(new TypeError('secret'));
     const kv = server.kvCalls.mutate(asApp);
     const links = server.linkCalls.mutate(asApp);
-    const heard = [hear(kv), hear(links)];
+    const received = [collectResponses(kv), collectResponses(links)];
     kv.end(put(1, 'a'));
     links.end(createLink(1, 'a'));
-    for (const { replies, ended } of heard) {
+    for (const { replies, ended } of received) {
       expect(await ended).toBeUndefined();
       expect(replies).toMatchObject([
         { outcome: { value: { kind: 'internal', message: 'see the node’s log for details' } } },
@@ -195,7 +195,7 @@ describe('the outcome of a message', () => {
     const server = await start();
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     call.write(put(1, 'a'));
     await expect.poll(() => writesOf(server)).toBe(1);
     server.clock.aheadMs = 7000;
@@ -214,7 +214,7 @@ describe('the end of a stream', () => {
     const server = await start({ limits: { streamMaxMessages: 1 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
-    const { ended } = hear(call);
+    const { ended } = collectResponses(call);
     for (let i = 0; i < 10; i++) call.write(put(i, `k${i}`));
     await expect.poll(() => writesOf(server)).toBe(1);
     call.cancel();
@@ -229,7 +229,7 @@ describe('the end of a stream', () => {
     const server = await start();
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate({ ...asApp, deadline: Date.now() + 2000 });
-    const { ended } = hear(call);
+    const { ended } = collectResponses(call);
     call.write(put(1, 'a'));
     expect((await ended)?.code).toBe(status.DEADLINE_EXCEEDED);
     gate.resolve();
@@ -243,7 +243,7 @@ describe('the end of a stream', () => {
     const path = `/${kvProto.KvService.typeName}/Mutate`;
     const asIs = (bytes: Buffer): Buffer => bytes;
     const call = server.client.makeBidiStreamRequest(path, asIs, asIs, asApp.metadata);
-    const { ended } = hear(call);
+    const { ended } = collectResponses(call);
     call.write(Buffer.from([0x0a, 0xff]));
     const error = await ended;
     expect(error?.code).toBe(status.INVALID_ARGUMENT);
@@ -253,7 +253,7 @@ describe('the end of a stream', () => {
   test('an oversized message ends the stream before it is read', async () => {
     const server = await start({ limits: { messageMaxBytes: 1000 } });
     const call = server.kvCalls.mutate(asApp);
-    const { ended } = hear(call);
+    const { ended } = collectResponses(call);
     call.write(put(1, 'a', 2000));
     expect((await ended)?.code).toBe(status.RESOURCE_EXHAUSTED);
     expect(writesOf(server)).toBe(0);

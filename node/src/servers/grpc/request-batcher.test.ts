@@ -81,13 +81,13 @@ test('a cancelled create is not started', async () => {
   const { calls, batcher } = start(async (rows, _options, settle) => {
     for (const index of rows.keys()) settle(index, { ok: true, link });
   });
-  const [gone, waiting] = [new FakeExchange(), new FakeExchange()];
-  batcher.add(create, gone);
+  const [disconnected, waiting] = [new FakeExchange(), new FakeExchange()];
+  batcher.add(create, disconnected);
   batcher.add(create, waiting);
-  gone.isCancelled = true;
+  disconnected.isCancelled = true;
   await turn();
   expect(calls.map(([rows]) => rows.length)).toEqual([1]);
-  expect([gone.ends, waiting.ends]).toEqual([[], ['abc']]);
+  expect([disconnected.ends, waiting.ends]).toEqual([[], ['abc']]);
   const last = new FakeExchange();
   batcher.add(create, last);
   last.isCancelled = true;

@@ -17,7 +17,7 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { FollowResponse, Message } from '@shortlink/proto/streams.ts';
 import { afterEach, describe, expect, it } from 'vitest';
-import { asApp, hear, startGrpc } from './testing/grpc-fixture.ts';
+import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
 let fixture: GrpcFixture | undefined;
@@ -63,7 +63,7 @@ describe('a subject that several clients follow', () => {
     const { client, append, read, follow } = await start();
     await append('a');
     const others = [follow(), follow(), follow({ onlyNew: true })];
-    const allAreTold = async (line: string) =>
+    const allReceive = async (line: string) =>
       expect.poll(() => others.map(({ got }) => got.at(-1))).toEqual([line, line, line]);
     await expect.poll(() => others.map(({ positions }) => positions.length)).toEqual([1, 1, 1]);
     // set(subject, seq, message) succeeds only if no other writer has taken the number.
@@ -72,21 +72,21 @@ describe('a subject that several clients follow', () => {
       details: 'expected number mismatch: the next message number is 3',
     });
     await append('c');
-    await allAreTold('3 c');
+    await allReceive('3 c');
     // get(subject, seq) and getAll(subject, start_seq?)
     expect((await read(2n))[0]).toBe('2 b');
     expect(await read()).toEqual(['1 a', '2 b', '3 c']);
     // delete(subject, seq) and deleteAll(subject, end_seq?)
     await client.deleteMessage(create(DeleteMessageRequestSchema, { stream, number: 2n }), asApp);
     expect(await read()).toEqual(['1 a', '3 c']);
-    await allAreTold('deleted 2');
+    await allReceive('deleted 2');
     await client.trim(create(TrimRequestSchema, { stream, firstNumber: 3n }), asApp);
     expect(await read()).toEqual(['3 c']);
-    await allAreTold('deleted before 3');
+    await allReceive('deleted before 3');
     await append('d');
-    await allAreTold('4 d');
-    const told = ['1 a', '2 b', '3 c', 'deleted 2', 'deleted before 3', '4 d'];
-    expect(others.map(({ got }) => got)).toEqual([told, told, told.slice(1)]);
+    await allReceive('4 d');
+    const received = ['1 a', '2 b', '3 c', 'deleted 2', 'deleted before 3', '4 d'];
+    expect(others.map(({ got }) => got)).toEqual([received, received, received.slice(1)]);
     expect((await client.listStreams(create(ListStreamsRequestSchema, { prefix: 'board' }), asApp)).streams).toEqual([
       stream,
     ]);
@@ -156,7 +156,7 @@ it('pipelined appends apply once each, and none applies after another writer tak
   const { client, append, read } = await start();
   await append('first');
   const call = client.produce(asApp);
-  const { replies, ended } = hear(call);
+  const { replies, ended } = collectResponses(call);
   const send = (requestId: number, sequence: number): void => {
     const producer = { id: 'p', epoch: 0n, sequence: BigInt(sequence) };
     const request = { stream, producer, messages: [{ value: utf8(`m${sequence}`) }] };

@@ -17,7 +17,7 @@ async function settled(): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
 }
 
-it('does one piece after the other while results are large, and many at once when they are small', async () => {
+it('runs tasks sequentially while results are large, and concurrently when they are small', async () => {
   const turns = new TaskQueue(10_000);
   const large = [newWork(), newWork(), newWork()];
   for (const { run } of large) void turns.run(run);
@@ -36,7 +36,7 @@ it('does one piece after the other while results are large, and many at once whe
   expect(begun).toBeLessThan(20);
 });
 
-it('goes on after a failure, which is that of the work alone', async () => {
+it('continues after a failure, which affects only the failed task', async () => {
   const turns = new TaskQueue(1);
   const [bad, good] = [newWork(), newWork()];
   const failed = turns.run(bad.run);

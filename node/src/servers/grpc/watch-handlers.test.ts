@@ -12,7 +12,7 @@ import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards
 import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
-import { asApp, hear, startGrpc } from './testing/grpc-fixture.ts';
+import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
 import type { FixtureOptions, GrpcFixture } from './testing/grpc-fixture.ts';
 
 type Call = ClientDuplexStream<WatchRequest, WatchResponse>;
@@ -80,7 +80,7 @@ describe('a stream of watches', () => {
     await link('spring');
     await put('a1', 'old');
     const call = open();
-    const { replies } = hear(call);
+    const { replies } = collectResponses(call);
     add(call, 1, { codes: ['spring', 'summer'] });
     add(call, 2, { prefixes: ['a'], ranges: [{ gte: utf8('x'), lt: new Uint8Array(0) }] });
     await expect
@@ -102,13 +102,13 @@ describe('a stream of watches', () => {
     await put('a', '1');
     await put('b', '1');
     const first = open();
-    const before = hear(first);
+    const before = collectResponses(first);
     add(first, 1, { keys: ['a', 'b'] });
     await expect.poll(() => linesOf(before.replies, 1)).toContain('mark');
     first.cancel();
     await put('b', '2');
     const second = open();
-    const { replies } = hear(second);
+    const { replies } = collectResponses(second);
     const token = lastToken(before.replies);
     add(second, 1, { keys: ['a', 'b'], token });
     add(second, 2, { keys: ['a'], token });
@@ -120,7 +120,7 @@ describe('a stream of watches', () => {
   test('continues after the client has sent its last request, until no watch is left', async () => {
     const { open, put, watches } = await start();
     const call = open();
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     add(call, 1, { keys: ['a'] });
     await expect.poll(() => linesOf(replies, 1)).toEqual(['a deleted', 'mark']);
     add(call, 2, { keys: ['b'] });
@@ -139,7 +139,7 @@ describe('a stream of watches', () => {
 
   test('needs a token', async () => {
     const { client } = await start();
-    const { ended } = hear(serviceClient(WatchService, client).watch());
+    const { ended } = collectResponses(serviceClient(WatchService, client).watch());
     expect((await ended)?.code).toBe(status.UNAUTHENTICATED);
   });
 });
@@ -148,7 +148,7 @@ describe('an error', () => {
   test('closes only the affected watch', async () => {
     const { open, put } = await start();
     const call = open();
-    const { replies } = hear(call);
+    const { replies } = collectResponses(call);
     add(call, 1, { keys: ['a'] });
     add(call, 2, { codes: ['no code!'] });
     add(call, 3, {});
@@ -166,7 +166,7 @@ describe('an error', () => {
   test('closes both watches that share an ID, whose events would be ambiguous', async () => {
     const { open, watches } = await start();
     const call = open();
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     add(call, 1, { keys: ['a'] });
     add(call, 1, { keys: ['b'] });
     call.end();
@@ -184,7 +184,7 @@ describe('an error', () => {
         ?.series.map(({ labels, value }) => [labels, value]);
     const { open } = await start({ metrics, limits: { maxWatches: 1 } });
     const call = open();
-    const { replies } = hear(call);
+    const { replies } = collectResponses(call);
     add(call, 1, { keys: ['a'] });
     await expect.poll(() => linesOf(replies, 1)).toContain('mark');
     expect(valuesOf('shortlink_node_watches')).toEqual([[{ transport: 'grpc' }, 1]]);
@@ -206,7 +206,7 @@ describe('an error', () => {
   ])('rejects a watch beyond the limit %s', async (_name, limits, error) => {
     const { open } = await start({ limits });
     const call = open();
-    const { replies } = hear(call);
+    const { replies } = collectResponses(call);
     add(call, 1, { keys: ['a'] });
     add(call, 2, { keys: ['a key that is longer'] });
     await expect.poll(() => linesOf(replies, 2)).toEqual([error]);
@@ -222,7 +222,7 @@ describe('the stream ends as unavailable', () => {
   test('when the node shuts down', async () => {
     const { open, server, watches } = await start();
     const call = open();
-    const { replies, ended } = hear(call);
+    const { replies, ended } = collectResponses(call);
     add(call, 1, { keys: ['a'] });
     await expect.poll(() => linesOf(replies, 1)).toContain('mark');
     await server.drain();
@@ -237,7 +237,7 @@ test('a watch that cannot be confirmed for 15 s fails as unavailable, and others
   const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
   const { open } = await start({ watches });
   const call = open();
-  const { replies } = hear(call);
+  const { replies } = collectResponses(call);
   add(call, 1, { keys: ['a'] });
   add(call, 2, { keys: ['z'] });
   for (const id of [1, 2])
@@ -296,7 +296,7 @@ describe('a client that stops reading', () => {
     onTestFinished(() => void vi.useRealTimers());
     for (let i = 0; i < 60; i++) await put(`k${i}`, value(i));
     const [stuck, quiet] = [open(), open()];
-    const { replies } = hear(quiet);
+    const { replies } = collectResponses(quiet);
     // Until its first read, a grpc-js client buffers everything that arrives.
     stuck.read(0);
     add(stuck, 1, { prefixes: ['k'] });
@@ -308,7 +308,7 @@ describe('a client that stops reading', () => {
       return watches.count;
     };
     await expect.poll(countLater).toBe(1);
-    expect(await hear(stuck).ended).toMatchObject({
+    expect(await collectResponses(stuck).ended).toMatchObject({
       code: status.UNAVAILABLE,
       details: expect.stringContaining('not read any data'),
     });
@@ -323,7 +323,7 @@ describe('a client that stops reading', () => {
     stuck.on('error', () => undefined);
     add(stuck, 1, { prefixes: ['k'] });
     const call = open();
-    const { replies } = hear(call);
+    const { replies } = collectResponses(call);
     add(call, 1, { keys: ['k9'] });
     for (let i = 0; i < 10; i++) await put(`k${i}`, value(i));
     await put('k9', 'end');
@@ -337,7 +337,7 @@ test('large values fit the default client limit, and the last message has the to
   const { open, put } = await start();
   for (let i = 0; i < 6; i++) await put(`k${i}`, new Uint8Array(1024 * 1024));
   const call = open();
-  const { replies } = hear(call);
+  const { replies } = collectResponses(call);
   add(call, 1, { keys: ['k0', 'k1', 'k2', 'k3', 'k4', 'k5'] });
   await expect.poll(() => replies.at(-1)?.event.case).toBe('mark');
   const changes = replies.flatMap(({ event }) => (event.case === 'changes' ? [event.value] : []));

@@ -7,7 +7,7 @@ import { ApiKeys } from '../../services/access/api-keys.ts';
 import { freshMs, graceMs } from '../../services/access/record-cache.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi } from '../testing/api-fixture.ts';
-import type { Answer, ApiFixture } from '../testing/api-fixture.ts';
+import type { ApiResponse, ApiFixture } from '../testing/api-fixture.ts';
 
 let api: ApiFixture;
 beforeEach(async () => void (api = await startApi()));
@@ -16,9 +16,9 @@ afterEach(async () => api.server.close());
 const url = 'https://example.com/';
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 
-async function call(token: string, request: string, body?: unknown, headers = {}): Promise<Answer> {
+async function call(token: string, request: string, body?: unknown, headers = {}): Promise<ApiResponse> {
   const [method = '', path = ''] = request.split(' ');
-  return api.ask(method, `/api/v1${path}`, { token, body, headers });
+  return api.request(method, `/api/v1${path}`, { token, body, headers });
 }
 
 async function status(...args: Parameters<typeof call>): Promise<number> {

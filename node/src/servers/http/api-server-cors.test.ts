@@ -7,7 +7,10 @@ import { ApiServer } from './api-server.ts';
 import type { ApiServerOptions } from './api-server.ts';
 
 const named = 'https://a.example';
-const asking = { 'access-control-request-method': 'PUT', 'access-control-request-headers': 'authorization,if-match' };
+const preflight = {
+  'access-control-request-method': 'PUT',
+  'access-control-request-headers': 'authorization,if-match',
+};
 const authorization = `Bearer ${apiToken}`;
 
 /** Returns a function that sends a request for a key, and returns the response status and CORS headers. */
@@ -17,44 +20,44 @@ async function start(options: Partial<ApiServerOptions>) {
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
   onTestFinished(async () => server.close());
   return async (method: string, headers: Record<string, string>) => {
-    const answer = await fetch(`http://127.0.0.1:${port}/api/v1/keys/a`, { method, headers });
-    await answer.text();
-    expect(answer.headers.get('connection')).not.toBe('close');
-    const cors = [...answer.headers].filter(([name]) => name.startsWith('access-control-') || name === 'vary');
-    return { status: answer.status, ...Object.fromEntries(cors) };
+    const response = await fetch(`http://127.0.0.1:${port}/api/v1/keys/a`, { method, headers });
+    await response.text();
+    expect(response.headers.get('connection')).not.toBe('close');
+    const cors = [...response.headers].filter(([name]) => name.startsWith('access-control-') || name === 'vary');
+    return { status: response.status, ...Object.fromEntries(cors) };
   };
 }
 
 it('a listed origin passes preflight and can read results and errors, without cookies', async () => {
-  const ask = await start({ origins: ['*', named] });
+  const request = await start({ origins: ['*', named] });
   const allowed = {
     'access-control-allow-origin': named,
     'access-control-expose-headers': 'age, etag, location, retry-after, x-shortlink-ack, x-shortlink-near',
     vary: 'Origin',
   };
-  expect(await ask('OPTIONS', { origin: named, ...asking })).toEqual({
+  expect(await request('OPTIONS', { origin: named, ...preflight })).toEqual({
     status: 204,
     ...allowed,
     'access-control-allow-methods': 'GET, HEAD, POST, PUT, PATCH, DELETE',
     'access-control-allow-headers': 'authorization,if-match',
     'access-control-max-age': '7200',
   });
-  expect(await ask('DELETE', { origin: named, authorization })).toEqual({ status: 200, ...allowed });
-  expect(await ask('DELETE', { origin: named })).toEqual({ status: 401, ...allowed });
+  expect(await request('DELETE', { origin: named, authorization })).toEqual({ status: 200, ...allowed });
+  expect(await request('DELETE', { origin: named })).toEqual({ status: 401, ...allowed });
 });
 
 it.each([[['*']], [['*', named]]])('with the origins %j, other origins are not allowed', async (origins) => {
-  const ask = await start({ origins });
+  const request = await start({ origins });
   for (const origin of ['https://b.example', 'https://a.example:8443', 'http://localhost:3000', 'null', '*']) {
-    expect(await ask('OPTIONS', { origin, ...asking })).toEqual({ status: 405 });
-    expect(await ask('GET', { origin, authorization })).toEqual({ status: 404 });
+    expect(await request('OPTIONS', { origin, ...preflight })).toEqual({ status: 405 });
+    expect(await request('GET', { origin, authorization })).toEqual({ status: 404 });
   }
 });
 
 it('without authentication, no origin is allowed', async () => {
-  const ask = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });
+  const request = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });
   for (const origin of [named, 'https://b.example', 'http://localhost:3000']) {
-    expect(await ask('OPTIONS', { origin, ...asking })).toEqual({ status: 405 });
-    expect(await ask('GET', { origin })).toEqual({ status: 404 });
+    expect(await request('OPTIONS', { origin, ...preflight })).toEqual({ status: 405 });
+    expect(await request('GET', { origin })).toEqual({ status: 404 });
   }
 });

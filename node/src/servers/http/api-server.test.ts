@@ -25,7 +25,7 @@ describe('links', () => {
       expiresAt: '2031-01-01T02:00:00.5+01:00',
       creatorId: 'me',
     };
-    const created = await api.ask('POST', '/api/v1/links', { body });
+    const created = await api.request('POST', '/api/v1/links', { body });
     const link = {
       code: 'Team/Page',
       url,
@@ -40,30 +40,38 @@ describe('links', () => {
     expect(created.headers.get('location')).toBe('/api/v1/links/Team/Page');
     expect(created.headers.get('etag')).toBe('"1"');
     for (const path of ['Team/Page', 'Team%2FPage', 'Team%2fP%61ge']) {
-      expect(await api.ask('GET', `/api/v1/links/${path}`)).toMatchObject({ status: 200, body: link });
+      expect(await api.request('GET', `/api/v1/links/${path}`)).toMatchObject({ status: 200, body: link });
     }
-    const changed = await api.ask('PATCH', '/api/v1/links/Team/Page', { body: { expiresAt: null, disabled: true } });
+    const changed = await api.request('PATCH', '/api/v1/links/Team/Page', {
+      body: { expiresAt: null, disabled: true },
+    });
     expect(changed).toMatchObject({ status: 200, body: { url, expiresAt: null, disabled: true, revision: 2 } });
-    expect(await api.ask('DELETE', '/api/v1/links/Team/Page')).toMatchObject({ status: 204, body: undefined });
-    expect(await api.ask('GET', '/api/v1/links/Team/Page')).toMatchObject({ status: 410, body: problem('gone', 410) });
-    expect(await api.ask('GET', '/api/v1/links/none')).toMatchObject({ status: 404, body: problem('not-found', 404) });
+    expect(await api.request('DELETE', '/api/v1/links/Team/Page')).toMatchObject({ status: 204, body: undefined });
+    expect(await api.request('GET', '/api/v1/links/Team/Page')).toMatchObject({
+      status: 410,
+      body: problem('gone', 410),
+    });
+    expect(await api.request('GET', '/api/v1/links/none')).toMatchObject({
+      status: 404,
+      body: problem('not-found', 404),
+    });
   });
 
   test('a thousand parallel creators of one code: one success', { tags: ['slow'] }, async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 1000 }, (_, i) =>
-        api.ask('POST', '/api/v1/links', { body: { url: `${url}/${i}`, code: 'one' } }),
+        api.request('POST', '/api/v1/links', { body: { url: `${url}/${i}`, code: 'one' } }),
       ),
     );
-    const statuses = answers.map((answer) => answer.status);
+    const statuses = responses.map((response) => response.status);
     expect(statuses.filter((status) => status === 201)).toHaveLength(1);
     expect(statuses.filter((status) => status === 409)).toHaveLength(999);
   });
 
   test('a batch returns results in request order', async () => {
-    await api.ask('POST', '/api/v1/links', { body: { url, code: 'taken' } });
+    await api.request('POST', '/api/v1/links', { body: { url, code: 'taken' } });
     const links = [{ url, code: 'new' }, { url, code: 'taken' }, { url: 'nonsense' }, { url }];
-    const { status, body } = await api.ask('POST', '/api/v1/links:batch', { body: { links } });
+    const { status, body } = await api.request('POST', '/api/v1/links:batch', { body: { links } });
     expect(status).toBe(200);
     expect(body).toMatchObject({
       results: [
@@ -77,11 +85,11 @@ describe('links', () => {
 
   test('a list is read page by page', async () => {
     const links = Array.from({ length: 25 }, (_, i) => ({ url, code: `${'az'[i % 2] ?? ''}${i}`, creatorId: 'ä b' }));
-    await api.ask('POST', '/api/v1/links:batch', { body: { links } });
+    await api.request('POST', '/api/v1/links:batch', { body: { links } });
     const codes: unknown[] = [];
     let cursor = '';
     do {
-      const { status, body } = await api.ask('GET', `/api/v1/links?creatorId=%C3%A4+b&limit=10${cursor}`);
+      const { status, body } = await api.request('GET', `/api/v1/links?creatorId=%C3%A4+b&limit=10${cursor}`);
       expect(status).toBe(200);
       const page = body as { links: { code: string }[]; cursor: string | null };
       codes.push(...page.links.map((link) => link.code));
@@ -91,24 +99,24 @@ describe('links', () => {
   });
 
   test('If-Match guards a change and a delete', async () => {
-    await api.ask('POST', '/api/v1/links', { body: { url, code: 'c' } });
+    await api.request('POST', '/api/v1/links', { body: { url, code: 'c' } });
     const change = (etag: string) =>
-      api.ask('PATCH', '/api/v1/links/c', { body: { disabled: true }, headers: { 'if-match': etag } });
+      api.request('PATCH', '/api/v1/links/c', { body: { disabled: true }, headers: { 'if-match': etag } });
     for (const etag of ['"7"', 'W/"7"', '1', '"1", "2"', '"x"']) {
       expect(await change(etag)).toMatchObject({ status: 412, body: problem('precondition-failed', 412) });
     }
     expect((await change('W/"1"')).headers.get('etag')).toBe('"2"');
     expect((await change('*')).status).toBe(200);
-    expect((await api.ask('DELETE', '/api/v1/links/c', { headers: { 'if-match': '"1"' } })).status).toBe(412);
+    expect((await api.request('DELETE', '/api/v1/links/c', { headers: { 'if-match': '"1"' } })).status).toBe(412);
   });
 
   test('Idempotency-Key replays the first response and rejects a different request', async () => {
     const headers = { 'idempotency-key': 'k' };
-    const first = await api.ask('POST', '/api/v1/links', { body: { url }, headers });
-    expect((await api.ask('POST', '/api/v1/links', { body: { url }, headers })).body).toEqual(first.body);
+    const first = await api.request('POST', '/api/v1/links', { body: { url }, headers });
+    expect((await api.request('POST', '/api/v1/links', { body: { url }, headers })).body).toEqual(first.body);
     const mine = { url, code: 'mine' };
-    await api.ask('POST', '/api/v1/links', { body: mine, headers: { 'idempotency-key': 'm' } });
-    const other = await api.ask('POST', '/api/v1/links', {
+    await api.request('POST', '/api/v1/links', { body: mine, headers: { 'idempotency-key': 'm' } });
+    const other = await api.request('POST', '/api/v1/links', {
       body: { ...mine, url: `${url}2` },
       headers: { 'idempotency-key': 'm' },
     });
@@ -116,10 +124,10 @@ describe('links', () => {
   });
 
   test('X-Shortlink-Consistency chooses the read', async () => {
-    await api.ask('POST', '/api/v1/links', { body: { url, code: 'c' } });
+    await api.request('POST', '/api/v1/links', { body: { url, code: 'c' } });
     const read = async (path: string, consistency?: string) => {
       const headers = consistency === undefined ? {} : { 'x-shortlink-consistency': consistency };
-      return (await api.ask('GET', path, { headers })).headers.get('age');
+      return (await api.request('GET', path, { headers })).headers.get('age');
     };
     expect(await read('/api/v1/links/c', 'stale')).toBe('2');
     expect(await read('/api/v1/links?creatorId=me', 'stale')).toBe('2');
@@ -134,7 +142,7 @@ describe('links', () => {
       'linearizable',
     ]);
     expect(
-      (await api.ask('GET', '/api/v1/links/c', { headers: { 'x-shortlink-consistency': 'eventual' } })).status,
+      (await api.request('GET', '/api/v1/links/c', { headers: { 'x-shortlink-consistency': 'eventual' } })).status,
     ).toBe(422);
   });
 });
@@ -148,21 +156,21 @@ async function sendThenRead(text: string): Promise<string> {
     for (let at = 0; at < text.length; at += 65_536) socket.write(text.slice(at, at + 65_536), 'latin1');
     socket.write('', () => resolve());
   });
-  let answer = '';
-  for await (const chunk of socket) answer += String(chunk);
-  return answer;
+  let response = '';
+  for await (const chunk of socket) response += String(chunk);
+  return response;
 }
 
 describe('HTTP details', () => {
   test('HEAD returns the headers of GET', async () => {
-    await api.ask('POST', '/api/v1/links', { body: { url, code: 'a' } });
+    await api.request('POST', '/api/v1/links', { body: { url, code: 'a' } });
     for (const path of ['/openapi.json', '/api/v1/links/a', '/api/v1/links/none']) {
-      const [get, head] = [await api.ask('GET', path), await api.ask('HEAD', path)];
+      const [get, head] = [await api.request('GET', path), await api.request('HEAD', path)];
       expect(head).toMatchObject({ status: get.status, body: undefined });
       for (const name of ['content-type', 'content-length', 'etag'])
         expect(head.headers.get(name)).toBe(get.headers.get(name));
     }
-    expect((await api.ask('HEAD', '/api/v1/links:batch')).status).toBe(405);
+    expect((await api.request('HEAD', '/api/v1/links:batch')).status).toBe(405);
   });
 
   test('absolute request targets and any Host are accepted', async () => {
@@ -180,8 +188,8 @@ describe('HTTP details', () => {
     ['POST /openapi.json', 'application/json', 405],
   ])('a client that sends 20 MB with %s as %s reads the %i', async (line, type, status) => {
     const fields = `Host: a\r\nAuthorization: Bearer ${apiToken}\r\nContent-Type: ${type}\r\nContent-Length: 20000000`;
-    const answer = await sendThenRead(`${line} HTTP/1.1\r\n${fields}\r\n\r\n${' '.repeat(20_000_000)}`);
-    expect(answer).toMatch(new RegExp(`^HTTP/1\\.1 ${status} [^]*"status":${status}`));
+    const response = await sendThenRead(`${line} HTTP/1.1\r\n${fields}\r\n\r\n${' '.repeat(20_000_000)}`);
+    expect(response).toMatch(new RegExp(`^HTTP/1\\.1 ${status} [^]*"status":${status}`));
   });
 });
 
@@ -198,33 +206,38 @@ describe('bad input', () => {
     [{ url: 'https://go.example.com/' }, 'url'],
     [[], undefined],
   ])('%j is 422 and names the field', async (body, field) => {
-    const answer = await api.ask('POST', '/api/v1/links', { body });
-    expect(answer).toMatchObject({
+    const response = await api.request('POST', '/api/v1/links', { body });
+    expect(response).toMatchObject({
       status: 422,
       body: { ...problem('invalid', 422), ...(field === undefined ? {} : { field }) },
     });
-    expect(answer.headers.get('content-type')).toBe('application/problem+json');
+    expect(response.headers.get('content-type')).toBe('application/problem+json');
   });
 
   test('__proto__ is an unknown field like any other', async () => {
-    const answer = await api.ask('POST', '/api/v1/links', { body: `{"url":"${url}","__proto__":{"code":"x"}}` });
-    expect(answer).toMatchObject({ status: 422, body: { field: '__proto__' } });
+    const response = await api.request('POST', '/api/v1/links', { body: `{"url":"${url}","__proto__":{"code":"x"}}` });
+    expect(response).toMatchObject({ status: 422, body: { field: '__proto__' } });
   });
 
   test('invalid JSON is 400, another type is 415, a large body is 413', async () => {
-    expect((await api.ask('POST', '/api/v1/links', { body: '{"url":' })).body).toMatchObject(problem('malformed', 400));
-    const asText = await api.ask('POST', '/api/v1/links', { body: '{}', headers: { 'content-type': 'text/plain' } });
+    expect((await api.request('POST', '/api/v1/links', { body: '{"url":' })).body).toMatchObject(
+      problem('malformed', 400),
+    );
+    const asText = await api.request('POST', '/api/v1/links', {
+      body: '{}',
+      headers: { 'content-type': 'text/plain' },
+    });
     expect(asText.body).toMatchObject(problem('unsupported-media-type', 415));
-    const large = await api.ask('POST', '/api/v1/links', { body: { url: 'a'.repeat(5_000_000) } });
+    const large = await api.request('POST', '/api/v1/links', { body: { url: 'a'.repeat(5_000_000) } });
     expect(large).toMatchObject({ status: 413, body: problem('too-large', 413) });
   });
 
   test('unknown paths, methods and parameters', async () => {
-    expect((await api.ask('GET', '/api/v2/links')).body).toMatchObject(problem('no-such-resource', 404));
-    const wrong = await api.ask('DELETE', '/api/v1/links');
+    expect((await api.request('GET', '/api/v2/links')).body).toMatchObject(problem('no-such-resource', 404));
+    const wrong = await api.request('DELETE', '/api/v1/links');
     expect(wrong).toMatchObject({ status: 405, body: problem('method-not-allowed', 405) });
     expect(wrong.headers.get('allow')).toBe('POST, GET, HEAD');
-    expect((await api.ask('GET', '/api/v1/links/%zz')).status).toBe(400);
+    expect((await api.request('GET', '/api/v1/links/%zz')).status).toBe(400);
     for (const query of [
       '',
       '?creatorId=a&limit=0',
@@ -232,13 +245,13 @@ describe('bad input', () => {
       '?creatorId=a&page=1',
       '?creatorId=a&creatorId=b',
     ]) {
-      expect((await api.ask('GET', `/api/v1/links${query}`)).status, query).toBe(422);
+      expect((await api.request('GET', `/api/v1/links${query}`)).status, query).toBe(422);
     }
   });
 
   test('a batch of 1,001 links is rejected before processing', async () => {
     const links = Array.from({ length: 1001 }, () => ({ url }));
-    expect((await api.ask('POST', '/api/v1/links:batch', { body: { links } })).status).toBe(422);
+    expect((await api.request('POST', '/api/v1/links:batch', { body: { links } })).status).toBe(422);
     expect(api.shards.calls).toEqual([]);
   });
 });
@@ -246,23 +259,23 @@ describe('bad input', () => {
 describe('failures', () => {
   test('no leader is 503 with Retry-After', async () => {
     api.shards.failures.set(1, new ServiceError('unavailable', 'the shard has no leader'));
-    const answer = await api.ask('GET', '/api/v1/links/a');
-    expect(answer).toMatchObject({ status: 503, body: { ...problem('unavailable', 503), retryable: true } });
-    expect(answer.headers.get('retry-after')).toBe('1');
+    const response = await api.request('GET', '/api/v1/links/a');
+    expect(response).toMatchObject({ status: 503, body: { ...problem('unavailable', 503), retryable: true } });
+    expect(response.headers.get('retry-after')).toBe('1');
   });
 
   test('an unresponsive shard causes 503 at the deadline', async () => {
-    const impatient = await startApi({ timeoutMs: 1 });
-    impatient.shards.gate = new Promise(() => {});
-    expect((await impatient.ask('GET', '/api/v1/links/a')).body).toMatchObject(problem('timeout', 503));
-    await impatient.server.close();
+    const shortTimeout = await startApi({ timeoutMs: 1 });
+    shortTimeout.shards.gate = new Promise(() => {});
+    expect((await shortTimeout.request('GET', '/api/v1/links/a')).body).toMatchObject(problem('timeout', 503));
+    await shortTimeout.server.close();
   });
 
   test('an internal error is 500 without details, and is reported', async () => {
     api.shards.read = async () => Promise.reject(new TypeError('secret'));
-    const answer = await api.ask('GET', '/api/v1/links/a');
-    expect(answer.body).toMatchObject(problem('internal', 500));
-    expect(JSON.stringify(answer.body)).not.toContain('secret');
+    const response = await api.request('GET', '/api/v1/links/a');
+    expect(response.body).toMatchObject(problem('internal', 500));
+    expect(JSON.stringify(response.body)).not.toContain('secret');
     expect(api.errors).toHaveLength(1);
   });
 });
@@ -270,28 +283,28 @@ describe('failures', () => {
 describe('tokens', () => {
   test('only the OpenAPI document is available without a valid token', async () => {
     for (const token of [undefined, 'wrong', '']) {
-      const answer = await api.ask('GET', '/api/v1/links/a', { token });
-      expect(answer.body).toMatchObject(problem('unauthenticated', 401));
-      expect(answer.headers.get('www-authenticate')).toBe('Bearer realm="shortlink"');
+      const response = await api.request('GET', '/api/v1/links/a', { token });
+      expect(response.body).toMatchObject(problem('unauthenticated', 401));
+      expect(response.headers.get('www-authenticate')).toBe('Bearer realm="shortlink"');
     }
-    expect((await api.ask('GET', '/openapi.json', { token: undefined })).status).toBe(200);
+    expect((await api.request('GET', '/openapi.json', { token: undefined })).status).toBe(200);
     expect(api.shards.calls).toEqual([]);
   });
 
   test('administration requires the admin scope', async () => {
     const path = '/api/v1/admin/nodes/aaaaaaaaaaaaaaaa:remove';
-    expect((await api.ask('POST', path)).body).toMatchObject(problem('forbidden', 403));
-    expect((await api.ask('POST', path, { token: adminToken })).status).toBe(202);
-    expect((await api.ask('POST', path.replace('remove', 'cancelRemove'), { token: adminToken })).status).toBe(202);
+    expect((await api.request('POST', path)).body).toMatchObject(problem('forbidden', 403));
+    expect((await api.request('POST', path, { token: adminToken })).status).toBe(202);
+    expect((await api.request('POST', path.replace('remove', 'cancelRemove'), { token: adminToken })).status).toBe(202);
     const transfer = { token: adminToken, body: { toNodeId: 'aaaaaaaaaaaaaaaa' } };
-    expect((await api.ask('POST', '/api/v1/admin/shards/2:transfer', transfer)).status).toBe(202);
+    expect((await api.request('POST', '/api/v1/admin/shards/2:transfer', transfer)).status).toBe(202);
     expect(api.shards.adminRequests).toEqual([
       { type: 'removeNode', nodeId: 'aaaaaaaaaaaaaaaa', actor: 'root' },
       { type: 'cancelRemoveNode', nodeId: 'aaaaaaaaaaaaaaaa', actor: 'root' },
       { type: 'transferLeadership', shard: 2, toNodeId: 'aaaaaaaaaaaaaaaa' },
     ]);
     const hold = { token: adminToken, body: { operatorEpoch: 7, durationMs: 60_000 } };
-    expect((await api.ask('POST', path.replace('remove', 'hold'), hold)).status).toBe(202);
+    expect((await api.request('POST', path.replace('remove', 'hold'), hold)).status).toBe(202);
     expect(api.shards.adminRequests.at(-1)).toEqual({
       type: 'order',
       actor: 'root',
@@ -299,25 +312,25 @@ describe('tokens', () => {
       order: { type: 'hold', nodeId: 'aaaaaaaaaaaaaaaa', durationMs: 60_000 },
     });
     const withoutEpoch = { token: adminToken, body: { durationMs: 60_000 } };
-    expect((await api.ask('POST', path.replace('remove', 'hold'), withoutEpoch)).status).toBe(422);
-    expect(await api.ask('POST', '/api/v1/admin/operator:takeEpoch', { token: adminToken })).toMatchObject({
+    expect((await api.request('POST', path.replace('remove', 'hold'), withoutEpoch)).status).toBe(422);
+    expect(await api.request('POST', '/api/v1/admin/operator:takeEpoch', { token: adminToken })).toMatchObject({
       status: 200,
       body: { operatorEpoch: 8 },
     });
-    expect((await api.ask('POST', '/api/v1/admin/nodes/x:remove', { token: adminToken })).status).toBe(422);
+    expect((await api.request('POST', '/api/v1/admin/nodes/x:remove', { token: adminToken })).status).toBe(422);
     api.shards.adminResponse = { type: 'refused', message: 'the last node stays' };
-    expect(await api.ask('POST', path, { token: adminToken })).toMatchObject({
+    expect(await api.request('POST', path, { token: adminToken })).toMatchObject({
       status: 412,
       body: { detail: 'the last node stays' },
     });
-    expect((await api.ask('GET', '/api/v1/links/a', { token: adminToken })).status).toBe(404);
+    expect((await api.request('GET', '/api/v1/links/a', { token: adminToken })).status).toBe(404);
   });
 });
 
 test('the idle timeout of connections is configurable', async () => {
-  const patient = await startApi({ idleTimeoutMs: 620_000 });
-  expect((await patient.ask('GET', '/openapi.json')).headers.get('keep-alive')).toBe('timeout=620');
-  await patient.server.close();
+  const longTimeout = await startApi({ idleTimeoutMs: 620_000 });
+  expect((await longTimeout.request('GET', '/openapi.json')).headers.get('keep-alive')).toBe('timeout=620');
+  await longTimeout.server.close();
 });
 
 describe('drain', () => {
@@ -328,13 +341,13 @@ describe('drain', () => {
     const idle = connect(port, '127.0.0.1');
     const idleClosed = new Promise((resolve) => idle.on('close', resolve));
     idle.resume();
-    const pending = api.ask('GET', '/api/v1/links/a');
+    const pending = api.request('GET', '/api/v1/links/a');
     await expect.poll(() => api.shards.calls.length).toBe(1);
     const drained = api.server.drain();
     gate.resolve();
-    const answer = await pending;
-    expect(answer.status).toBe(404);
-    expect(answer.headers.get('connection')).toBe('close');
+    const response = await pending;
+    expect(response.status).toBe(404);
+    expect(response.headers.get('connection')).toBe('close');
     idle.destroy();
     await Promise.all([drained, idleClosed]);
     await expect(fetch(api.origin)).rejects.toThrow('fetch failed');

@@ -8,8 +8,8 @@ beforeAll(async () => {
   api = await startApi();
   const url = 'https://example.com/';
   for (const code of ['hello', 'secret'])
-    await api.ask('POST', '/api/v1/links', { body: { url, code, creatorId: 'ann' } });
-  for (const key of ['colour/red', 'secret']) await api.ask('PUT', `/api/v1/keys/${key}`, { body: { value: 'v' } });
+    await api.request('POST', '/api/v1/links', { body: { url, code, creatorId: 'ann' } });
+  for (const key of ['colour/red', 'secret']) await api.request('PUT', `/api/v1/keys/${key}`, { body: { value: 'v' } });
 });
 afterAll(async () => api.server.close());
 
@@ -32,7 +32,7 @@ test.each([
   [204, 'DELETE', '/links/hello'],
 ])('returns %d to a token with grants for %s %s', async (status, method, path, body?: unknown) => {
   const init = body === undefined ? {} : { body };
-  expect((await api.ask(method, `/api/v1${path}`, { token: pageToken, ...init })).status).toBe(status);
+  expect((await api.request(method, `/api/v1${path}`, { token: pageToken, ...init })).status).toBe(status);
 });
 
 test.each([
@@ -53,26 +53,26 @@ test.each([
   ['GET', '/keys'],
   ['GET', '/cluster'],
 ])('without the grant, %s %s does not reveal whether the resource exists', async (method, path, body?: unknown) => {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['secret', 'nothing'].map(async (name) => {
       const sent =
         body === undefined ? {} : { body: JSON.parse(JSON.stringify(body).replace('NAME', name)) as unknown };
-      const answer = await api.ask(method, `/api/v1${path.replace('NAME', name)}`, { token: pageToken, ...sent });
-      return [answer.status, JSON.stringify(answer.body).replace(name, 'NAME')];
+      const response = await api.request(method, `/api/v1${path.replace('NAME', name)}`, { token: pageToken, ...sent });
+      return [response.status, JSON.stringify(response.body).replace(name, 'NAME')];
     }),
   );
-  expect(answers[0]?.[0]).toBe(403);
-  expect(answers[0]).toEqual(answers[1]);
+  expect(responses[0]?.[0]).toBe(403);
+  expect(responses[0]).toEqual(responses[1]);
 });
 
 test('creatorId grants allow creating and listing links, but not access by code', async () => {
-  const created = await api.ask('POST', '/api/v1/links', { token: pageToken, body: { url, creatorId: 'ann' } });
+  const created = await api.request('POST', '/api/v1/links', { token: pageToken, body: { url, creatorId: 'ann' } });
   const path = `/api/v1/links/${(created.body as { readonly code: string }).code}`;
-  const answers = await Promise.all([
-    api.ask('GET', '/api/v1/links?creatorId=ann', { token: pageToken }),
-    api.ask('GET', path, { token: pageToken }),
-    api.ask('PATCH', path, { token: pageToken, body: { disabled: true } }),
-    api.ask('DELETE', path, { token: pageToken }),
+  const responses = await Promise.all([
+    api.request('GET', '/api/v1/links?creatorId=ann', { token: pageToken }),
+    api.request('GET', path, { token: pageToken }),
+    api.request('PATCH', path, { token: pageToken, body: { disabled: true } }),
+    api.request('DELETE', path, { token: pageToken }),
   ]);
-  expect(answers.map(({ status }) => status)).toEqual([200, 403, 403, 403]);
+  expect(responses.map(({ status }) => status)).toEqual([200, 403, 403, 403]);
 });

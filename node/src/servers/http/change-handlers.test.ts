@@ -16,12 +16,12 @@ beforeAll(async () => {
 afterAll(async () => api.server.close());
 
 async function change(body: unknown, headers: Readonly<Record<string, string>> = {}) {
-  const answer = await api.ask('POST', '/api/v1/changes', { body, headers });
-  if (answer.status === 200) {
+  const response = await api.request('POST', '/api/v1/changes', { body, headers });
+  if (response.status === 200) {
     expect(schemaProblems(schemas['Changes'], body)).toEqual([]);
-    expect(schemaProblems(schemas['Changed'], answer.body)).toEqual([]);
+    expect(schemaProblems(schemas['Changed'], response.body)).toEqual([]);
   }
-  return answer;
+  return response;
 }
 
 /** The messages of a stream, as texts. */
@@ -59,13 +59,13 @@ it('changes a link, a key and streams, all or none of them', async () => {
     { setFence: { stream: '{team}.log', fence: 'a' } },
     { deleteStream: { stream: '{team}.text' } },
   ];
-  const asked = { 'idempotency-key': 'once' };
-  const changed = await change(parts, asked);
+  const requestHeaders = { 'idempotency-key': 'once' };
+  const changed = await change(parts, requestHeaders);
   expect(changed).toMatchObject({ status: 200, body: { revision: revision + 1 } });
-  expect(await change(parts, asked)).toMatchObject({ status: 200, body: changed.body });
+  expect(await change(parts, requestHeaders)).toMatchObject({ status: 200, body: changed.body });
   expect(await messagesOf('{team}.log')).toEqual(['[2]', '"two"']);
   expect(await messagesOf('{team}.text')).toBeUndefined();
-  expect(await change(parts.slice(1), asked)).toMatchObject({ status: 422 });
+  expect(await change(parts.slice(1), requestHeaders)).toMatchObject({ status: 422 });
 
   // The link has changed, so the message is not appended.
   const again = [{ appendStream: { stream: '{team}.log', messages: [3] } }, parts[0]];
@@ -96,7 +96,7 @@ it.each<[string, number, string, unknown]>([
     { appendStream: { stream: '{old}', messages: [1], producer: { id: 'p', epoch: 0, sequence: 0 } } },
   ],
   ['another name in the same shard', 422, 'parts[1]', { putKey: { key: 'old2', value: '' } }],
-  ['a stream that lies by itself', 422, 'parts[1]', { appendStream: { stream: 'old', messages: [1] } }],
+  ['a stream with its own routing key', 422, 'parts[1]', { appendStream: { stream: 'old', messages: [1] } }],
   ['a URL that no link may have', 422, 'parts[1].url', { updateLink: { code: 'old', url: 'javascript:alert(1)' } }],
   ['a link without a code', 422, 'parts[1].code', { createLink: { url } }],
   ['an unknown field', 422, 'parts[1].updateLink.uri', { updateLink: { code: 'old', uri: url } }],
@@ -110,10 +110,10 @@ it.each<[string, number, string, unknown]>([
   ['a request that is no part', 422, 'parts[1]', { toString: {} }],
 ])('names the rejected part: %s', async (_what, status, field, part) => {
   const producer = { id: 'p', epoch: 0, sequence: 0 };
-  await api.ask('POST', '/api/v1/links', { body: { code: 'old', url } });
+  await api.request('POST', '/api/v1/links', { body: { code: 'old', url } });
   await change([{ appendStream: { stream: '{old}', messages: [1], create: true, producer } }]);
   expect(await change([{ putKey: { key: 'old', value: 'half' } }, part])).toMatchObject({ status, body: { field } });
-  expect(await api.ask('GET', '/api/v1/keys/old')).toMatchObject({ status: 404 });
+  expect(await api.request('GET', '/api/v1/keys/old')).toMatchObject({ status: 404 });
 });
 
 it('rejects a body that is not an array, is empty or is too long', async () => {
@@ -123,7 +123,7 @@ it('rejects a body that is not an array, is empty or is too long', async () => {
 
 it('requires the feature level of streams', async () => {
   api.shards.level = 2;
-  const answer = await change([{ putKey: { key: 'a', value: '' } }]);
+  const response = await change([{ putKey: { key: 'a', value: '' } }]);
   api.shards.level = 3;
-  expect(answer).toMatchObject({ status: 412, body: { detail: expect.stringContaining('level 3') } });
+  expect(response).toMatchObject({ status: 412, body: { detail: expect.stringContaining('level 3') } });
 });

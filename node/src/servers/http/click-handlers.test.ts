@@ -18,7 +18,7 @@ afterEach(async () => api.server.close());
 
 async function create(code: string, creatorId: string, tags: readonly string[] = []): Promise<void> {
   api.shards.nowMs++;
-  const { status } = await api.ask('POST', '/api/v1/links', {
+  const { status } = await api.request('POST', '/api/v1/links', {
     body: { code, creatorId, tags, url: 'https://example.com/' },
   });
   expect(status).toBe(201);
@@ -26,7 +26,7 @@ async function create(code: string, creatorId: string, tags: readonly string[] =
 
 async function add(code: string, ...visits: readonly Partial<Api.ImportedVisits>[]): Promise<void> {
   const body = { code, visits: visits.map((visit) => ({ at: '2030-03-10T07:30:00Z', ...visit })) };
-  expect((await api.ask('POST', '/api/v1/clicks:import', { body, token: adminToken })).body).toEqual({
+  expect((await api.request('POST', '/api/v1/clicks:import', { body, token: adminToken })).body).toEqual({
     accepted: visits.length,
   });
   api.counts.beginShutdown();
@@ -34,7 +34,7 @@ async function add(code: string, ...visits: readonly Partial<Api.ImportedVisits>
 }
 
 async function get<T = Api.ClickStats>(path: string, token = apiToken): Promise<T> {
-  return (await api.ask('GET', `/api/v1/${path}`, { token })).body as T;
+  return (await api.request('GET', `/api/v1/${path}`, { token })).body as T;
 }
 
 test('returns all-time totals, and the series and breakdowns of a period', async () => {
@@ -112,10 +112,10 @@ test('sums the links of a tag, and ranks links by their clicks in the period', a
 test('a tag keeps the clicks of its expired links, but not of its deleted ones', async () => {
   api.shards.level = 5;
   const body = { code: 'sale', tags: ['a'], url: 'https://example.com/', expiresAt: '2030-03-10T13:00:00Z' };
-  await api.ask('POST', '/api/v1/links', { body });
+  await api.request('POST', '/api/v1/links', { body });
   await add('sale', { count: 3 });
   await add('hello', { count: 4 });
-  await api.ask('DELETE', '/api/v1/links/hello');
+  await api.request('DELETE', '/api/v1/links/hello');
   api.shards.nowMs += 7_200_000;
   await expect
     .poll(async () => get('clicks?tag=a&domain=default&top=5'))
@@ -180,7 +180,7 @@ test('callers see only the clicks of links that they may read, and only administ
   await create('other', 'bob', ['b']);
   await add('hello', { count: 2 });
   await add('other', { count: 7 });
-  const key = await api.ask('POST', '/api/v1/api-keys', {
+  const key = await api.request('POST', '/api/v1/api-keys', {
     token: adminToken,
     body: { name: 'ann', role: 'member', creatorId: 'ann' },
   });
@@ -199,14 +199,16 @@ test('callers see only the clicks of links that they may read, and only administ
   expect(await outcomes(member)).toEqual([2, 404, 2, 403, 2]);
   expect(await outcomes(pageToken)).toEqual([2, 403, 2, 403, 403]);
   expect((await get<Api.TagList>('tags?sort=clicks', member)).tags.map(({ clicks }) => clicks)).toEqual([2, 2]);
-  expect((await api.ask('POST', '/api/v1/clicks:import', { body: { code: 'hello', visits: [] } })).status).toBe(403);
+  expect((await api.request('POST', '/api/v1/clicks:import', { body: { code: 'hello', visits: [] } })).status).toBe(
+    403,
+  );
 });
 
 test('search pages through clicked links in order, then through the rest, and ranks tags', async () => {
   for (const code of ['zero', 'top', 'tie', 'none', 'gone']) await create(code, 'bob', ['a', 'ab']);
   for (const [code, count] of Object.entries({ hello: 2, tie: 2, top: 9, gone: 50 })) await add(code, { count });
   await get('links:search?sort=clicks');
-  await api.ask('DELETE', '/api/v1/links/gone');
+  await api.request('DELETE', '/api/v1/links/gone');
   const all = async (query: string, cursor = ''): Promise<string[]> => {
     const page = await get<Api.SearchPage>(`links:search?${query}&cursor=${cursor}`);
     const rest = page.nextCursor === undefined ? [] : await all(query, page.nextCursor);
@@ -227,7 +229,7 @@ test('search pages through clicked links in order, then through the rest, and ra
 test('an import that is retried with its idempotency key counts once', async () => {
   const visits = Array.from({ length: 500 }, (_, day) => ({ at: new Date(Date.UTC(2028, 0, day)).toISOString() }));
   const request = { body: { code: 'hello', visits }, token: adminToken, headers: { 'idempotency-key': 'once' } };
-  for (let i = 0; i < 2; i++) expect((await api.ask('POST', '/api/v1/clicks:import', request)).status).toBe(200);
+  for (let i = 0; i < 2; i++) expect((await api.request('POST', '/api/v1/clicks:import', request)).status).toBe(200);
   for (const query of ['code=hello', 'creatorId=ann', ''])
     expect(await get(`clicks?${query}`)).toMatchObject({ total: 500 });
 });

@@ -12,15 +12,15 @@ async function start() {
     expect(api.errors).toEqual([]);
   });
   const put = async (name: string, body: object = {}) =>
-    api.ask('PUT', `/api/v1/domains/${name}`, { token: adminToken, body });
+    api.request('PUT', `/api/v1/domains/${name}`, { token: adminToken, body });
   const create = async (fields: object, init = {}) =>
-    api.ask('POST', '/api/v1/links', { body: { url, ...fields }, ...init });
-  const get = async (code: string) => api.ask('GET', `/api/v1/links/${encodeURIComponent(code)}`);
+    api.request('POST', '/api/v1/links', { body: { url, ...fields }, ...init });
+  const get = async (code: string) => api.request('GET', `/api/v1/links/${encodeURIComponent(code)}`);
   return { ...api, put, create, get };
 }
 
 test('each domain has its own codes, which survive its removal', async () => {
-  const { ask, put, create, get } = await start();
+  const { request, put, create, get } = await start();
   await put('Bücher.Example.');
   const domain = 'xn--bcher-kva.example';
   await create({ code: 'hello' });
@@ -29,9 +29,9 @@ test('each domain has its own codes, which survive its removal', async () => {
   expect((await create({ code: 'hello@BÜCHER.example' })).status).toBe(409);
   expect((await get('hello@default')).body).toMatchObject({ code: 'hello', url });
 
-  await ask('DELETE', `/api/v1/domains/${domain}`, { token: adminToken });
+  await request('DELETE', `/api/v1/domains/${domain}`, { token: adminToken });
   expect((await create({ domain })).body).toMatchObject({ field: 'domain' });
-  await ask('DELETE', '/api/v1/links/hello');
+  await request('DELETE', '/api/v1/links/hello');
   expect((await get('hello@bücher.example')).body).toEqual(created.body);
 });
 
@@ -63,50 +63,50 @@ test.each([
 });
 
 test('links and transactions need the name of a configured domain', async () => {
-  const { ask, put, create } = await start();
+  const { request, put, create } = await start();
   await put('a.example', { aliases: ['www.a.example'] });
   expect(JSON.stringify((await create({ code: 'x@www.a.example' })).body)).toContain('use the domain a.example');
   const links = ['a.example', 'b.example', undefined].map((domain) => ({ url, domain }));
-  expect((await ask('POST', '/api/v1/links:batch', { body: { links } })).body).toMatchObject({
+  expect((await request('POST', '/api/v1/links:batch', { body: { links } })).body).toMatchObject({
     results: [{ status: 201 }, { error: { field: 'domain' } }, { status: 201 }],
   });
   const body = [{ createLink: { url, code: 'x@b.example' } }];
-  expect(JSON.stringify((await ask('POST', '/api/v1/changes', { body })).body)).toContain('not configured');
+  expect(JSON.stringify((await request('POST', '/api/v1/changes', { body })).body)).toContain('not configured');
 });
 
 test('only administrators change domains, and a grant on a code covers one domain', async () => {
-  const { ask, put, create } = await start();
-  expect((await ask('PUT', '/api/v1/domains/a.example', { body: {} })).status).toBe(403);
+  const { request, put, create } = await start();
+  expect((await request('PUT', '/api/v1/domains/a.example', { body: {} })).status).toBe(403);
   await put('a.example');
   expect((await create({ code: 'hello', domain: 'a.example' }, { token: pageToken })).status).toBe(403);
   expect((await create({ code: 'hello', domain: 'default' }, { token: pageToken })).status).toBe(201);
   const grants = ['write code=cafe\u0301@a.example'];
-  const key = await ask('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'cafe', grants } });
+  const key = await request('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'cafe', grants } });
   const { token } = key.body as { token: string };
   expect((await create({ code: 'café' }, { token })).status).toBe(403);
   expect((await create({ code: 'café', domain: 'a.example' }, { token })).status).toBe(201);
 });
 
 test('codes have letters of any script, in NFC and at most 255 bytes', async () => {
-  const { ask, create, get } = await start();
+  const { request, create, get } = await start();
   expect((await create({ code: 'cafe\u0301' })).body).toMatchObject({ code: 'café' });
   expect((await create({ code: 'café' })).status).toBe(409);
-  await ask('PATCH', '/api/v1/links/cafe%CC%81', { body: { disabled: true } });
+  await request('PATCH', '/api/v1/links/cafe%CC%81', { body: { disabled: true } });
   expect((await get('cafe\u0301')).body).toMatchObject({ code: 'café', disabled: true });
-  expect((await ask('GET', '/api/v1/links/caf%25C3%25A9')).status).toBe(404);
+  expect((await request('GET', '/api/v1/links/caf%25C3%25A9')).status).toBe(404);
   for (const code of ['हिन्दी', '文'.repeat(85), '𠮷/ü']) expect((await create({ code })).status).toBe(201);
   for (const code of ['文'.repeat(86), 'a\u200Bb', 'a\u3164', '☕', 'a\uD800', 'a@', '@a.example', 'a@b@c'])
     expect((await create({ code })).body).toMatchObject({ field: 'code' });
-  expect((await ask('GET', '/api/v1/links:search?q=caf%C3%A9')).body).toMatchObject({ links: [{ code: 'café' }] });
+  expect((await request('GET', '/api/v1/links:search?q=caf%C3%A9')).body).toMatchObject({ links: [{ code: 'café' }] });
 });
 
 test('below feature level 4, no command with a new kind of code reaches a shard', async () => {
-  const { ask, put, create, shards } = await start();
+  const { request, put, create, shards } = await start();
   shards.level = 3;
   const responses = [await put('a.example'), await create({ code: 'é' }), await create({ domain: 'a.example' })];
   expect(responses.map(({ status }) => status)).toEqual([412, 412, 412]);
-  expect((await ask('DELETE', '/api/v1/links/%C3%A9')).status).toBe(404);
-  expect((await ask('PATCH', '/api/v1/links/a@a.example', { body: { url } })).status).toBe(404);
+  expect((await request('DELETE', '/api/v1/links/%C3%A9')).status).toBe(404);
+  expect((await request('PATCH', '/api/v1/links/a@a.example', { body: { url } })).status).toBe(404);
   expect(shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
 });
 

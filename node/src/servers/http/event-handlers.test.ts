@@ -21,9 +21,9 @@ let api: ApiFixture;
 beforeEach(async () => void (api = await startApi({ eventsKeepMs: 2 * dayMs })));
 afterEach(async () => api.server.close());
 
-const create = async (code: string) => api.ask('POST', '/api/v1/links', { body: { code, url } });
+const create = async (code: string) => api.request('POST', '/api/v1/links', { body: { code, url } });
 const list = async (query = ''): Promise<Page> =>
-  (await api.ask('GET', `/api/v1/events?${query}`, { token: adminToken })).body as Page;
+  (await api.request('GET', `/api/v1/events?${query}`, { token: adminToken })).body as Page;
 const subjects = ({ events }: Page): string[] => events.map(({ subject }) => subject);
 
 async function allPages(query: string): Promise<string[]> {
@@ -35,9 +35,9 @@ async function allPages(query: string): Promise<string[]> {
 
 it('records who changed which fields of a link, without its password', async () => {
   await create('a');
-  await api.ask('PATCH', '/api/v1/links/a', { body: { url: `${url}2`, password: 'hunter22' }, token: adminToken });
-  await api.ask('DELETE', '/api/v1/links/a');
-  await api.ask('POST', '/api/v1/links:restore', { body: { code: 'a' } });
+  await api.request('PATCH', '/api/v1/links/a', { body: { url: `${url}2`, password: 'hunter22' }, token: adminToken });
+  await api.request('DELETE', '/api/v1/links/a');
+  await api.request('POST', '/api/v1/links:restore', { body: { code: 'a' } });
   const same = { id: expect.any(String), time: '2030-01-01T00:00:00.000Z', subject: 'a', actor: 'app' };
   expect((await list()).events).toEqual([
     { ...same, type: 'link.created', revision: 1, url },
@@ -53,7 +53,7 @@ it('pages through all shards in either order, and filters', async () => {
     api.shards.nowMs += 1000;
     await api.links.create({ code, url }, { ...options, actor: { name: code === 'z44' ? 'root' : 'app' } });
   }
-  await api.ask('DELETE', '/api/v1/links/a3');
+  await api.request('DELETE', '/api/v1/links/a3');
   const created = 'type=link.created&type=link.imported';
   expect(await allPages(`${created}&limit=7`)).toEqual(codes);
   expect(await allPages(`${created}&limit=7&order=newest`)).toEqual(codes.toReversed());
@@ -102,7 +102,7 @@ it('erases the URLs of a purged link, even from a change that races with the pur
     if (commands[0]?.type === 'purgeLink') await api.links.update('a', { title: 'late' }, options);
     return write(shard, commands, given);
   });
-  await api.ask('POST', '/api/v1/links:purge', { body: { code: 'a' }, token: adminToken });
+  await api.request('POST', '/api/v1/links:purge', { body: { code: 'a' }, token: adminToken });
   const erased = ['created', 'updated', 'purged'].map((type) => [`link.${type}`, undefined]);
   for (const { events } of [await list(), await list('code=a')])
     expect(events.filter(({ subject }) => subject === 'a').map((one) => [one.type, one.url])).toEqual(erased);
@@ -118,7 +118,7 @@ it('accepts writes below level 5 without recording them', async () => {
 });
 
 it('rejects other callers and invalid queries', async () => {
-  expect((await api.ask('GET', '/api/v1/events')).status).toBe(403);
+  expect((await api.request('GET', '/api/v1/events')).status).toBe(403);
   const { cursor } = await list();
   const queries = ['cursor=x', 'cursor=', `order=newest&cursor=${cursor}`, 'limit=0', 'type=link', 'since=1h', 'code='];
   for (const query of queries) expect(await list(query), query).toMatchObject({ field: expect.any(String) });
@@ -126,15 +126,15 @@ it('rejects other callers and invalid queries', async () => {
 
 it('records sign-ins and administrative changes with their outcome, but no secret', async () => {
   const key = { name: 'ci', role: 'viewer' };
-  const { token } = (await api.ask('POST', '/api/v1/api-keys', { body: key, token: adminToken })).body as {
+  const { token } = (await api.request('POST', '/api/v1/api-keys', { body: key, token: adminToken })).body as {
     token: string;
   };
-  await api.ask('POST', '/api/v1/session', { body: { token }, headers: { 'x-shortlink-session': '1' } });
-  await api.ask('DELETE', '/api/v1/domains/go.example');
-  await api.ask('DELETE', '/api/v1/domains/go.example', { token: 'unknown' });
-  await api.ask('DELETE', `/api/v1/api-keys/${token}`, { token: adminToken });
-  await api.ask('GET', '/api/v1/api-keys', { token: adminToken });
-  await api.ask('POST', '/api/v1/tokens', { body: {} });
+  await api.request('POST', '/api/v1/session', { body: { token }, headers: { 'x-shortlink-session': '1' } });
+  await api.request('DELETE', '/api/v1/domains/go.example');
+  await api.request('DELETE', '/api/v1/domains/go.example', { token: 'unknown' });
+  await api.request('DELETE', `/api/v1/api-keys/${token}`, { token: adminToken });
+  await api.request('GET', '/api/v1/api-keys', { token: adminToken });
+  await api.request('POST', '/api/v1/tokens', { body: {} });
   const same = { id: expect.any(String), time: expect.any(String), type: 'admin.request', outcome: 'ok' };
   expect((await list()).events).toEqual([
     { ...same, actor: 'root', subject: 'POST /api/v1/api-keys' },
@@ -148,6 +148,6 @@ it('completes and logs an administrative request whose event cannot be stored', 
   const logged = vi.fn<() => void>();
   api.events.onRecord(logged);
   vi.spyOn(api.shards, 'write').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
-  expect((await api.ask('POST', '/api/v1/admin/operator:takeEpoch', { token: adminToken })).status).toBe(200);
+  expect((await api.request('POST', '/api/v1/admin/operator:takeEpoch', { token: adminToken })).status).toBe(200);
   expect(logged).toHaveBeenCalledWith(expect.objectContaining({ actor: 'root', outcome: 'ok' }));
 });

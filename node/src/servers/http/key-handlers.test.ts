@@ -10,21 +10,24 @@ afterAll(async () => api.server.close());
 const path = '/api/v1/keys/teams/a%20b';
 
 it('sets, reads, lists and deletes a key, each under its condition', async () => {
-  expect(await api.ask('GET', path)).toMatchObject({ status: 404, body: { detail: 'key "teams/a b" does not exist' } });
+  expect(await api.request('GET', path)).toMatchObject({
+    status: 404,
+    body: { detail: 'key "teams/a b" does not exist' },
+  });
   const body = { value: 'tea ☕' };
-  const made = await api.ask('PUT', path, { body, headers: { 'if-none-match': '*' } });
+  const made = await api.request('PUT', path, { body, headers: { 'if-none-match': '*' } });
   expect(made).toMatchObject({ status: 200, body: { existed: false } });
-  expect(await api.ask('PUT', path, { body, headers: { 'if-none-match': '*' } })).toMatchObject({ status: 412 });
+  expect(await api.request('PUT', path, { body, headers: { 'if-none-match': '*' } })).toMatchObject({ status: 412 });
   const etag = made.headers.get('etag') ?? '';
-  const read = await api.ask('GET', path);
+  const read = await api.request('GET', path);
   expect(read).toMatchObject({ status: 200, body: { key: 'teams/a b', value: 'tea ☕', version: 1 } });
   expect(read.headers.get('etag')).toBe(etag);
   const bytes = { valueBase64: Buffer.from([0xff, 0]).toString('base64') };
-  expect(await api.ask('PUT', path, { body: bytes, headers: { 'if-match': etag } })).toMatchObject({ status: 200 });
-  expect(await api.ask('DELETE', path, { headers: { 'if-match': etag } })).toMatchObject({ status: 412 });
-  await api.ask('PUT', '/api/v1/keys/teams/c', { body: { value: 'x' } });
-  await api.ask('PUT', '/api/v1/keys/other', { body: { value: 'x' } });
-  expect(await api.ask('GET', '/api/v1/keys?prefix=teams%2F')).toMatchObject({
+  expect(await api.request('PUT', path, { body: bytes, headers: { 'if-match': etag } })).toMatchObject({ status: 200 });
+  expect(await api.request('DELETE', path, { headers: { 'if-match': etag } })).toMatchObject({ status: 412 });
+  await api.request('PUT', '/api/v1/keys/teams/c', { body: { value: 'x' } });
+  await api.request('PUT', '/api/v1/keys/other', { body: { value: 'x' } });
+  expect(await api.request('GET', '/api/v1/keys?prefix=teams%2F')).toMatchObject({
     status: 200,
     body: {
       keys: [
@@ -34,8 +37,8 @@ it('sets, reads, lists and deletes a key, each under its condition', async () =>
       cursor: null,
     },
   });
-  expect(await api.ask('DELETE', path)).toMatchObject({ status: 200, body: { existed: true } });
-  expect(await api.ask('DELETE', path)).toMatchObject({ status: 200, body: { existed: false } });
+  expect(await api.request('DELETE', path)).toMatchObject({ status: 200, body: { existed: true } });
+  expect(await api.request('DELETE', path)).toMatchObject({ status: 200, body: { existed: false } });
 });
 
 it.each([
@@ -44,7 +47,7 @@ it.each([
   [{ valueBase64: 'a b' }, 'valueBase64 must be padded Base64'],
   [{ valeu: 'a' }, 'valeu is not a known field; expected one of: value, valueBase64'],
 ])('rejects %j with a reason', async (body, detail) => {
-  expect(await api.ask('PUT', path, { body })).toMatchObject({ status: 422, body: { detail } });
+  expect(await api.request('PUT', path, { body })).toMatchObject({ status: 422, body: { detail } });
 });
 
 it.each([
@@ -52,15 +55,15 @@ it.each([
   [{ 'if-none-match': '"5"' }, 'If-None-Match'],
   [{ 'if-match': '"5"', 'if-none-match': '*' }, 'If-None-Match'],
 ])('rejects an unsupported condition, and writes nothing: %o', async (headers, field) => {
-  const answer = await api.ask('PUT', '/api/v1/keys/missing', { body: { value: 'x' }, headers });
-  expect(answer).toMatchObject({ status: 422, body: { field } });
-  expect(await api.ask('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
+  const response = await api.request('PUT', '/api/v1/keys/missing', { body: { value: 'x' }, headers });
+  expect(response).toMatchObject({ status: 422, body: { field } });
+  expect(await api.request('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
 });
 
 it.each(['*', '"5"'])('rejects a deletion with If-None-Match: %s, and keeps the key', async (value) => {
   const kept = '/api/v1/keys/kept';
-  await api.ask('PUT', kept, { body: { value: 'x' } });
-  const answer = await api.ask('DELETE', kept, { headers: { 'if-none-match': value } });
-  expect(answer).toMatchObject({ status: 422, body: { field: 'If-None-Match' } });
-  expect(await api.ask('GET', kept)).toMatchObject({ status: 200 });
+  await api.request('PUT', kept, { body: { value: 'x' } });
+  const response = await api.request('DELETE', kept, { headers: { 'if-none-match': value } });
+  expect(response).toMatchObject({ status: 422, body: { field: 'If-None-Match' } });
+  expect(await api.request('GET', kept)).toMatchObject({ status: 200 });
 });

@@ -16,18 +16,18 @@ afterAll(async () => {
 it('edits, deletes and restores a link with attributes', async () => {
   const link = { code: 'team/a', url, title: '<b>A</b>', tags: ['x'] };
   const path = '/api/v1/links/team/a';
-  expect(await api.ask('POST', '/api/v1/links', { body: link })).toMatchObject({ status: 201, body: link });
-  expect((await api.ask('PATCH', path, { body: { title: null } })).body).not.toHaveProperty('title');
-  await api.ask('DELETE', path);
-  expect((await api.ask('GET', '/api/v1/links:trash')).body).toMatchObject({
+  expect(await api.request('POST', '/api/v1/links', { body: link })).toMatchObject({ status: 201, body: link });
+  expect((await api.request('PATCH', path, { body: { title: null } })).body).not.toHaveProperty('title');
+  await api.request('DELETE', path);
+  expect((await api.request('GET', '/api/v1/links:trash')).body).toMatchObject({
     links: [{ code: 'team/a', tags: ['x'], reason: 'deleted', removedBy: expect.any(String) }],
   });
-  expect((await api.ask('GET', '/api/v1/links:history?code=team/a')).body).toMatchObject({
+  expect((await api.request('GET', '/api/v1/links:history?code=team/a')).body).toMatchObject({
     versions: [{ action: 'deleted' }, { changed: ['title'] }, { revision: 1, link }],
   });
   const body = { code: 'team/a', revision: 1, ifRevision: 0 };
-  expect(await api.ask('POST', '/api/v1/links:restore', { body })).toMatchObject({ status: 200, body: link });
-  expect(await api.ask('POST', '/api/v1/links:restore', { body })).toMatchObject({ status: 412 });
+  expect(await api.request('POST', '/api/v1/links:restore', { body })).toMatchObject({ status: 200, body: link });
+  expect(await api.request('POST', '/api/v1/links:restore', { body })).toMatchObject({ status: 412 });
 });
 
 it.each([
@@ -38,5 +38,5 @@ it.each([
   ['POST', 'links', { url, tags: 'a' }, 'tags'],
   ['POST', 'links', { url, notes: 'n'.repeat(4097) }, 'notes'],
 ])('%s %s names the invalid field', async (method, path, body, field) => {
-  expect(await api.ask(method, `/api/v1/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
+  expect(await api.request(method, `/api/v1/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
 });

@@ -29,17 +29,17 @@ afterAll(async () => api.server.close());
 it('stores options, keeps them in an update, and never shows the password or its hash', async () => {
   const body = { ...all, code: 'a', creatorId: 'ann', rules: [{ countries: [' uk', 'GB'], devices: [], url }] };
   const responses = [
-    await api.ask('POST', '/api/v1/links', { body }),
-    await api.ask('PATCH', '/api/v1/links/a', { body: { title: 'A' } }),
-    await api.ask('GET', '/api/v1/links/a', { token: adminToken }),
+    await api.request('POST', '/api/v1/links', { body }),
+    await api.request('PATCH', '/api/v1/links/a', { body: { title: 'A' } }),
+    await api.request('GET', '/api/v1/links/a', { token: adminToken }),
   ];
   for (const response of responses) expect(response.body).toMatchObject({ ...shown, hasPassword: true });
   const nulls = Object.fromEntries([...Object.keys(shown), 'password'].map((name) => [name, null]));
-  const cleared = await api.ask('PATCH', '/api/v1/links/a', { body: nulls });
+  const cleared = await api.request('PATCH', '/api/v1/links/a', { body: nulls });
   for (const name of [...Object.keys(shown), 'hasPassword']) expect(cleared.body).not.toHaveProperty(name);
-  await api.ask('PATCH', '/api/v1/links/a', { body: { password: 'hunter2' } });
+  await api.request('PATCH', '/api/v1/links/a', { body: { password: 'hunter2' } });
   for (const path of ['links:history?code=a', 'links?creatorId=ann', 'links:export', 'links:search'])
-    responses.push(await api.ask('GET', `/api/v1/${path}`));
+    responses.push(await api.request('GET', `/api/v1/${path}`));
   expect(responses.map(({ status }) => status)).toEqual([201, 200, 200, 200, 200, 200, 200]);
   expect(responses[3]?.body).toMatchObject({ versions: [{ changed: ['password'] }, {}, {}, {}] });
   expect(JSON.stringify(responses.map((response) => response.body))).not.toMatch(/hunter2|scrypt|passwordHash/);
@@ -50,12 +50,12 @@ it.each([
   ['PATCH', 'links/retried', (password: string) => ({ password })],
   ['POST', 'changes', (password: string) => [{ updateLink: { code: 'retried', password } }]],
 ])('%s %s with a password is idempotent, and notices another password', async (method, path, bodyOf) => {
-  const ask = async (password: string) =>
-    api.ask(method, `/api/v1/${path}`, { body: bodyOf(password), headers: { 'idempotency-key': path } });
-  const first = await ask('one');
+  const request = async (password: string) =>
+    api.request(method, `/api/v1/${path}`, { body: bodyOf(password), headers: { 'idempotency-key': path } });
+  const first = await request('one');
   expect(first.status).toBeLessThan(300);
-  expect((await ask('one')).body).toEqual(first.body);
-  expect((await ask('two')).body).toMatchObject({ type: expect.stringContaining('idempotency') });
+  expect((await request('one')).body).toEqual(first.body);
+  expect((await request('two')).body).toMatchObject({ type: expect.stringContaining('idempotency') });
 });
 
 it.each([
@@ -74,18 +74,18 @@ it.each([
   [{ rules: Array.from({ length: 21 }, () => ({ devices: ['ios'], url })) }, 'rules'],
   [{ rules: ['ios', 'linux'].map((name) => ({ devices: [name], url: url + 'x'.repeat(5000) })) }, 'rules'],
 ])('rejects invalid options (%#)', async (fields, field) => {
-  const response = await api.ask('POST', '/api/v1/links', { body: { url, ...fields } });
+  const response = await api.request('POST', '/api/v1/links', { body: { url, ...fields } });
   expect(response).toMatchObject({ status: 422, body: { field } });
 });
 
 it('limits the passwords in a batch, and salts each differently', async () => {
-  const ask = async (count: number) =>
-    api.ask('POST', '/api/v1/links:batch', {
+  const request = async (count: number) =>
+    api.request('POST', '/api/v1/links:batch', {
       body: { links: [{ url }, ...Array.from({ length: count }, () => ({ url, password: 'p', creatorId: 'batch' }))] },
       headers: { 'idempotency-key': 'batch' },
     });
-  expect(await ask(21)).toMatchObject({ status: 422, body: { field: 'links' } });
-  await ask(20);
+  expect(await request(21)).toMatchObject({ status: 422, body: { field: 'links' } });
+  await request(20);
   const page = await api.links.list(
     { creatorId: 'batch', limit: 99 },
     { timeoutMs: 1000, consistency: 'linearizable' },
@@ -97,7 +97,7 @@ it("carries the password hash and used visits through an administrator's export,
   const link = await api.links.create({ url, code: 'moved', password: 'p', maxVisits: 2 }, { timeoutMs: 1000 });
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   const exported = async (code: string, token?: string) => {
-    const { body } = await api.ask('GET', '/api/v1/links:export?cursor=l', token === undefined ? {} : { token });
+    const { body } = await api.request('GET', '/api/v1/links:export?cursor=l', token === undefined ? {} : { token });
     return (body as { links: { code: string }[] }).links.find((one) => one.code === code);
   };
   const rows = [
@@ -105,7 +105,7 @@ it("carries the password hash and used visits through an administrator's export,
     { ...(await exported('moved')), code: 'without-hash' },
     { url, passwordHash: 'scrypt$30$8$1$00$00' },
   ];
-  expect((await api.ask('POST', '/api/v1/links:import', { body: { links: rows } })).body).toMatchObject({
+  expect((await api.request('POST', '/api/v1/links:import', { body: { links: rows } })).body).toMatchObject({
     results: [{ status: 'created' }, { message: expect.stringContaining('disabled') }, { status: 'invalid' }],
   });
   const { passwordHash } = link;
@@ -115,7 +115,7 @@ it("carries the password hash and used visits through an administrator's export,
 
 it('returns the used visits with a limited link, except in a stale read', async () => {
   const link = await api.links.create({ url, code: 'limited', maxVisits: 5 }, { timeoutMs: 1000 });
-  const get = async (headers = {}) => (await api.ask('GET', '/api/v1/links/limited', { headers })).body;
+  const get = async (headers = {}) => (await api.request('GET', '/api/v1/links/limited', { headers })).body;
   expect(await get()).not.toHaveProperty('usedVisits');
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   expect(await get()).toHaveProperty('usedVisits', 1);

@@ -12,7 +12,7 @@ import { noDedup } from '../../services/shared/idempotency-keys.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, startApi } from '../testing/api-fixture.ts';
-import type { Answer, ApiFixture } from '../testing/api-fixture.ts';
+import type { ApiResponse, ApiFixture } from '../testing/api-fixture.ts';
 
 const url = 'https://example.org/secret';
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
@@ -21,8 +21,8 @@ let api: ApiFixture;
 beforeEach(async () => void (api = await startApi()));
 afterEach(async () => api.server.close());
 
-const purge = async (code: string, token = adminToken): Promise<Answer> =>
-  api.ask('POST', '/api/v1/links:purge', { body: { code }, token });
+const purge = async (code: string, token = adminToken): Promise<ApiResponse> =>
+  api.request('POST', '/api/v1/links:purge', { body: { code }, token });
 
 function click(link: CountedLink, days: number): void {
   const visitor = { kind: 'person', hasReferrer: true, referrerHost: 'referrer.example' } as const;
@@ -58,9 +58,9 @@ it.each(['live', 'deleted', 'expired'])(
     expect(await recordIds('seriesHead')).not.toContain(linkSeries(link));
     expect([await recordIds('linkHistory'), await recordIds('linkVisits')]).toEqual([[], []]);
     expect(await api.shards.resolve(1, ['a'], options)).toEqual([{ kind: 'gone' }]);
-    expect((await api.ask('GET', '/api/v1/links:trash')).body).toEqual({ links: [] });
-    expect((await api.ask('POST', '/api/v1/links:restore', { body: { code: 'a' } })).status).toBe(410);
-    expect((await api.ask('POST', '/api/v1/links', { body: { url, code: 'a' } })).status).toBe(409);
+    expect((await api.request('GET', '/api/v1/links:trash')).body).toEqual({ links: [] });
+    expect((await api.request('POST', '/api/v1/links:restore', { body: { code: 'a' } })).status).toBe(410);
+    expect((await api.request('POST', '/api/v1/links', { body: { url, code: 'a' } })).status).toBe(409);
     expect((await purge('a')).status).toBe(200);
   },
 );
@@ -78,7 +78,7 @@ it('ignores clicks that were still buffered', async () => {
 it('requires an administrator and an existing code', async () => {
   await api.links.create({ url, code: 'a' }, options);
   expect([(await purge('a', 'api-token')).status, (await purge('b')).status]).toEqual([403, 404]);
-  expect((await api.ask('GET', '/api/v1/links/a')).status).toBe(200);
+  expect((await api.request('GET', '/api/v1/links/a')).status).toBe(200);
 });
 
 it('says that it is incomplete after a failure midway, and can be repeated', async () => {
@@ -91,7 +91,7 @@ it('says that it is incomplete after a failure midway, and can be repeated', asy
   const detail = expect.stringMatching(/may be incomplete.*repeat it.*no quorum/);
   expect(await purge('a')).toMatchObject({ status: 503, body: { detail } });
   failing.mockRestore();
-  expect([(await purge('a')).status, (await api.ask('GET', '/api/v1/links/a')).status]).toEqual([200, 410]);
+  expect([(await purge('a')).status, (await api.request('GET', '/api/v1/links/a')).status]).toEqual([200, 410]);
 });
 
 it('needs no free disk space', async () => {

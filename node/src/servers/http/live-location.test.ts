@@ -25,6 +25,6 @@ it.each([
   const api = await startApi({ live: { port: 8084, isTls: false } });
   onTestFinished(async () => api.server.close());
   const path = `/api/v1/rooms/${name}?room=r`;
-  const response = await api.ask(method, path, { body: method === 'POST' ? 'hello' : undefined });
+  const response = await api.request(method, path, { body: method === 'POST' ? 'hello' : undefined });
   expect([response.status, response.headers.get('location')]).toEqual([307, `http://127.0.0.1:8084${path}`]);
 });

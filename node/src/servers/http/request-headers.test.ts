@@ -14,7 +14,7 @@ const json = { 'content-type': 'application/json' };
 async function start(options: Parameters<typeof startApi>[0] = {}): Promise<ApiFixture> {
   const api = await startApi({ authenticator: newAuthenticator(undefined), ...options });
   onTestFinished(async () => api.server.close());
-  await api.ask('POST', '/api/v1/links', { body: { url, code: 'a' } });
+  await api.request('POST', '/api/v1/links', { body: { url, code: 'a' } });
   return api;
 }
 
@@ -29,7 +29,7 @@ test.each([
   ['POST /admin/shards:upload', 'idempotency-key', 'k', 202],
 ])('%s with %s: %s returns %d', async (line, name, value, status) => {
   const [method = '', path = ''] = line.split(' ');
-  expect((await (await start()).ask(method, `/api/v1${path}`, { headers: { [name]: value } })).status).toBe(status);
+  expect((await (await start()).request(method, `/api/v1${path}`, { headers: { [name]: value } })).status).toBe(status);
 });
 
 test('a declared charset is decoded, and a content encoding is rejected', async () => {
@@ -39,7 +39,7 @@ test('a declared charset is decoded, and a content encoding is rejected', async 
   expect((await put({ ...json, 'content-encoding': 'gzip' })).status).toBe(415);
   expect((await put(json)).status).toBe(400);
   await put({ 'content-type': 'application/json; charset=ISO-8859-1' });
-  expect((await api.ask('GET', '/api/v1/keys/k')).body).toMatchObject({ value: 'Müller' });
+  expect((await api.request('GET', '/api/v1/keys/k')).body).toMatchObject({ value: 'Müller' });
 });
 
 test('an oversized body gets 413 instead of 100 Continue', async () => {
@@ -52,21 +52,21 @@ test('an oversized body gets 413 instead of 100 Continue', async () => {
 
 test('behind a proxy, Location has the prefix and stream names may contain decoded slashes', async () => {
   const api = await start();
-  const created = await api.ask('POST', '/api/v1/links', {
+  const created = await api.request('POST', '/api/v1/links', {
     body: { url, code: 'b' },
     headers: { 'x-forwarded-prefix': '/sl' },
   });
   expect(created.headers.get('location')).toBe('/sl/api/v1/links/b');
-  await api.ask('POST', '/api/v1/changes', {
+  await api.request('POST', '/api/v1/changes', {
     body: [{ appendStream: { stream: 'news/to:day', messages: [7], create: true } }],
   });
-  expect((await api.ask('GET', '/api/v1/streams/news/to:day')).body).toMatchObject({ name: 'news/to:day' });
-  expect((await api.ask('GET', '/api/v1/streams/news/to:day/messages/1')).body).toMatchObject({ value: 7 });
+  expect((await api.request('GET', '/api/v1/streams/news/to:day')).body).toMatchObject({ name: 'news/to:day' });
+  expect((await api.request('GET', '/api/v1/streams/news/to:day/messages/1')).body).toMatchObject({ value: 7 });
 });
 
 test('appendStream without messages can create and close a stream', async () => {
   const body = [{ appendStream: { stream: 's', create: true, close: true } }];
-  expect((await (await start()).ask('POST', '/api/v1/changes', { body })).status).toBe(200);
+  expect((await (await start()).request('POST', '/api/v1/changes', { body })).status).toBe(200);
 });
 
 test.each([

@@ -20,9 +20,9 @@ const apis = new Map<string, ApiFixture>();
 const apiIn = (region: string): ApiFixture => defined(apis.get(region), 'API');
 const homeOf = (link: unknown): string => ((link as { code: string }).code < 'i' ? 'eu' : 'us');
 const hintOf = async (region: string) =>
-  (await apiIn(region).ask('GET', '/api/v1/cluster')).headers.get('x-shortlink-near');
+  (await apiIn(region).request('GET', '/api/v1/cluster')).headers.get('x-shortlink-near');
 const create = async (region: string, headers: Record<string, string>, more = {}) =>
-  apiIn(region).ask('POST', '/api/v1/links', { body: { ...body, ...more }, headers });
+  apiIn(region).request('POST', '/api/v1/links', { body: { ...body, ...more }, headers });
 
 const shards = new FakeShards(['i']);
 const dependencies = fakeDependencies(shards);
@@ -68,8 +68,11 @@ it('a retry through another region returns the first result (RG-I4)', async () =
 });
 
 it('a request for a hint creates nothing, unless the node has none', async () => {
-  const asked = await create('eu', { 'x-shortlink-near': 'ask' }, { code: 'asked' });
-  expect([asked.status, asked.headers.get('x-shortlink-near')]).toEqual([412, expect.stringMatching(/^[0-9a-f]{8}$/)]);
+  const response = await create('eu', { 'x-shortlink-near': 'ask' }, { code: 'asked' });
+  expect([response.status, response.headers.get('x-shortlink-near')]).toEqual([
+    412,
+    expect.stringMatching(/^[0-9a-f]{8}$/),
+  ]);
   expect(await hintOf('ap')).toBeNull();
   expect((await create('ap', { 'x-shortlink-near': 'ask' }, { code: 'asked' })).status).toBe(201);
 });

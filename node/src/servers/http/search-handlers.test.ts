@@ -30,7 +30,7 @@ test.each([
   ['domain=Go.Example', []],
   ['status=disabled', []],
 ])('?%s returns %j', async (query, codes) => {
-  const { body } = await api.ask('GET', `${search}?${query}`);
+  const { body } = await api.request('GET', `${search}?${query}`);
   expect(body).toMatchObject({ links: codes.map((code) => ({ code })), complete: true });
 });
 
@@ -43,13 +43,13 @@ test.each([
   ['cursor', '!'],
   ['domain', 'go.example/a'],
 ])('an invalid %s is rejected by name', async (field, value) => {
-  expect(await api.ask('GET', `${search}?${field}=${value}`)).toMatchObject({ status: 422, body: { field } });
+  expect(await api.request('GET', `${search}?${field}=${value}`)).toMatchObject({ status: 422, body: { field } });
 });
 
 test.each([search, '/api/v1/tags', '/api/v1/creators'])(
   '%s rejects a token that is limited to single links',
   async (path) => {
-    expect((await api.ask('GET', path, { token: pageToken })).status).toBe(403);
+    expect((await api.request('GET', path, { token: pageToken })).status).toBe(403);
   },
 );
 
@@ -57,27 +57,29 @@ test('an expired link keeps its statistics, and is found and exported on request
   const expiresAtMs = api.shards.nowMs + 60_000;
   const link = { code: 'sale', url: 'https://sale.example/', creatorId: 'cy', tags: ['spring'], expiresAtMs };
   await api.links.create(link, { timeoutMs: 1000 });
-  await api.ask('POST', '/api/v1/clicks:import', {
+  await api.request('POST', '/api/v1/clicks:import', {
     token: adminToken,
     body: { code: 'sale', visits: [{ at: new Date(api.shards.nowMs).toISOString(), count: 3, userAgent: firefox }] },
   });
   api.shards.nowMs = expiresAtMs;
   const keptUntil = new Date(expiresAtMs + 30 * 86_400_000).toISOString();
-  expect((await api.ask('GET', `${search}?status=expired&includeTotal=true&includeClicks=true`)).body).toMatchObject({
+  expect(
+    (await api.request('GET', `${search}?status=expired&includeTotal=true&includeClicks=true`)).body,
+  ).toMatchObject({
     links: [{ code: 'sale', status: 'expired', clicks: 3, keptUntil }],
     total: 1,
   });
-  expect((await api.ask('GET', '/api/v1/clicks?code=sale')).body).toMatchObject({ total: 3 });
-  expect((await api.ask('GET', '/api/v1/links:export?tag=spring')).body).toEqual({ links: [] });
-  expect((await api.ask('GET', '/api/v1/links:export?tag=spring&status=expired')).body).toMatchObject({
+  expect((await api.request('GET', '/api/v1/clicks?code=sale')).body).toMatchObject({ total: 3 });
+  expect((await api.request('GET', '/api/v1/links:export?tag=spring')).body).toEqual({ links: [] });
+  expect((await api.request('GET', '/api/v1/links:export?tag=spring&status=expired')).body).toMatchObject({
     links: [{ code: 'sale', removalReason: 'expired', clicks: 3 }],
   });
 });
 
 test('a member sees only their own links and tags, and a viewer sees all', async () => {
   const keyFor = async (role: string) => {
-    const { body } = await api.ask('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role } });
-    return async (path: string) => (await api.ask('GET', path, { token: String(asObject(body)['token']) })).body;
+    const { body } = await api.request('POST', '/api/v1/api-keys', { token: adminToken, body: { name: 'ann', role } });
+    return async (path: string) => (await api.request('GET', path, { token: String(asObject(body)['token']) })).body;
   };
   const [asMember, asViewer] = [await keyFor('member'), await keyFor('viewer')];
   const own = [expect.objectContaining({ code: 'ann' })];

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { sessionTtlMs } from '../../services/access/sessions.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { adminToken, forApp, startApi, testTokens } from '../testing/api-fixture.ts';
-import type { Answer, ApiFixture } from '../testing/api-fixture.ts';
+import type { ApiResponse, ApiFixture } from '../testing/api-fixture.ts';
 
 const corsOrigin = 'https://app.example';
 const marker = { 'x-shortlink-session': '1' };
@@ -11,8 +11,8 @@ let api: ApiFixture;
 beforeEach(async () => void (api = await startApi({ origins: [corsOrigin] })));
 afterEach(async () => api.server.close());
 
-async function call(method: string, headers: Record<string, string>, body?: unknown): Promise<Answer> {
-  return api.ask(method, '/api/v1/session', { token: undefined, headers, body });
+async function call(method: string, headers: Record<string, string>, body?: unknown): Promise<ApiResponse> {
+  return api.request(method, '/api/v1/session', { token: undefined, headers, body });
 }
 
 async function signIn(token = adminToken): Promise<{ readonly cookie: string }> {
@@ -98,5 +98,5 @@ test('without authentication everyone is an admin, and no credentials can be cre
   api = await startApi({ authenticator: newAuthenticator(undefined) });
   expect((await call('GET', {})).body).toMatchObject({ authentication: false, role: 'admin' });
   expect((await call('POST', marker, { token: 'any' })).status).toBe(412);
-  expect((await api.ask('POST', '/api/v1/api-keys', { body: { name: 'a', role: 'admin' } })).status).toBe(412);
+  expect((await api.request('POST', '/api/v1/api-keys', { body: { name: 'a', role: 'admin' } })).status).toBe(412);
 });

@@ -17,12 +17,12 @@ import { newAuthenticator } from '../auth/authenticator.ts';
 import { fakeServices, userPolicy } from '../testing/api-fixture.ts';
 import { ApiServer } from './api-server.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'shortlink-sign-in-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'shortlink-sign-in-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function fileWith(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
-  return join(folder, name);
+  writeFileSync(join(directory, name), text);
+  return join(directory, name);
 }
 
 /** Starts a provider and an API that uses it. */
@@ -133,10 +133,10 @@ describe('signing in', { tags: ['slow'] }, () => {
   });
 
   test.skipIf(!hasOpenssl())('a private CA must be configured', async () => {
-    const tls = makePair(folder, 'provider');
+    const tls = makePair(directory, 'provider');
     const untrusted = (await start(undefined, { tls })).browser();
     await expectFailure(untrusted, await untrusted.login(), 503, 'TLS certificate', 'oidc.caFile');
-    const trusted = (await start(() => ({ caFile: join(folder, 'provider.pem') }), { tls })).browser();
+    const trusted = (await start(() => ({ caFile: join(directory, 'provider.pem') }), { tls })).browser();
     expect((await trusted.login()).headers.get('location')).toMatch(/^https:\/\/[\d.:]+\/auth\?/);
   });
 });
@@ -171,7 +171,7 @@ describe('the failure page names the cause and the fix of', { tags: ['slow'] }, 
 
   test.each([
     ['a wrong secret', () => ({ clientSecretFile: fileWith('wrong', 'wrong') }), 'rejected the client ID or'],
-    ['a missing secret', () => ({ clientSecretFile: join(folder, 'missing') }), 'is missing'],
+    ['a missing secret', () => ({ clientSecretFile: join(directory, 'missing') }), 'is missing'],
   ])('%s', async (_title, change, cause) => {
     const browser = (await start(change)).browser();
     await expectFailure(browser, await browser.signIn('ann'), 503, cause, 'oidc.clientSecretFile');

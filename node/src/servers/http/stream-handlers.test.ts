@@ -18,20 +18,20 @@ async function start(clusterId?: string) {
   return api;
 }
 
-it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (asked) => {
-  const { ask, streams, shards } = await start();
-  expect((await ask('GET', asked)).status).toBe(200);
+it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (target) => {
+  const { request, streams, shards } = await start();
+  expect((await request('GET', target)).status).toBe(200);
   await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
 });
 
 it('a page from a position says what was deleted or lost since', async () => {
-  const { ask } = await start();
-  const { position } = (await ask('GET', path)).body as { position: string };
-  await ask('DELETE', `${path}/1`);
-  expect((await ask('GET', `${path}?position=${position}`)).body).toMatchObject({ gone: { deleted: [1] } });
-  expect((await ask('GET', `${path}?position=there`)).status).toBe(422);
+  const { request } = await start();
+  const { position } = (await request('GET', path)).body as { position: string };
+  await request('DELETE', `${path}/1`);
+  expect((await request('GET', `${path}?position=${position}`)).body).toMatchObject({ gone: { deleted: [1] } });
+  expect((await request('GET', `${path}?position=there`)).status).toBe(422);
   const rebuilt = await start('rebuilt');
-  expect((await rebuilt.ask('GET', `${path}?position=${position}`)).body).toMatchObject({ gone: { rewoundTo: 1 } });
+  expect((await rebuilt.request('GET', `${path}?position=${position}`)).body).toMatchObject({ gone: { rewoundTo: 1 } });
 });
 
 it.each([
@@ -47,25 +47,25 @@ it.each([
     startsClosed: false,
   };
   await streams.append('a', { create, messages: [{ headers: [], value: utf8(text) }] }, options);
-  for (const asked of [path, `${path}/1`]) {
-    const body = await (await fetch(`${origin}${asked}`, { headers: { authorization: `Bearer ${apiToken}` } })).text();
+  for (const target of [path, `${path}/1`]) {
+    const body = await (await fetch(`${origin}${target}`, { headers: { authorization: `Bearer ${apiToken}` } })).text();
     expect(body.includes(`"value":${text}`)).toBe(true);
     expect(() => JSON.parse(body)).not.toThrow();
   }
 });
 
 it('a transaction names a message that is nested too deeply', async () => {
-  const { ask } = await start();
+  const { request } = await start();
   const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
   const body = `[{"appendStream":{"stream":"b","create":true,"messages":[1,${deep}]}}]`;
-  expect(await ask('POST', '/api/v1/changes', { body })).toMatchObject({
+  expect(await request('POST', '/api/v1/changes', { body })).toMatchObject({
     status: 422,
     body: { field: expect.stringMatching(/messages\[1]$/) },
   });
 });
 
 it('after a rebuild a stream is described with the number that its next message gets', async () => {
-  const { ask, shards } = await start();
+  const { request, shards } = await start();
   shards.clusterId = 'rebuilt';
-  expect(await ask('GET', '/api/v1/streams/a')).toMatchObject({ body: { nextNumber: 2 + 2 ** 40 } });
+  expect(await request('GET', '/api/v1/streams/a')).toMatchObject({ body: { nextNumber: 2 + 2 ** 40 } });
 });

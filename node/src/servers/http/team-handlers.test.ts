@@ -32,7 +32,7 @@ test('people join through a provider group or their ID, and create links for the
   const team = await admin.setTeam({ name: 'ops', body: { groups: ['ops-group'], members: [bob.id] } });
   expect(team.members).toEqual([`user:${bob.id}`]);
   const create = async ({ session }: typeof ann) =>
-    api.ask('POST', '/api/v1/links', {
+    api.request('POST', '/api/v1/links', {
       ...session,
       headers: { ...session.headers, 'x-shortlink-team': 'ops' },
       body: { url },
@@ -100,7 +100,7 @@ test('a key can join a team if its creator ID looks like a user ID', async () =>
   expect(await as(await keyOf(objectId), 'ops').getSession()).toMatchObject({ creatorId: 'team:ops' });
 });
 
-test('a contributor is told that a link has another owner', async () => {
+test('a contributor gets an error that the link has another owner', async () => {
   await admin.createLink({ body: { url, code: 'a', creatorId: 'bob' } });
   const ann = as(await keyOf('ann', 'contributor'));
   expect(await ann.getSession()).toMatchObject({ role: 'contributor' });

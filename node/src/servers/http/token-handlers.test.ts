@@ -14,7 +14,7 @@ const grants = ['watch code=hello'];
 
 test('a token expires after 15 minutes by default', async () => {
   const beforeMs = Date.now();
-  const { status, headers, body } = await api.ask('POST', path, { body: { grants } });
+  const { status, headers, body } = await api.request('POST', path, { body: { grants } });
   expect([status, headers.get('set-cookie')]).toEqual([200, null]);
   expect(body).toEqual({
     id: expect.any(String),
@@ -28,7 +28,7 @@ test('a token expires after 15 minutes by default', async () => {
 });
 
 test('the cookie is HttpOnly and SameSite=Strict, and outlives its token by a day', async () => {
-  const { headers, body } = await api.ask('POST', path, { body: { grants, cookie: true, ttlSeconds: 60 } });
+  const { headers, body } = await api.request('POST', path, { body: { grants, cookie: true, ttlSeconds: 60 } });
   expect(headers.get('set-cookie')).toMatch(
     /^shortlink-token=[\w.-]+; Path=\/; Max-Age=864(?:5\d|60); HttpOnly; SameSite=Strict$/,
   );
@@ -37,8 +37,8 @@ test('the cookie is HttpOnly and SameSite=Strict, and outlives its token by a da
 
 test('an HTTPS page gets a Secure cookie, which is partitioned if the page is cross-site', async () => {
   const attributes = async (site: string): Promise<readonly string[] | undefined> => {
-    const asked = { origin: 'https://app.example', 'sec-fetch-site': site };
-    const { headers } = await api.ask('POST', path, { body: { grants, cookie: true }, headers: asked });
+    const requestHeaders = { origin: 'https://app.example', 'sec-fetch-site': site };
+    const { headers } = await api.request('POST', path, { body: { grants, cookie: true }, headers: requestHeaders });
     return headers.get('set-cookie')?.split('; ').slice(3);
   };
   expect(await attributes('same-site')).toEqual(['HttpOnly', 'Secure', 'SameSite=Strict']);
@@ -53,7 +53,7 @@ test.each([
   [422, { body: { grants, ttlSeconds: 1e9 } }],
   [400, { body: '{' }],
 ])('%d for %j', async (status, init) => {
-  expect((await api.ask('POST', path, { body: { grants }, ...init })).status).toBe(status);
+  expect((await api.request('POST', path, { body: { grants }, ...init })).status).toBe(status);
 });
 
 test.each([
@@ -62,11 +62,11 @@ test.each([
   ['ttlSeconds', 0],
   ['ttlSeconds', 86_401],
 ])('rejects %s beyond its limits', async (field, value) => {
-  const response = await api.ask('POST', '/api/v1/tokens', { body: { grants: ['watch code=a'], [field]: value } });
+  const response = await api.request('POST', '/api/v1/tokens', { body: { grants: ['watch code=a'], [field]: value } });
   expect(response).toMatchObject({ status: 422, body: { field } });
 });
 
 test('warns about a grant that cannot match', async () => {
-  const response = await api.ask('POST', '/api/v1/tokens', { body: { grants: ['watch code=*'] } });
+  const response = await api.request('POST', '/api/v1/tokens', { body: { grants: ['watch code=*'] } });
   expect(response).toMatchObject({ status: 200, body: { warnings: [expect.stringContaining('links=all')] } });
 });

@@ -32,12 +32,12 @@ test('a key selects the partition by its SHA-256, and a retry without a key reac
 });
 
 test('a topic keeps its settings, and deleting it deletes its partitions and offsets', async () => {
-  const { api, heartbeat, commit, append, ask } = await start(1);
+  const { api, heartbeat, commit, append, request } = await start(1);
   await api.createTopic({ topic: 'orders', body: { partitions: 1 } });
   await expect(api.createTopic({ topic: 'orders', body: { partitions: 3 } })).rejects.toMatchObject({ status: 409 });
   await append([1]);
   const [old] = await heartbeat('a');
-  expect((await ask('GET', '/api/v1/topics')).body).toMatchObject({
+  expect((await request('GET', '/api/v1/topics')).body).toMatchObject({
     topics: [{ name: 'orders', groups: ['billing'] }],
   });
   await api.deleteTopic({ topic: 'orders' });
@@ -83,13 +83,13 @@ test('a member cannot commit after it was replaced, restarted or reset, or has l
 });
 
 test('a commit never moves back or beyond the end, and lag counts only retained messages', async () => {
-  const { heartbeat, commit, append, api, ask } = await start(1);
+  const { heartbeat, commit, append, api, request } = await start(1);
   await append([1, 2, 3, 4, 5]);
   const [held] = await heartbeat('a');
   await commit(held, 3);
   await commit(held, 2);
   await expect(commit(held, 7)).rejects.toMatchObject({ status: 422, field: 'offset' });
-  expect((await ask('GET', '/api/v1/topics/orders/groups/billing')).body).toEqual({
+  expect((await request('GET', '/api/v1/topics/orders/groups/billing')).body).toEqual({
     ...name,
     members: ['a'],
     lag: 3,
@@ -125,8 +125,8 @@ test.each([
   ['POST', 'orders/groups/a:reset', { to: 'start' }, 'to'],
   ['POST', 'orders/groups/a:reset', { to: 1, partition: 2 }, 'partition'],
 ])('%s %s with %j names the invalid field', async (method, path, body, field) => {
-  const { ask } = await start();
-  expect(await ask(method, `/api/v1/topics/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
+  const { request } = await start();
+  expect(await request(method, `/api/v1/topics/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
 });
 
 test('topics require feature level 4', async () => {

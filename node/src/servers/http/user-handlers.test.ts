@@ -9,7 +9,7 @@ import { Teams } from '../../services/access/teams.ts';
 import { Users } from '../../services/access/users.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, startApi, userPolicy } from '../testing/api-fixture.ts';
-import type { ApiFixture, AskOptions } from '../testing/api-fixture.ts';
+import type { ApiFixture, RequestOptions } from '../testing/api-fixture.ts';
 import { signedIn } from '../testing/signed-in.ts';
 
 const admin = { token: adminToken };
@@ -25,28 +25,28 @@ beforeEach(async () => {
 afterEach(async () => api.server.close());
 
 async function createKey(name = 'laptop', as = ann.session): Promise<CreatedPersonalKey> {
-  return (await api.ask('POST', keys, { ...as, body: { name } })).body as CreatedPersonalKey;
+  return (await api.request('POST', keys, { ...as, body: { name } })).body as CreatedPersonalKey;
 }
 
-async function issueToken(as: AskOptions) {
-  return api.ask('POST', '/api/v1/tokens', { ...as, body: { grants: [`read owner=user:${ann.id}`] } });
+async function issueToken(as: RequestOptions) {
+  return api.request('POST', '/api/v1/tokens', { ...as, body: { grants: [`read owner=user:${ann.id}`] } });
 }
 
-async function statuses(...credentials: readonly AskOptions[]): Promise<number[]> {
-  return Promise.all(credentials.map(async (one) => (await api.ask('GET', '/api/v1/session', one)).status));
+async function statuses(...credentials: readonly RequestOptions[]): Promise<number[]> {
+  return Promise.all(credentials.map(async (one) => (await api.request('GET', '/api/v1/session', one)).status));
 }
 
 describe('users', () => {
   test('only admins list them, and any credential but a signed token resolves their names', async () => {
-    const { body } = await api.ask('GET', '/api/v1/users', admin);
+    const { body } = await api.request('GET', '/api/v1/users', admin);
     expect(body).toMatchObject({ users: [{ id: ann.id, name: 'ann', role: 'member', disabled: false }] });
     for (const path of ['', `/${ann.id}`])
-      expect((await api.ask('GET', `/api/v1/users${path}`, ann.session)).status).toBe(403);
+      expect((await api.request('GET', `/api/v1/users${path}`, ann.session)).status).toBe(403);
     const names = `/api/v1/users:names?id=${ann.id}&id=${'0'.repeat(24)}`;
     const bob = await signedIn(api, 'bob', ['viewers']);
-    expect((await api.ask('GET', names, bob.session)).body).toEqual({ users: [{ id: ann.id, name: 'ann' }] });
+    expect((await api.request('GET', names, bob.session)).body).toEqual({ users: [{ id: ann.id, name: 'ann' }] });
     const signed = (await issueToken(admin)).body as { token: string };
-    expect((await api.ask('GET', names, signed)).status).toBe(403);
+    expect((await api.request('GET', names, signed)).status).toBe(403);
   });
 
   test.each(['disabling', 'deleting'])('%s one permanently ends every credential', async (action) => {
@@ -56,10 +56,10 @@ describe('users', () => {
     const all = [ann.session, key, signed, bob.session];
     expect(await statuses(...all)).toEqual([200, 200, 200, 200]);
     const path = `/api/v1/users/${ann.id}`;
-    if (action === 'deleting') await api.ask('DELETE', path, admin);
-    else await api.ask('PATCH', path, { ...admin, body: { disabled: true } });
+    if (action === 'deleting') await api.request('DELETE', path, admin);
+    else await api.request('PATCH', path, { ...admin, body: { disabled: true } });
     expect(await statuses(...all)).toEqual([401, 401, 401, 200]);
-    const enabled = await api.ask('PATCH', path, { ...admin, body: { disabled: false } });
+    const enabled = await api.request('PATCH', path, { ...admin, body: { disabled: false } });
     expect(enabled.status).toBe(action === 'deleting' ? 404 : 200);
     const again = await signedIn(api, 'ann', ['members']);
     expect(await statuses(...all, again.session)).toEqual([401, 401, 401, 200, 200]);
@@ -69,12 +69,12 @@ describe('users', () => {
     const all = [ann.session, { token: (await createKey()).token }];
     await api.users.setDisabled(ann.id, true, { timeoutMs: 1000 });
     expect(await statuses(...all)).toEqual([401, 401]);
-    await api.ask('PATCH', `/api/v1/users/${ann.id}`, { ...admin, body: { disabled: false } });
+    await api.request('PATCH', `/api/v1/users/${ann.id}`, { ...admin, body: { disabled: false } });
     expect(await statuses(...all)).toEqual([401, 401]);
   });
 
   test('a key that was created during the deletion does not work after the next sign-in', async () => {
-    await api.ask('DELETE', `/api/v1/users/${ann.id}`, admin);
+    await api.request('DELETE', `/api/v1/users/${ann.id}`, admin);
     const late = { name: 'late', userId: ann.id, creatorId: `user:${ann.id}` };
     const { token } = await api.apiKeys.createPersonal(late, { timeoutMs: 1000 });
     await signedIn(api, 'ann', ['members']);
@@ -82,14 +82,16 @@ describe('users', () => {
   });
 
   test('a sign-in is audited under the user’s ID', async () => {
-    const { body } = await api.ask('GET', '/api/v1/events', admin);
+    const { body } = await api.request('GET', '/api/v1/events', admin);
     expect(body).toMatchObject({ events: [{ type: 'session.created', actor: `user:${ann.id}`, subject: 'oidc' }] });
   });
 
   test('admins cannot disable or delete themselves', async () => {
     const { id, session } = await signedIn(api, 'root', ['admins']);
-    expect((await api.ask('PATCH', `/api/v1/users/${id}`, { ...session, body: { disabled: true } })).status).toBe(412);
-    expect((await api.ask('DELETE', `/api/v1/users/${id}`, session)).status).toBe(412);
+    expect((await api.request('PATCH', `/api/v1/users/${id}`, { ...session, body: { disabled: true } })).status).toBe(
+      412,
+    );
+    expect((await api.request('DELETE', `/api/v1/users/${id}`, session)).status).toBe(412);
   });
 
   test('the default role applies only without a matching group, and only to the current issuer', () => {
@@ -117,10 +119,13 @@ describe('users', () => {
 describe('a personal key', () => {
   test('acts as its user, whatever its name, and follows their role', async () => {
     const { token } = await createKey('bob');
-    const link = await api.ask('POST', '/api/v1/links', { token, body: { url: 'https://example.com/' } });
+    const link = await api.request('POST', '/api/v1/links', { token, body: { url: 'https://example.com/' } });
     expect(link.body).toMatchObject({ creatorId: `user:${ann.id}` });
     await signedIn(api, 'ann', ['viewers']);
-    expect((await api.ask('GET', '/api/v1/session', { token })).body).toMatchObject({ name: 'ann', role: 'viewer' });
+    expect((await api.request('GET', '/api/v1/session', { token })).body).toMatchObject({
+      name: 'ann',
+      role: 'viewer',
+    });
   });
 
   test('is suspended after the grace period, until the next sign-in', async () => {
@@ -136,7 +141,7 @@ describe('a personal key', () => {
   test('can be created only by a single sign-on session, which cannot issue signed tokens', async () => {
     const { token } = await createKey();
     const marker = { 'x-shortlink-session': '1' };
-    const { headers } = await api.ask('POST', '/api/v1/session', { headers: marker, body: { token } });
+    const { headers } = await api.request('POST', '/api/v1/session', { headers: marker, body: { token } });
     const ofKey = { token: undefined, headers: { ...marker, cookie: headers.get('set-cookie')?.split(';')[0] ?? '' } };
     for (const as of [admin, { token }, ofKey]) expect(await createKey('more', as)).toMatchObject({ status: 403 });
     expect((await issueToken(ann.session)).status).toBe(403);
@@ -145,11 +150,13 @@ describe('a personal key', () => {
   test('is visible to its user and to admins, but not to other users', async () => {
     const { id, token } = await createKey();
     const bob = await signedIn(api, 'bob', ['editors']);
-    expect((await api.ask('GET', keys, bob.session)).body).toEqual({ personalKeys: [] });
-    expect((await api.ask('DELETE', `${keys}/${id}`, bob.session)).status).toBe(404);
-    expect((await api.ask('GET', '/api/v1/api-keys', admin)).body).toMatchObject({ apiKeys: [{ id, userId: ann.id }] });
-    expect((await api.ask('GET', keys, { token })).body).toMatchObject({ personalKeys: [{ id, name: 'laptop' }] });
-    expect((await api.ask('DELETE', `${keys}/${id}`, ann.session)).status).toBe(204);
+    expect((await api.request('GET', keys, bob.session)).body).toEqual({ personalKeys: [] });
+    expect((await api.request('DELETE', `${keys}/${id}`, bob.session)).status).toBe(404);
+    expect((await api.request('GET', '/api/v1/api-keys', admin)).body).toMatchObject({
+      apiKeys: [{ id, userId: ann.id }],
+    });
+    expect((await api.request('GET', keys, { token })).body).toMatchObject({ personalKeys: [{ id, name: 'laptop' }] });
+    expect((await api.request('DELETE', `${keys}/${id}`, ann.session)).status).toBe(204);
     expect(await statuses({ token })).toEqual([401]);
   });
 
@@ -159,20 +166,20 @@ describe('a personal key', () => {
     const { key, token } = await create();
     const signed = (await issueToken({ token })).body as { token: string };
     expect(await statuses(signed)).toEqual([200]);
-    await api.ask('DELETE', `${keys}/${key.id}`, ann.session);
+    await api.request('DELETE', `${keys}/${key.id}`, ann.session);
     await create();
     expect(await statuses({ token }, signed)).toEqual([401, 401]);
   });
 
   test('for a team owns that team’s links, and fails once its user has left the team', async () => {
-    const create = async () => api.ask('POST', keys, { ...ann.session, body: { name: 'ci', team: 'sales' } });
+    const create = async () => api.request('POST', keys, { ...ann.session, body: { name: 'ci', team: 'sales' } });
     expect((await create()).status).toBe(403);
     for (const name of ['sales', 'other'])
-      await api.ask('PUT', `/api/v1/teams/${name}`, { ...admin, body: { groups: ['members'] } });
+      await api.request('PUT', `/api/v1/teams/${name}`, { ...admin, body: { groups: ['members'] } });
     const key = { token: ((await create()).body as CreatedPersonalKey).token };
-    const link = await api.ask('POST', '/api/v1/links', { ...key, body: { url: 'https://example.com/' } });
+    const link = await api.request('POST', '/api/v1/links', { ...key, body: { url: 'https://example.com/' } });
     expect(link.body).toMatchObject({ creatorId: 'team:sales' });
-    const issued = await api.ask('POST', '/api/v1/tokens', { ...key, body: { grants: ['read owner=team:sales'] } });
+    const issued = await api.request('POST', '/api/v1/tokens', { ...key, body: { grants: ['read owner=team:sales'] } });
     const all = [key, issued.body as { token: string }];
     expect(await statuses(...all, { ...key, headers: { 'x-shortlink-team': 'other' } })).toEqual([200, 200, 403]);
 

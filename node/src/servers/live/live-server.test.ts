@@ -9,7 +9,7 @@ afterEach(async () => live.server.close());
 
 /** Returns the allowed origin, the credentials flag and the Vary header. */
 async function corsOf(origin: string, query = 'key='): Promise<unknown> {
-  const { headers } = await live.ask(query, { headers: { origin } });
+  const { headers } = await live.request(query, { headers: { origin } });
   return ['access-control-allow-origin', 'access-control-allow-credentials', 'vary'].map((name) => headers.get(name));
 }
 
@@ -31,7 +31,7 @@ it('only listed origins may use cookies, and other origins need the wildcard', a
 it('without authentication, only localhost and listed origins are allowed', async () => {
   live = await startLive({ isOpen: true, origins: ['*', 'https://a.example'] });
   const statusFor = async (origin?: string): Promise<number> =>
-    (await live.ask('key=k', origin === undefined ? {} : { headers: { origin } })).status;
+    (await live.request('key=k', origin === undefined ? {} : { headers: { origin } })).status;
   expect(await statusFor('https://b.example')).toBe(403);
   expect(await statusFor('null')).toBe(403);
   expect(await statusFor('http://localhost.b.example')).toBe(403);
@@ -57,21 +57,24 @@ it('rate-limits an API key in a header or query, and asks an EventSource to reco
   const headers = { authorization: `Bearer ${token}` };
   const inQuery = async (init?: RequestInit): Promise<Response> =>
     fetch(`${live.url}?key=k&access_token=${token}`, init);
-  expect([(await live.ask('key=k', { headers })).status, (await inQuery()).status]).toEqual([200, 200]);
-  for (const limited of [await live.ask('key=k', { headers }), await inQuery()]) {
+  expect([(await live.request('key=k', { headers })).status, (await inQuery()).status]).toEqual([200, 200]);
+  for (const limited of [await live.request('key=k', { headers }), await inQuery()]) {
     expect(limited.status).toBe(429);
     expect(Number(limited.headers.get('retry-after'))).toBeGreaterThan(0);
   }
   const events = await inQuery({ headers: { accept: 'text/event-stream' } });
   expect(events.status).toBe(200);
   expect(await events.text()).toMatch(/^retry: \d+$/m);
-  expect((await live.ask('key=k')).status).toBe(200);
+  expect((await live.request('key=k')).status).toBe(200);
 });
 
 it('a CORS preflight needs no token', async () => {
   live = await startLive();
-  const asked = { origin: 'https://a.example', 'access-control-request-headers': 'authorization,last-event-id' };
-  const { status, headers } = await fetch(live.url, { method: 'OPTIONS', headers: asked });
+  const requestHeaders = {
+    origin: 'https://a.example',
+    'access-control-request-headers': 'authorization,last-event-id',
+  };
+  const { status, headers } = await fetch(live.url, { method: 'OPTIONS', headers: requestHeaders });
   expect(status).toBe(204);
   expect(headers.get('access-control-allow-methods')).toBe('GET');
   expect(headers.get('access-control-allow-headers')).toBe('authorization,last-event-id');
@@ -79,7 +82,7 @@ it('a CORS preflight needs no token', async () => {
 
 it('other paths and methods are rejected as in the HTTP API', async () => {
   live = await startLive();
-  const post = await live.ask('key=k', { method: 'POST', body: 'x' });
+  const post = await live.request('key=k', { method: 'POST', body: 'x' });
   expect([post.status, post.headers.get('allow'), post.headers.get('content-type')]).toEqual([
     405,
     'GET',

@@ -11,7 +11,7 @@ afterAll(async () => live.server.close());
 
 it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
   // An ID from which a watch cannot resume causes a reset; a new watch starts without one.
-  const { body } = await live.ask('key=a&lastEventId=none');
+  const { body } = await live.request('key=a&lastEventId=none');
   let text = '';
   for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])
     if ((text += part).includes('event: mark')) break;
@@ -23,11 +23,11 @@ it.each([
   ['cross-site', 403],
 ])('without authentication, a %s page behind a proxy gets %i', async (site, status) => {
   const headers = { origin: 'https://a.example', 'sec-fetch-site': site };
-  expect((await live.ask('key=a', { headers })).status).toBe(status);
+  expect((await live.request('key=a', { headers })).status).toBe(status);
 });
 
 it('states the limit when the URL is too long', async () => {
-  const response = await live.ask(`key=${'a'.repeat(70_000)}`);
+  const response = await live.request(`key=${'a'.repeat(70_000)}`);
   expect(await response.json()).toMatchObject({ status: 431, detail: expect.stringContaining('65536 bytes') });
 });
 

@@ -9,12 +9,15 @@ afterEach(async () => live.server.close());
 const app = 'https://app.example';
 const hourMs = 3_600_000;
 
-async function ask(init: { readonly headers?: Record<string, string>; readonly query?: string }): Promise<Response> {
+async function request(init: {
+  readonly headers?: Record<string, string>;
+  readonly query?: string;
+}): Promise<Response> {
   return fetch(`${live.url}?${init.query ?? 'key=k'}`, { headers: init.headers ?? {} });
 }
 
 /** Requests a cookie as a page would. */
-async function askForCookie(origin: string): Promise<Response> {
+async function requestCookie(origin: string): Promise<Response> {
   return fetch(new URL('/api/v1/tokens', live.url), {
     method: 'POST',
     headers: { origin, authorization: `Bearer ${apiToken}`, 'content-type': 'application/json' },
@@ -24,19 +27,19 @@ async function askForCookie(origin: string): Promise<Response> {
 
 test('a cookie gives a page access only to the resources in its grants', async () => {
   live = await startLive({ origins: [app] });
-  const answer = await askForCookie(app);
-  expect([answer.status, answer.headers.get('access-control-allow-credentials')]).toEqual([200, 'true']);
-  const cookie = `theme=dark; ${answer.headers.get('set-cookie')?.split(';')[0]}`;
-  expect((await ask({ headers: { cookie, origin: app } })).status).toBe(200);
-  expect((await ask({ headers: { cookie, origin: app }, query: 'key=l' })).status).toBe(403);
+  const response = await requestCookie(app);
+  expect([response.status, response.headers.get('access-control-allow-credentials')]).toEqual([200, 'true']);
+  const cookie = `theme=dark; ${response.headers.get('set-cookie')?.split(';')[0]}`;
+  expect((await request({ headers: { cookie, origin: app } })).status).toBe(200);
+  expect((await request({ headers: { cookie, origin: app }, query: 'key=l' })).status).toBe(403);
 });
 
 test('pages from unlisted origins can neither get nor use cookies', async () => {
   live = await startLive({ origins: ['*', app] });
-  expect((await askForCookie('https://other.example')).status).toBe(403);
+  expect((await requestCookie('https://other.example')).status).toBe(403);
   const cookie = `shortlink-token=${live.issue(['watch key=k'], Date.now() + hourMs)}`;
   const statusOf = async (headers: Record<string, string>): Promise<number> =>
-    (await ask({ headers: { cookie, ...headers } })).status;
+    (await request({ headers: { cookie, ...headers } })).status;
   expect(await statusOf({ origin: 'https://other.example' })).toBe(401);
   expect(await statusOf({ origin: 'null' })).toBe(401);
   expect(await statusOf({ 'sec-fetch-site': 'cross-site' })).toBe(401);
@@ -49,37 +52,37 @@ test('an expired query token falls back to the cookie, or asks the browser to re
   live = await startLive({ origins: [app] });
   const accept = { accept: 'text/event-stream', origin: app };
   const query = `key=k&access_token=${live.issue(['watch key=k'], Date.now() - 1000)}`;
-  const later = await ask({ query, headers: accept });
+  const later = await request({ query, headers: accept });
   expect([later.status, await later.text()]).toEqual([200, ': the token has expired\nretry: 3000\n\n']);
-  expect((await ask({ query })).status).toBe(401);
+  expect((await request({ query })).status).toBe(401);
   const cookie = `shortlink-token=${live.issue(['watch key=k'], Date.now() + hourMs)}`;
-  const answer = await ask({ query, headers: { ...accept, cookie } });
-  expect(answer.headers.get('content-type')).toBe('text/event-stream');
-  const first = await answer.body?.getReader().read();
+  const response = await request({ query, headers: { ...accept, cookie } });
+  expect(response.headers.get('content-type')).toBe('text/event-stream');
+  const first = await response.body?.getReader().read();
   expect(Buffer.from(first?.value ?? []).toString()).not.toContain('ended');
 });
 
 test('a cookie cannot be used to issue further tokens', async () => {
   live = await startLive({ origins: [app] });
   const cookie = `shortlink-token=${live.issue(['watch key=k'], Date.now() + hourMs)}`;
-  const answer = await fetch(new URL('/api/v1/tokens', live.url), {
+  const response = await fetch(new URL('/api/v1/tokens', live.url), {
     method: 'POST',
     headers: { origin: app, cookie, 'content-type': 'application/json' },
     body: JSON.stringify({ grants: ['watch key=k'] }),
   });
-  expect(answer.status).toBe(401);
+  expect(response.status).toBe(401);
 });
 
 test('signing out revokes and clears the cookie, but only from an allowed origin', async () => {
   live = await startLive({ origins: ['*', app] });
-  const issued = await askForCookie(app);
+  const issued = await requestCookie(app);
   const { id } = (await issued.json()) as { readonly id: string };
   const cookie = issued.headers.get('set-cookie')?.split(';')[0] ?? '';
   const signOut = async (origin: string): Promise<Response> =>
     fetch(new URL(`/api/v1/tokens/${id}`, live.url), { method: 'DELETE', headers: { origin, cookie } });
   expect((await signOut('https://other.example')).status).toBe(401);
-  const answer = await signOut(app);
-  expect(answer.status).toBe(204);
-  expect(answer.headers.get('set-cookie')).toMatch(/^shortlink-token=; Path=\/; Max-Age=0;/);
+  const response = await signOut(app);
+  expect(response.status).toBe(204);
+  expect(response.headers.get('set-cookie')).toMatch(/^shortlink-token=; Path=\/; Max-Age=0;/);
   expect(live.shards.adminRequests).toMatchObject([{ type: 'denyTokens', ids: [id] }]);
 });

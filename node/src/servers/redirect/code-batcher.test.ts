@@ -6,7 +6,7 @@ import { CodeBatcher } from './code-batcher.ts';
 
 interface Call {
   readonly codes: readonly string[];
-  readonly answer: () => void;
+  readonly respond: () => void;
 }
 
 /** Creates a batcher whose resolver calls are completed by the test. */
@@ -20,7 +20,7 @@ function batcher(groupOf: (code: string) => number = () => 0, now: Resolver['now
   const resolve = async (codes: readonly string[]): Promise<readonly Resolution[]> => {
     events.push(`call ${codes.join('')}`);
     return new Promise((done) => {
-      calls.push({ codes, answer: () => done(codes.map(() => ({ kind: 'notFound' }))) });
+      calls.push({ codes, respond: () => done(codes.map(() => ({ kind: 'notFound' }))) });
     });
   };
   const made = new CodeBatcher(
@@ -40,43 +40,43 @@ function batcher(groupOf: (code: string) => number = () => 0, now: Resolver['now
   const add = (codes: string): boolean[] =>
     [...codes].map((code) =>
       made.add(code, ({ kind }) => {
-        events.push(`answer ${code}`);
+        events.push(`respond ${code}`);
         kinds.push(kind);
       }),
     );
-  const answer = async (i: number): Promise<void> => {
-    calls[i]?.answer();
+  const respond = async (i: number): Promise<void> => {
+    calls[i]?.respond();
     await nextTurn();
     await nextTurn();
   };
-  const asked = (): string[] => calls.map(({ codes }) => codes.join(''));
+  const requests = (): string[] => calls.map(({ codes }) => codes.join(''));
   const wait = (elapsedMs: number): void => void (nowMs += elapsedMs);
-  return { add, answer, asked, errors, events, kinds, made, measured, wait };
+  return { add, respond, requests, errors, events, kinds, made, measured, wait };
 }
 
 test('batches the codes of one turn into one call', async () => {
-  const { add, asked } = batcher();
+  const { add, requests } = batcher();
   add('ab');
-  expect(asked()).toEqual([]);
+  expect(requests()).toEqual([]);
   await nextTurn();
-  expect(asked()).toEqual(['ab']);
+  expect(requests()).toEqual(['ab']);
 });
 
 test('waits for the call in flight, then sends all queued codes', async () => {
-  const { add, answer, asked } = batcher();
+  const { add, respond, requests } = batcher();
   add('a');
   await nextTurn();
   add('bc');
   await nextTurn();
   add('d');
   await nextTurn();
-  expect(asked()).toEqual(['a']);
-  await answer(0);
-  expect(asked()).toEqual(['a', 'bcd']);
+  expect(requests()).toEqual(['a']);
+  await respond(0);
+  expect(requests()).toEqual(['a', 'bcd']);
 });
 
 test('starts a second call when the first is slow, but not a third', async () => {
-  const { add, answer, asked, wait } = batcher();
+  const { add, respond, requests, wait } = batcher();
   add('a');
   await nextTurn();
   wait(10);
@@ -85,30 +85,30 @@ test('starts a second call when the first is slow, but not a third', async () =>
   wait(10);
   add('c');
   await nextTurn();
-  expect(asked()).toEqual(['a', 'b']);
-  await answer(1);
-  expect(asked()).toEqual(['a', 'b', 'c']);
+  expect(requests()).toEqual(['a', 'b']);
+  await respond(1);
+  expect(requests()).toEqual(['a', 'b', 'c']);
 });
 
 test('sends a code queued behind a hung call after patienceMs, without further events', async () => {
-  const { add, asked, wait } = batcher();
+  const { add, requests, wait } = batcher();
   add('a');
   await nextTurn();
   add('b');
   await nextTurn();
-  expect(asked()).toEqual(['a']);
+  expect(requests()).toEqual(['a']);
   wait(10);
-  await expect.poll(asked, { timeout: 20_000 }).toEqual(['a', 'b']);
+  await expect.poll(requests, { timeout: 20_000 }).toEqual(['a', 'b']);
 });
 
 test('applies patienceMs to a group even if another group has started a call', async () => {
-  const { add, asked, wait } = batcher((code) => (code < 'm' ? 1 : 2));
+  const { add, requests, wait } = batcher((code) => (code < 'm' ? 1 : 2));
   add('a');
   await nextTurn();
   add('bz');
   await nextTurn();
   wait(10);
-  await expect.poll(asked, { timeout: 20_000 }).toEqual(['a', 'z', 'b']);
+  await expect.poll(requests, { timeout: 20_000 }).toEqual(['a', 'z', 'b']);
 });
 
 test.each(['now', 'groupOf'])('an error in `%s` fails only its code and is reported once per turn', async (method) => {
@@ -116,14 +116,14 @@ test.each(['now', 'groupOf'])('an error in `%s` fails only its code and is repor
   const fail = (called: string, code: string): undefined => {
     if (called === method && code === 'x') throw error;
   };
-  const { add, answer, errors, kinds } = batcher(
+  const { add, respond, errors, kinds } = batcher(
     (code) => fail('groupOf', code) ?? 0,
     (code) => fail('now', code),
   );
   expect(add('xax')).toEqual([true, true, true]);
   expect(errors).toEqual([error]);
   await nextTurn();
-  await answer(0);
+  await respond(0);
   expect(kinds).toEqual(['unavailable', 'unavailable', 'notFound']);
   add('x');
   expect(errors).toEqual([error, error]);
@@ -142,18 +142,18 @@ test('resolves and measures an impossible code immediately, without counting it 
 });
 
 test('starts the next call before delivering the previous results', async () => {
-  const { add, answer, events } = batcher();
+  const { add, respond, events } = batcher();
   add('ab');
   await nextTurn();
   add('c');
   await nextTurn();
-  await answer(0);
-  expect(events).toEqual(['call ab', 'call c', 'answer a', 'answer b', 'written']);
+  await respond(0);
+  expect(events).toEqual(['call ab', 'call c', 'respond a', 'respond b', 'written']);
 });
 
 test('a slow code delays no other code but counts toward maxWaiting', async () => {
   const late: ((resolution: Resolution) => void)[] = [];
-  const answers: string[] = [];
+  const responses: string[] = [];
   const made = new CodeBatcher(
     {
       resolver: {
@@ -170,33 +170,33 @@ test('a slow code delays no other code but counts toward maxWaiting', async () =
       monotonicMs: () => 0,
       onBatch: () => {},
       onResolved: () => {},
-      onError: (error) => answers.push(String(error)),
+      onError: (error) => responses.push(String(error)),
     },
     () => {},
   );
-  const add = (code: string): boolean => made.add(code, ({ kind }) => answers.push(`${code} ${kind}`));
+  const add = (code: string): boolean => made.add(code, ({ kind }) => responses.push(`${code} ${kind}`));
   add('z');
   add('a');
   await nextTurn();
   await nextTurn();
-  expect(answers).toEqual(['a gone']);
+  expect(responses).toEqual(['a gone']);
   expect(add('y')).toBe(true);
   await nextTurn();
   await nextTurn();
   expect(add('b')).toBe(false);
-  for (const answer of late) answer({ kind: 'notFound' });
+  for (const respond of late) respond({ kind: 'notFound' });
   await nextTurn();
-  expect(answers).toEqual(['a gone', 'z notFound', 'y notFound']);
+  expect(responses).toEqual(['a gone', 'z notFound', 'y notFound']);
   expect(add('b')).toBe(true);
 });
 
 test('groups do not wait for each other', async () => {
-  const { add, asked } = batcher((code) => (code < 'm' ? 1 : 2));
+  const { add, requests } = batcher((code) => (code < 'm' ? 1 : 2));
   add('ab');
   await nextTurn();
   add('z');
   await nextTurn();
-  expect(asked()).toEqual(['ab', 'z']);
+  expect(requests()).toEqual(['ab', 'z']);
 });
 
 test('rejects codes beyond maxWaiting', async () => {
@@ -205,25 +205,25 @@ test('rejects codes beyond maxWaiting', async () => {
 });
 
 test('briefly delays all groups under high load until they reach the usual batch size', async () => {
-  const { add, answer, asked, wait } = batcher((code) => (code < 'm' ? 1 : 2));
+  const { add, respond, requests, wait } = batcher((code) => (code < 'm' ? 1 : 2));
   add('abcd');
   await nextTurn();
-  await answer(0);
+  await respond(0);
   wait(60);
   add('b');
   await nextTurn();
-  await answer(1);
+  await respond(1);
   add('c');
   await nextTurn();
   add('y');
   await nextTurn();
-  expect(asked()).toEqual(['abcd', 'b']);
+  expect(requests()).toEqual(['abcd', 'b']);
   wait(1);
-  await expect.poll(asked).toEqual(['abcd', 'b', 'c', 'y']);
+  await expect.poll(requests).toEqual(['abcd', 'b', 'c', 'y']);
 });
 
 test("measures each code's latency from the start of the turn in which it arrived", async () => {
-  const { add, answer, measured, wait } = batcher();
+  const { add, respond, measured, wait } = batcher();
   add('a');
   await nextTurn();
   wait(1);
@@ -233,10 +233,10 @@ test("measures each code's latency from the start of the turn in which it arrive
   add('d');
   await nextTurn();
   wait(4);
-  await answer(0);
+  await respond(0);
   expect(measured).toEqual([[1, 7]]);
   wait(8);
-  await answer(1);
+  await respond(1);
   expect(measured.slice(1)).toEqual([
     [2, 14],
     [1, 12],

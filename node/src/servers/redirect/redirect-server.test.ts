@@ -41,7 +41,7 @@ interface Started {
   readonly server: RedirectServer;
   readonly port: number;
   readonly open: () => Socket;
-  readonly ask: (text: string) => Promise<string>;
+  readonly exchange: (text: string) => Promise<string>;
 }
 
 async function start(options: Partial<RedirectServerOptions> = {}, wantedPort = 0): Promise<Started> {
@@ -62,12 +62,12 @@ async function start(options: Partial<RedirectServerOptions> = {}, wantedPort = 
     closers.push(() => void socket.destroy());
     return socket;
   };
-  const ask = async (text: string) => {
+  const exchange = async (text: string) => {
     const socket = open();
     socket.end(text, 'latin1');
     return readAll(socket);
   };
-  return { server, port, open, ask };
+  return { server, port, open, exchange };
 }
 
 async function readAll(socket: Socket): Promise<string> {
@@ -93,8 +93,8 @@ const last = (code: string) => get(code, 'Connection: close\r\n');
 
 describe('responses', () => {
   test('a redirect has Location, max-age and noindex headers', async () => {
-    const { ask } = await start();
-    expect(await ask(last('a'))).toBe(
+    const { exchange } = await start();
+    expect(await exchange(last('a'))).toBe(
       `HTTP/1.1 302 Found\r\nLocation: ${url}\r\nCache-Control: private, max-age=30\r\nX-Robots-Tag: noindex\r\n` +
         `Content-Length: 0\r\nDate: Tue, 01 Jan 2030 00:00:00 GMT\r\nConnection: close\r\n\r\n`,
     );
@@ -104,15 +104,15 @@ describe('responses', () => {
     ['soon', 'private, max-age=12'],
     ['now', 'private, no-store'],
   ])("the max-age of %s does not exceed the link's expiry", async (code, cache) => {
-    const { ask } = await start();
-    expect(await ask(last(code))).toContain(`\r\nCache-Control: ${cache}\r\n`);
+    const { exchange } = await start();
+    expect(await exchange(last(code))).toContain(`\r\nCache-Control: ${cache}\r\n`);
   });
 
   test('sends no-store for max-age 0 and uses the configured status', async () => {
-    const { ask } = await start({ maxAgeSeconds: 0, status: 308 });
-    const answer = await ask(last('a'));
-    expect(answer).toMatch(/^HTTP\/1\.1 308 Permanent Redirect\r\n/);
-    expect(answer).toContain('Cache-Control: private, no-store\r\n');
+    const { exchange } = await start({ maxAgeSeconds: 0, status: 308 });
+    const response = await exchange(last('a'));
+    expect(response).toMatch(/^HTTP\/1\.1 308 Permanent Redirect\r\n/);
+    expect(response).toContain('Cache-Control: private, no-store\r\n');
   });
 
   test.each([
@@ -121,22 +121,22 @@ describe('responses', () => {
     ['down', 503],
     ['evil', 404],
   ])('%s returns a page with status %i', async (code, status) => {
-    const { ask } = await start();
-    const answer = await ask(last(code));
-    expect(answer.startsWith(`HTTP/1.1 ${status} `)).toBe(true);
-    expect(answer).toContain('Cache-Control: no-store\r\nX-Robots-Tag: noindex\r\n');
-    expect(answer).not.toContain('Set-Cookie');
-    expect(answer.includes('Retry-After: 1\r\n')).toBe(status === 503);
-    const body = answer.slice(answer.indexOf('\r\n\r\n') + 4);
-    expect(answer).toContain(`Content-Length: ${body.length}\r\n`);
+    const { exchange } = await start();
+    const response = await exchange(last(code));
+    expect(response.startsWith(`HTTP/1.1 ${status} `)).toBe(true);
+    expect(response).toContain('Cache-Control: no-store\r\nX-Robots-Tag: noindex\r\n');
+    expect(response).not.toContain('Set-Cookie');
+    expect(response.includes('Retry-After: 1\r\n')).toBe(status === 503);
+    const body = response.slice(response.indexOf('\r\n\r\n') + 4);
+    expect(response).toContain(`Content-Length: ${body.length}\r\n`);
     expect(body).toContain(`<h1>${status} `);
   });
 
   test('HEAD returns the same headers without a body', async () => {
-    const { ask } = await start();
+    const { exchange } = await start();
     for (const code of ['a', 'none']) {
-      const [head] = (await ask(last(code))).split('\r\n\r\n');
-      expect(await ask(last(code).replace('GET', 'HEAD'))).toBe(`${head ?? ''}\r\n\r\n`);
+      const [head] = (await exchange(last(code))).split('\r\n\r\n');
+      expect(await exchange(last(code).replace('GET', 'HEAD'))).toBe(`${head ?? ''}\r\n\r\n`);
     }
   });
 
@@ -148,11 +148,11 @@ describe('responses', () => {
     ['nonsense\r\n\r\n', 400],
     ['GET /a HTTP/3.0\r\n\r\n', 505],
   ])('rejects %j and closes the connection', async (request, status) => {
-    const { ask } = await start();
-    const answer = await ask(`${get('a')}${request}${get('a')}`);
-    expect(answer.match(/HTTP\/1\.1 (\d+)/g)).toEqual(['HTTP/1.1 302', `HTTP/1.1 ${status}`]);
-    expect(answer.includes('Allow: GET, HEAD\r\n')).toBe(status === 405);
-    expect(answer).toContain('Connection: close\r\n');
+    const { exchange } = await start();
+    const response = await exchange(`${get('a')}${request}${get('a')}`);
+    expect(response.match(/HTTP\/1\.1 (\d+)/g)).toEqual(['HTTP/1.1 302', `HTTP/1.1 ${status}`]);
+    expect(response.includes('Allow: GET, HEAD\r\n')).toBe(status === 405);
+    expect(response).toContain('Connection: close\r\n');
   });
 
   test.each([
@@ -160,22 +160,22 @@ describe('responses', () => {
     ['\r\nHEAD /a%zz HTTP/1.1\r\nHost: a\r\n\r\n', 400],
     ['HEAD /a HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx', 413],
   ])('the error response to %j has no body', async (request, status) => {
-    const { ask } = await start();
-    const answer = await ask(request);
-    expect(answer.startsWith(`HTTP/1.1 ${status} `)).toBe(true);
-    expect(answer.endsWith('Connection: close\r\n\r\n')).toBe(true);
+    const { exchange } = await start();
+    const response = await exchange(request);
+    expect(response.startsWith(`HTTP/1.1 ${status} `)).toBe(true);
+    expect(response.endsWith('Connection: close\r\n\r\n')).toBe(true);
   });
 
   test('the query does not affect the response, even if it is raw UTF-8', async () => {
-    const { ask } = await start();
-    expect(await ask(last('a?utm_campaign=M\u00c3\u00a4rz'))).toBe(await ask(last('a')));
+    const { exchange } = await start();
+    expect(await exchange(last('a?utm_campaign=M\u00c3\u00a4rz'))).toBe(await exchange(last('a')));
   });
 
   test('reports a resolver error and responds with 503', async () => {
     const errors: unknown[] = [];
     const broken = { groupOf: () => 0, resolve: async () => Promise.reject(new TypeError('broken')) };
-    const { ask } = await start({ resolver: broken, onError: (error) => errors.push(error) });
-    expect(await ask(last('a'))).toMatch(/^HTTP\/1\.1 503 /);
+    const { exchange } = await start({ resolver: broken, onError: (error) => errors.push(error) });
+    expect(await exchange(last('a'))).toMatch(/^HTTP\/1\.1 503 /);
     expect(errors).toHaveLength(1);
   });
 });
@@ -185,7 +185,7 @@ test('servers share an address only with sharesAddress', async () => {
   const second = await start({ sharesAddress: true }, first.port);
   expect(second.port).toBe(first.port);
   await first.server.close();
-  expect(await second.ask(last('a'))).toContain('HTTP/1.1 302 Found');
+  expect(await second.exchange(last('a'))).toContain('HTTP/1.1 302 Found');
   const alone = await start();
   await expect(start({}, alone.port)).rejects.toThrow('already in use');
 });
@@ -198,8 +198,8 @@ describe('connections', () => {
       socket.write(Buffer.of(byte));
       await new Promise(setImmediate);
     }
-    const answers = await readUntil(socket, '</html>\n', 2);
-    expect(answers.match(/HTTP\/1\.1 (\d+)/g)).toEqual(['HTTP/1.1 302', 'HTTP/1.1 404', 'HTTP/1.1 410']);
+    const responses = await readUntil(socket, '</html>\n', 2);
+    expect(responses.match(/HTTP\/1\.1 (\d+)/g)).toEqual(['HTTP/1.1 302', 'HTTP/1.1 404', 'HTTP/1.1 410']);
   });
 
   test('pipelined responses keep request order even if later ones are ready first', async () => {
@@ -212,9 +212,9 @@ describe('connections', () => {
         return resolver.resolve(codes);
       },
     };
-    const { ask } = await start({ resolver: slow });
-    const answers = await ask(get('dead') + get('a') + get('dead') + get('none'));
-    expect(answers.match(/HTTP\/1\.1 (\d+)/g)).toEqual([
+    const { exchange } = await start({ resolver: slow });
+    const responses = await exchange(get('dead') + get('a') + get('dead') + get('none'));
+    expect(responses.match(/HTTP\/1\.1 (\d+)/g)).toEqual([
       'HTTP/1.1 410',
       'HTTP/1.1 302',
       'HTTP/1.1 410',
@@ -243,8 +243,8 @@ describe('connections', () => {
         return resolver.resolve(codes);
       },
     };
-    const { ask } = await start({ resolver: counting });
-    await Promise.all(Array.from({ length: 20 }, () => ask(get('a').repeat(10))));
+    const { exchange } = await start({ resolver: counting });
+    await Promise.all(Array.from({ length: 20 }, () => exchange(get('a').repeat(10))));
     expect(batches.reduce((sum, count) => sum + count, 0)).toBe(200);
     expect(batches.length).toBeLessThan(40);
   });
@@ -265,11 +265,11 @@ describe('connections', () => {
     const halfHead = open();
     halfHead.write('HEAD /a HT');
     const idle = open();
-    const answers = [readAll(half), readAll(halfHead), readAll(idle)] as const;
-    const [halfAnswer, halfHeadAnswer, idleAnswer] = await Promise.all(answers);
-    expect(halfAnswer).toMatch(/^HTTP\/1\.1 408 [^]*<h1>408 /);
-    expect(halfHeadAnswer).toMatch(/^HTTP\/1\.1 408 [^]*\r\n\r\n$/);
-    expect(idleAnswer).toBe('');
+    const responses = [readAll(half), readAll(halfHead), readAll(idle)] as const;
+    const [halfResponse, halfHeadResponse, idleResponse] = await Promise.all(responses);
+    expect(halfResponse).toMatch(/^HTTP\/1\.1 408 [^]*<h1>408 /);
+    expect(halfHeadResponse).toMatch(/^HTTP\/1\.1 408 [^]*\r\n\r\n$/);
+    expect(idleResponse).toBe('');
   });
 
   test.each([
@@ -293,11 +293,11 @@ describe('connections', () => {
 describe('drain', () => {
   test('completes in-flight requests, then closes, and rejects new connections', { tags: ['slow'] }, async () => {
     const gate = Promise.withResolvers<void>();
-    const asked = Promise.withResolvers<void>();
+    const pendingRequest = Promise.withResolvers<void>();
     const gated = {
       groupOf: () => 0,
       resolve: async (codes: readonly string[]) => {
-        asked.resolve();
+        pendingRequest.resolve();
         await gate.promise;
         return resolver.resolve(codes);
       },
@@ -306,10 +306,10 @@ describe('drain', () => {
     const idle = open();
     const busy = open();
     busy.write(get('a'));
-    await asked.promise;
+    await pendingRequest.promise;
     const drained = server.drain();
-    const refused = open();
-    const failure = new Promise((resolve) => refused.on('error', resolve));
+    const rejected = open();
+    const failure = new Promise((resolve) => rejected.on('error', resolve));
     expect(await readAll(idle)).toBe('');
     gate.resolve();
     expect(await readAll(busy)).toMatch(/^HTTP\/1\.1 302 /);
@@ -319,17 +319,17 @@ describe('drain', () => {
 });
 
 test('an impossible code gets the same response as an unknown code', async () => {
-  const { ask } = await start();
-  const answerTo = async (code: string): Promise<string> => ask(`GET /${code} HTTP/1.1\r\nHost: x\r\n\r\n`);
-  const answer = await answerTo('impossible');
-  expect(answer).toMatch(/^HTTP\/1.1 404 /);
-  expect(answer).toBe(await answerTo('unknown'));
+  const { exchange } = await start();
+  const responseTo = async (code: string): Promise<string> => exchange(`GET /${code} HTTP/1.1\r\nHost: x\r\n\r\n`);
+  const response = await responseTo('impossible');
+  expect(response).toMatch(/^HTTP\/1.1 404 /);
+  expect(response).toBe(await responseTo('unknown'));
 });
 
 test('pasted links resolve like clean links, in request order', async () => {
-  const { ask } = await start();
+  const { exchange } = await start();
   const paths = ['soon).', 'dead,', '/soon', 'missing.', 'soon%E2%80%8B', 'soon%C3%A9'];
-  const text = await ask(paths.map((path) => get(path)).join(''));
+  const text = await exchange(paths.map((path) => get(path)).join(''));
   expect(text.match(/(?<=HTTP\/1\.1 )\d+/g)).toEqual(['302', '410', '302', '404', '302', '404']);
 });
 
@@ -356,7 +356,7 @@ test.each([
     },
     { name: 'default', aliases: [], rootUrl: 'https://default.org/' },
   ]);
-  const { ask } = await start({ domains, status: 308 });
-  const response = await ask(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+  const { exchange } = await start({ domains, status: 308 });
+  const response = await exchange(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
   expect(`${response.slice(9, 12)} ${/Location: (\S+)/.exec(response)?.[1] ?? ''}`).toBe(expected);
 });

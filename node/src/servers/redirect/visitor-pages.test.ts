@@ -4,7 +4,7 @@ import { browser, callOptions, startRedirects } from './testing/redirect-fixture
 
 const summaryOf = (response: string): string => `${response.slice(9, 12)} ${/<h1>(.*?)</.exec(response)?.[1]}`;
 
-it('tells browsers why a link does not redirect, and gives other clients the minimal page', async () => {
+it('explains to browsers why a link does not redirect, and gives other clients the minimal page', async () => {
   const { create, get, links, shards, quorum } = await startRedirects();
   await create('expired', { expiresAtMs: shards.nowMs + 1 });
   await create('used', { maxVisits: 1 });

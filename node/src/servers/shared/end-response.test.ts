@@ -23,8 +23,8 @@ beforeEach(async () => {
   await listen(server, { host: '127.0.0.1', port: 0 });
   client = connect(boundAddress(server).port, '127.0.0.1');
   client.write('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nbegin');
-  let answer = '';
-  while (!answer.endsWith('no')) answer += String((await once(client, 'data'))[0]);
+  let result = '';
+  while (!result.endsWith('no')) result += String((await once(client, 'data'))[0]);
 });
 afterEach(() => {
   vi.useRealTimers();

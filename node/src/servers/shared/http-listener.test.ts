@@ -17,9 +17,9 @@ const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
 const lastRequest = 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n';
 
 function newPair() {
-  const folder = mkdtempSync(join(tmpdir(), 'http-listener-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const { cert, key } = makePair(folder, 'node');
+  const directory = mkdtempSync(join(tmpdir(), 'http-listener-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const { cert, key } = makePair(directory, 'node');
   return { cert, key };
 }
 
@@ -53,10 +53,10 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
    * Stalls the server as the idle timeout starts after the first response, and sends `sentInStall` meanwhile. Returns
    * everything that the client receives.
    */
-  async function answersAround(sentInStall: string): Promise<string> {
+  async function responsesAround(sentInStall: string): Promise<string> {
     let requests = 0;
     const { open } = await start(1, (_, response) => {
-      response.end(`answer ${++requests}`);
+      response.end(`response ${++requests}`);
       if (requests > 1) return;
       response.once('close', () => {
         socket.write(sentInStall);
@@ -69,17 +69,17 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
   }
 
   it('is closed by a drain if unused (browser preconnect), but may finish a request', async () => {
-    const asked = Promise.withResolvers<ServerResponse>();
-    const { listener, open } = await start(600_000, (_, response) => asked.resolve(response));
+    const pendingRequest = Promise.withResolvers<ServerResponse>();
+    const { listener, open } = await start(600_000, (_, response) => pendingRequest.resolve(response));
     const silent = await open();
-    const asking = await open();
-    asking.write(lastRequest);
-    const response = await asked.promise;
+    const active = await open();
+    active.write(lastRequest);
+    const response = await pendingRequest.promise;
 
     const drained = listener.drain(0);
     expect(await text(silent)).toBe('');
     response.end('late');
-    expect(await text(asking)).toMatch(/^HTTP\/1.1 200 .*late$/s);
+    expect(await text(active)).toMatch(/^HTTP\/1.1 200 .*late$/s);
     await drained;
   });
 
@@ -100,14 +100,14 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
   });
 
   it('is served if a request arrives during a stall longer than the idle timeout', async () => {
-    expect(await answersAround(lastRequest)).toMatch(/answer 2$/);
+    expect(await responsesAround(lastRequest)).toMatch(/response 2$/);
   });
 
   it.for(['', '\r\n', 'GET / HT'])(
     'is closed after the idle timeout when only %j arrives',
     { tags: ['slow'] },
     async (sent) => {
-      expect(await answersAround(sent)).toMatch(/answer 1$/);
+      expect(await responsesAround(sent)).toMatch(/response 1$/);
     },
   );
 

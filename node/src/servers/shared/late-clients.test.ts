@@ -18,7 +18,7 @@ afterEach(() => server.close());
 /** Connects like a visitor whom a load balancer still routes to this server. */
 const visit = async () => {
   const socket = connect(port, '127.0.0.1');
-  for await (const answer of socket) return String(answer);
+  for await (const response of socket) return String(response);
   return undefined;
 };
 
@@ -32,16 +32,16 @@ test('keeps the port open only while clients keep connecting', async () => {
 });
 
 test('serves a client that connects while the server is stalled', async () => {
-  let answer: Promise<string | undefined> | undefined;
+  let response: Promise<string | undefined> | undefined;
   await waitUntilQuiet(server, 60_000, async () => {
     await sleep(0);
-    answer ??= visit();
+    response ??= visit();
     // The client connects in the next tick, and the event loop reads nothing before the pause ends.
     await new Promise((resolve) => process.nextTick(resolve));
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
   });
   server.close();
-  expect(await answer).toBe('served');
+  expect(await response).toBe('served');
 });
 
 test('closes the port after the lame-duck period even if clients keep connecting', async () => {

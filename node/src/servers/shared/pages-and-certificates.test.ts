@@ -18,9 +18,9 @@ const named = 'https://a.example';
 it.skipIf(!hasOpenssl()).each(['api', 'live'])(
   "%s: a cross-origin page cannot use the browser's client certificate (needs openssl)",
   async (listener) => {
-    const folder = mkdtempSync(join(tmpdir(), 'shortlink-pages-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const pair = makePair(folder, 'both');
+    const directory = mkdtempSync(join(tmpdir(), 'shortlink-pages-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const pair = makePair(directory, 'both');
     const shared = {
       tls: { ...pair, ca: pair.cert, requestCert: true, rejectUnauthorized: false },
       authenticator: newAuthenticator(() => [], true),
@@ -41,8 +41,8 @@ it.skipIf(!hasOpenssl()).each(['api', 'live'])(
     onTestFinished(async () => server.close());
     const statusFrom = async (headers: Record<string, string>, method = 'GET', path = '/api/v1/cluster') => {
       const target = { host: '127.0.0.1', port, method, path, headers, agent: false };
-      const [answer] = await once(request({ ...target, ...pair, ca: pair.cert }).end(), 'response');
-      return (answer as IncomingMessage).resume().statusCode;
+      const [response] = await once(request({ ...target, ...pair, ca: pair.cert }).end(), 'response');
+      return (response as IncomingMessage).resume().statusCode;
     };
     expect(await statusFrom({})).toBe(200);
     expect(await statusFrom({ origin: `https://127.0.0.1:${port}` })).toBe(200);

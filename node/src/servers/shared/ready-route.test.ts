@@ -31,23 +31,23 @@ async function start(port: string) {
         : new LiveServer({ ...common, authenticator: services.authenticator, routes: [], origins: [] });
   const bound = await server.listen({ host: '127.0.0.1', port: 0 });
   onTestFinished(async () => server.close());
-  const ask = async (path: string, method = 'GET'): Promise<string> => {
+  const request = async (path: string, method = 'GET'): Promise<string> => {
     const response = await fetch(`http://127.0.0.1:${bound.port}${path}`, { method });
     return `${response.status} ${response.headers.get('cache-control')} ${await response.text()}`;
   };
-  return { main, server, add, ask };
+  return { main, server, add, request };
 }
 
 describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
   const [ready, unready] = ['200 no-store ready\n', '503 no-store not ready\n'];
 
   it('reports each state without a token, and is not counted as a request', async () => {
-    const { main, server, add, ask } = await start(port);
-    const check = async () => Promise.all(['/~ready', '/~ready?allow=stale'].map(async (path) => ask(path)));
+    const { main, server, add, request } = await start(port);
+    const check = async () => Promise.all(['/~ready', '/~ready?allow=stale'].map(async (path) => request(path)));
     expect(await check()).toEqual([unready, unready]);
     main.set('stale');
     expect(await check()).toEqual([unready, ready]);
-    expect(await ask('/~ready?allow=other')).toBe(unready);
+    expect(await request('/~ready?allow=other')).toBe(unready);
     main.set('ready');
     expect(await check()).toEqual([ready, ready]);
     await server.close();
@@ -55,20 +55,20 @@ describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
   });
 
   it('accepts HEAD and equivalent paths, but nothing else', async () => {
-    const { main, ask } = await start(port);
+    const { main, request } = await start(port);
     main.set('ready');
-    expect(await ask('/~ready', 'HEAD')).toBe('200 no-store ');
-    for (const path of ['/%7Eready', '/~ready/']) expect(await ask(path)).toBe(ready);
-    expect(await ask('/~ready/x')).toMatch(/^404 /);
-    expect(await ask('/~ready', 'POST')).toMatch(/^4/);
+    expect(await request('/~ready', 'HEAD')).toBe('200 no-store ');
+    for (const path of ['/%7Eready', '/~ready/']) expect(await request(path)).toBe(ready);
+    expect(await request('/~ready/x')).toMatch(/^404 /);
+    expect(await request('/~ready', 'POST')).toMatch(/^4/);
   });
 });
 
 it('a health check neither uses nor is subject to the miss limit', async () => {
-  const { main, ask } = await start('redirect');
+  const { main, request } = await start('redirect');
   main.set('ready');
   const statuses: string[] = [];
   for (const path of ['/~ready', '/~ready', '/unknown', '/unknown', '/~ready'])
-    statuses.push((await ask(path)).slice(0, 3));
+    statuses.push((await request(path)).slice(0, 3));
   expect(statuses).toEqual(['200', '200', '404', '429', '200']);
 });

@@ -7,7 +7,7 @@ import type { ApiFixture } from './api-fixture.ts';
 export async function exhaustedKey(api: ApiFixture): Promise<string> {
   const key = { name: 'k', creatorId: 'k', role: 'admin', requestsPerMinute: 1 } as const;
   const { token } = await api.apiKeys.create(key, { timeoutMs: 1000 });
-  await api.ask('GET', '/api/v1/session', { token });
+  await api.request('GET', '/api/v1/session', { token });
   return token;
 }
 

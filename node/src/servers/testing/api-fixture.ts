@@ -168,16 +168,16 @@ export interface ApiFixture extends ReturnType<typeof fakeServices> {
   readonly errors: unknown[];
   readonly origin: string;
   /** Sends a request with the app's token, unless `init` overrides it. */
-  readonly ask: (method: string, path: string, init?: AskOptions) => Promise<Answer>;
+  readonly request: (method: string, path: string, init?: RequestOptions) => Promise<ApiResponse>;
 }
 
-export interface AskOptions {
+export interface RequestOptions {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly token?: string | undefined;
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly body: unknown;
@@ -204,7 +204,7 @@ export async function startApi({
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
   const origin = `http://127.0.0.1:${port}`;
-  const ask = async (method: string, path: string, init: AskOptions = {}): Promise<Answer> => {
+  const request = async (method: string, path: string, init: RequestOptions = {}): Promise<ApiResponse> => {
     const token = 'token' in init ? init.token : apiToken;
     const response = await fetch(`${origin}${path}`, {
       method,
@@ -223,5 +223,5 @@ export async function startApi({
     if (response.ok && body !== undefined) checkResponse(method, path, body);
     return { status: response.status, headers: response.headers, body };
   };
-  return { ...services, server, errors, origin, ask };
+  return { ...services, server, errors, origin, request };
 }

@@ -2,7 +2,7 @@
 import type { ChunkMaintenance, MaintenanceJob, MaintenanceRequest } from '../../ports/chunk-maintenance.ts';
 import type { Shards } from '../../ports/shards.ts';
 
-/** Jobs that begin, and end as they are told to. */
+/** Jobs that finish when the test completes them. */
 export class FakeMaintenance implements ChunkMaintenance {
   readonly #shards: Shards;
   readonly requests: MaintenanceRequest[] = [];

@@ -2,14 +2,14 @@
 // Signs users in to a test API without an identity provider.
 import { signIn } from '../../services/access/people.ts';
 import { userPolicy } from './api-fixture.ts';
-import type { ApiFixture, AskOptions } from './api-fixture.ts';
+import type { ApiFixture, RequestOptions } from './api-fixture.ts';
 
-/** Returns the user's ID, and the options with which `ask` uses their session. */
+/** Returns the user's ID, and the options with which `request` uses their session. */
 export async function signedIn(
   api: ApiFixture,
   name: string,
   groups: readonly string[],
-): Promise<{ readonly id: string; readonly session: AskOptions }> {
+): Promise<{ readonly id: string; readonly session: RequestOptions }> {
   const profile = { issuer: userPolicy.issuer, subject: name, name, email: `${name}@example.com`, groups };
   const { user, token } = await signIn(api, profile, 5000);
   const headers = { cookie: `shortlink-session=${token}`, 'x-shortlink-session': '1' };

@@ -55,8 +55,8 @@ it('recognizes a retry even if a cluster default or policy has changed', async (
   const shards = new FakeShards();
   const first = newChangeService({ ...fakeDependencies(shards), streamMaxBytes: 1000 }, policy);
   const later = newChangeService({ ...fakeDependencies(shards), streamMaxBytes: 2000 }, { ...policy, codeLength: 9 });
-  const asked = { ...options, idempotencyKey: 'once' };
-  const done = await first.change(partsOf(1), asked);
-  expect(await later.change(partsOf(1), asked)).toEqual(done);
-  await expect(first.change(partsOf(2), asked)).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
+  const requestOptions = { ...options, idempotencyKey: 'once' };
+  const done = await first.change(partsOf(1), requestOptions);
+  expect(await later.change(partsOf(1), requestOptions)).toEqual(done);
+  await expect(first.change(partsOf(2), requestOptions)).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
 });

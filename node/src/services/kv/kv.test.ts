@@ -83,15 +83,17 @@ describe('batched write requests', () => {
     return { key: utf8(key), value: value === undefined ? undefined : utf8(value), ...more };
   };
 
-  async function answers(requests: readonly KvWriteRequest[]): Promise<unknown[]> {
+  async function responses(requests: readonly KvWriteRequest[]): Promise<unknown[]> {
     const all: unknown[] = [];
-    await kv.writeMany(requests, options, (index, answer) => {
-      all[index] = answer.ok ? answer.written.existed : `${answer.error.kind} ${answer.error.field ?? ''}`.trim();
+    await kv.writeMany(requests, options, (index, response) => {
+      all[index] = response.ok
+        ? response.written.existed
+        : `${response.error.kind} ${response.error.field ?? ''}`.trim();
     });
     return all;
   }
 
-  const asked = [
+  const inputs = [
     write('a', '1'),
     write('', 'no key'),
     write('z', '1'),
@@ -105,7 +107,7 @@ describe('batched write requests', () => {
 
   test.each([1, 2])('get individual responses and keep their order at feature level %i', async (level) => {
     shards.level = level;
-    expect(await answers(asked)).toEqual(expected);
+    expect(await responses(inputs)).toEqual(expected);
     expect(await valueOf('a')).toBeUndefined();
     expect(await valueOf('z')).toBe('1');
     const writes = shards.calls.filter(({ type }) => type === 'write');
@@ -115,7 +117,7 @@ describe('batched write requests', () => {
 
   test('fail only if their own shard fails', async () => {
     shards.failures.set(3, new ServiceError('unavailable', 'no leader'));
-    expect(await answers([write('a', '1'), write('z', '1'), write('b', '1')])).toEqual([false, 'unavailable', false]);
+    expect(await responses([write('a', '1'), write('z', '1'), write('b', '1')])).toEqual([false, 'unavailable', false]);
   });
 });
 

@@ -165,7 +165,7 @@ async function outcomesOf(
   return outcomes.map((outcome) => defined(outcome, 'outcome of a request'));
 }
 
-/** A caller who can read the link is told that it has another owner, instead of that it does not exist. */
+/** If the caller can read the link, the error reports that it has another owner, not that it is missing. */
 async function failChange(
   dependencies: ServiceDependencies,
   code: string,

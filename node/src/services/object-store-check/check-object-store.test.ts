@@ -17,7 +17,7 @@ interface Setting {
   readonly store: ObjectStore;
 }
 
-function sound(): Setting {
+function conforming(): Setting {
   const bucket = new MemoryBucket();
   return { bucket, store: new SimObjectStore({ bucket, clock: systemClock, timers: systemTimers, minPartBytes }) };
 }
@@ -63,7 +63,7 @@ function brokenIds(report: StoreReport): string[] {
 
 describe.each<CheckScope>(['short', 'full'])('the %s check of a correct store', (scope) => {
   it('confirms every guarantee and leaves no objects behind', async () => {
-    const { bucket, store } = sound();
+    const { bucket, store } = conforming();
     const report = await check(store, scope);
     expect(brokenIds(report)).toEqual([]);
     expect(report).toMatchObject({ verdict: 'safe', leftBehind: undefined });
@@ -72,7 +72,7 @@ describe.each<CheckScope>(['short', 'full'])('the %s check of a correct store', 
   });
 
   it('does not touch existing objects', async () => {
-    const { bucket, store } = sound();
+    const { bucket, store } = conforming();
     bucket.put('manifest/1', Uint8Array.of(1), 0);
     await check(store, scope);
     expect([bucket.size, bucket.get('manifest/1')]).toEqual([1, Uint8Array.of(1)]);
@@ -99,7 +99,7 @@ const acceptsAllWriters: Break = ({ store }) =>
     },
   });
 
-const refusesAllWriters: Break = ({ store }) =>
+const rejectsAllWriters: Break = ({ store }) =>
   changed(store, {
     put: async (...args) => {
       await store.put(...args);
@@ -127,7 +127,7 @@ const completionReplaces: Break = ({ bucket, store }) =>
     },
   }));
 
-const completionTellsYes: Break = ({ store }) =>
+const completionAlwaysSucceeds: Break = ({ store }) =>
   changedUpload(store, (upload) => ({
     complete: async (options) => {
       const outcome = await upload.complete(options);
@@ -219,10 +219,10 @@ describe('a violated guarantee is detected:', () => {
   it.each<[string, Break, string]>([
     ['it replaces objects', overwrites, 'no-overwrite'],
     ['it lets all writers win', acceptsAllWriters, 'create-once'],
-    ['it lets no writer win', refusesAllWriters, 'create-once'],
+    ['it lets no writer win', rejectsAllWriters, 'create-once'],
     ['the last writer replaces the winner', lastWriterReplaces, 'create-once'],
     ['uploads replace objects', completionReplaces, 'upload-no-overwrite'],
-    ['every upload wins', completionTellsYes, 'upload-once'],
+    ['every upload wins', completionAlwaysSucceeds, 'upload-once'],
     ['parts are mixed up', mixesUpParts, 'upload-whole'],
     ['parts show early', showsPartsEarly, 'upload-whole'],
     ['ranges are off by one', rangesAreOffByOne, 'ranges'],
@@ -233,7 +233,7 @@ describe('a violated guarantee is detected:', () => {
     ['pages lose a name', pagesLoseTheirLast, 'pages'],
     ['small and capital letters are one', foldsLetters, 'names'],
   ])('%s', async (_, breakIt, id) => {
-    const setting = sound();
+    const setting = conforming();
     const report = await check(breakIt(setting));
     expect(brokenIds(report)).toContain(id);
     expect(report.verdict).toBe('unsafe');
@@ -246,7 +246,7 @@ describe('a violated guarantee is detected:', () => {
     ['aborting does nothing', abortsNothing, 'abort'],
     ['uploads cannot be found', hidesUploads, 'stale-uploads'],
   ])('%s, which is still safe', async (_, breakIt, id) => {
-    const report = await check(breakIt(sound()));
+    const report = await check(breakIt(conforming()));
     expect(brokenIds(report)).toEqual([id]);
     expect(report.verdict).toBe('safe');
   });
@@ -260,12 +260,12 @@ describe('a violated guarantee is detected:', () => {
     ['something remembers that nothing was there', remembersAbsence],
     ['lists show the past', listsArePast],
   ])('%s, also in the short check', async (_, breakIt) => {
-    expect((await check(breakIt(sound()), 'short')).verdict).toBe('unsafe');
+    expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });
 });
 
 it('a store that discards uploads which lost a race is safe', async () => {
-  const store = changedUpload(sound().store, (upload) => ({
+  const store = changedUpload(conforming().store, (upload) => ({
     complete: async (options) => {
       const outcome = await upload.complete(options);
       return outcome === 'exists' ? 'gone' : outcome;
@@ -275,39 +275,39 @@ it('a store that discards uploads which lost a race is safe', async () => {
 });
 
 it('rejects a store that overwrites objects, with a reason that names Google Cloud Storage', async () => {
-  const report = await check(overwrites(sound()), 'short');
+  const report = await check(overwrites(conforming()), 'short');
   expect(verdictLine(report)).toMatch(/Details: .* succeeded in creating .* Google Cloud Storage, cannot/);
 });
 
 describe('a store that fails', () => {
-  const away = async (): Promise<never> => {
-    throw new ObjectStoreError('unavailable', 'it is away');
+  const unavailable = async (): Promise<never> => {
+    throw new ObjectStoreError('unavailable', 'it is unavailable');
   };
 
   it('every request cannot be checked', async () => {
-    await expect(check(changed(sound().store, { list: away }))).rejects.toThrow('it is away');
+    await expect(check(changed(conforming().store, { list: unavailable }))).rejects.toThrow('it is unavailable');
   });
 
   it('one check leaves it unknown, and the verdict too if that check is required', async () => {
-    const ranges = await check(changed(sound().store, { getRange: away }));
+    const ranges = await check(changed(conforming().store, { getRange: unavailable }));
     expect(ranges.verdict).toBe('unknown');
     expect(ranges.promises.find(({ id }) => id === 'ranges')).toMatchObject({
       verdict: 'unknown',
-      detail: 'it is away',
+      detail: 'it is unavailable',
     });
     expect(ranges.promises.find(({ id }) => id === 'create-once')).toMatchObject({ verdict: 'kept' });
-    expect(verdictLine(ranges)).toBe('unknown: the safety check could not finish: it is away');
-    expect((await check(changed(sound().store, { abortUploads: away }))).verdict).toBe('safe');
+    expect(verdictLine(ranges)).toBe('unknown: the safety check could not finish: it is unavailable');
+    expect((await check(changed(conforming().store, { abortUploads: unavailable }))).verdict).toBe('safe');
   });
 
   it('and also violates a guarantee is unsafe', async () => {
-    const setting = sound();
-    const store = changed(acceptsAllWriters(setting), { getRange: away });
+    const setting = conforming();
+    const store = changed(acceptsAllWriters(setting), { getRange: unavailable });
     expect((await check(store)).verdict).toBe('unsafe');
   });
 
   it('with NotImplemented violates the guarantee', async () => {
-    const store = changed(sound().store, {
+    const store = changed(conforming().store, {
       put: async () => {
         throw new ObjectStoreError('invalid', '501 NotImplemented');
       },
@@ -316,14 +316,14 @@ describe('a store that fails', () => {
   });
 
   it('during cleanup is reported as having leftover objects', async () => {
-    const report = await check(changed(sound().store, { delete: away }));
-    expect(report.leftBehind).toBe('it is away');
+    const report = await check(changed(conforming().store, { delete: unavailable }));
+    expect(report.leftBehind).toBe('it is unavailable');
   });
 });
 
 it('reports progress for each guarantee', async () => {
   const seen: string[] = [];
-  await checkObjectStore(sound().store, new SimRandom(1), {
+  await checkObjectStore(conforming().store, new SimRandom(1), {
     scope: 'short',
     timeoutMs: 1000,
     onProgress: (done, total) => seen.push(`${done}/${total}`),

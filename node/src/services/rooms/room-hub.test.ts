@@ -34,8 +34,8 @@ async function start() {
       await network.run(10);
       return { lines, leave };
     };
-    const say = async (room: string, text: string) => (await hub.publish([{ room, data: utf8(text) }]))[0];
-    return { hub, arrived, join, say };
+    const publish = async (room: string, text: string) => (await hub.publish([{ room, data: utf8(text) }]))[0];
+    return { hub, arrived, join, say: publish };
   };
   const [a, b, c] = [open('a'), open('b'), open('c')];
   await network.run(10);

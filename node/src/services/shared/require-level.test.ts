@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 
 /** Appends to a stream of a cluster that was formed some time ago, and returns the error. */
-async function refused(formedAgoMs: number, level: Partial<LevelReport>): Promise<unknown> {
+async function rejected(formedAgoMs: number, level: Partial<LevelReport>): Promise<unknown> {
   const formed = { id: 1, timeMs: shards.nowMs - formedAgoMs, ringEpoch: 1, kind: 'formed', reason: '' } as const;
   const known = { current: 1, possible: 1, possibleForMs: 0, newest: 3, behind: [], ...level };
   shards.adminResponse = { type: 'ring', report: { ...fakeRing, level: known, events: [formed] } };
@@ -25,21 +25,21 @@ async function refused(formedAgoMs: number, level: Partial<LevelReport>): Promis
   );
 }
 
-it('a new cluster asks writers to wait until it has reached the level of streams', async () => {
+it('a new cluster makes writers retry until it reaches the feature level for streams', async () => {
   const soon = { kind: 'unavailable', retryAfterMs: 1000, message: expect.stringContaining('new') };
-  expect(await refused(2000, { behind: [{ nodeId: 'a', level: undefined }] })).toMatchObject(soon);
-  expect(await refused(2000, { possible: 3 })).toMatchObject(soon);
+  expect(await rejected(2000, { behind: [{ nodeId: 'a', level: undefined }] })).toMatchObject(soon);
+  expect(await rejected(2000, { possible: 3 })).toMatchObject(soon);
   // The level was raised, and this node does not know it yet.
-  expect(await refused(3_600_000, { current: 3, possible: 3 })).toMatchObject(soon);
+  expect(await rejected(3_600_000, { current: 3, possible: 3 })).toMatchObject(soon);
 });
 
-it('where somebody has to raise the level, writers learn how', async () => {
+it('the error explains how to raise the level if that is a manual step', async () => {
   const command = { kind: 'preconditionFailed', message: expect.stringContaining('level --raise 3') };
-  expect(await refused(3_600_000, { possible: 3 })).toMatchObject(command);
-  expect(await refused(2000, { behind: [{ nodeId: 'a', level: 2 }] })).toMatchObject(command);
+  expect(await rejected(3_600_000, { possible: 3 })).toMatchObject(command);
+  expect(await rejected(2000, { behind: [{ nodeId: 'a', level: 2 }] })).toMatchObject(command);
 });
 
-it('without a leader of the meta group nobody knows', async () => {
+it('the level is unknown while the meta group has no leader', async () => {
   shards.adminResponse = { type: 'unavailable', message: 'no leader' };
   const appended = newStreamService(fakeDependencies(shards)).append('news', append, { timeoutMs: 1000 });
   await expect(appended).rejects.toMatchObject({ kind: 'unavailable' });

@@ -73,8 +73,8 @@ it('a consumer that starts at the next message number is not rewound', async () 
     changed: async () => void (await append({ closes: true })),
     close: () => {},
   };
-  const told: unknown[] = [];
+  const received: unknown[] = [];
   for await (const { gone, page } of followUpdates(followed, 2 + 2 * jump, () => false))
-    told.push(gone ?? page.messages.map(({ number }) => number));
-  expect(told).toEqual([[], [2 + 2 * jump]]);
+    received.push(gone ?? page.messages.map(({ number }) => number));
+  expect(received).toEqual([[], [2 + 2 * jump]]);
 });

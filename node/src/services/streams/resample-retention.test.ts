@@ -31,53 +31,51 @@ async function streamWith(count: number, bytes = 1000) {
   return { shards, streams, append, keep, kept };
 }
 
-it(
-  'a limit holds for the messages that were there before it, at once and as they pass it',
-  { tags: ['slow'] },
-  async () => {
-    const sizes = fc.record({
-      count: fc.integer({ min: 1, max: 300 }),
-      limit: fc.integer({ min: 1, max: 100 }),
-      trimmed: fc.nat(20),
-      isAge: fc.boolean(),
-    });
-    const holds = fc.asyncProperty(sizes, async ({ count, limit, trimmed, isAge }) => {
-      const { streams, append, keep, kept } = await streamWith(trimmed + count, 10_000);
-      await streams.change('a', { action: 'trim', number: trimmed + 1 }, options);
-      await keep(isAge ? { seconds: limit } : { bytes: limit * 10_000 });
-      for (let added = 0; added <= limit; added++, await append()) {
-        expect(await kept()).toBeGreaterThanOrEqual(Math.min(limit, count + added));
-        expect(await kept()).toBeLessThanOrEqual(Math.ceil((limit * 17) / 16));
-      }
-    });
-    await fc.assert(holds, { numRuns: 30 });
-  },
-);
+it('a new limit applies to existing messages, both immediately and as they exceed it', { tags: ['slow'] }, async () => {
+  const sizes = fc.record({
+    count: fc.integer({ min: 1, max: 300 }),
+    limit: fc.integer({ min: 1, max: 100 }),
+    trimmed: fc.nat(20),
+    isAge: fc.boolean(),
+  });
+  const holds = fc.asyncProperty(sizes, async ({ count, limit, trimmed, isAge }) => {
+    const { streams, append, keep, kept } = await streamWith(trimmed + count, 10_000);
+    await streams.change('a', { action: 'trim', number: trimmed + 1 }, options);
+    await keep(isAge ? { seconds: limit } : { bytes: limit * 10_000 });
+    for (let added = 0; added <= limit; added++, await append()) {
+      expect(await kept()).toBeGreaterThanOrEqual(Math.min(limit, count + added));
+      expect(await kept()).toBeLessThanOrEqual(Math.ceil((limit * 17) / 16));
+    }
+  });
+  await fc.assert(holds, { numRuns: 30 });
+});
 
-it('a limit that is set again reads no messages, and a repetition gets its first answer', async () => {
+it('a limit that is set again reads no messages, and a retry gets the original response', async () => {
   const { shards, append, keep } = await streamWith(50);
-  const answer = await keep({ seconds: 10 }, 'once');
+  const response = await keep({ seconds: 10 }, 'once');
   await append();
   shards.calls.length = 0;
-  expect(await keep({ seconds: 10 }, 'once')).toEqual(answer);
+  expect(await keep({ seconds: 10 }, 'once')).toEqual(response);
   expect(shards.calls.map(({ type }) => type)).toEqual(['read', 'write']);
 });
 
 it('a limit is set although the messages cannot be read', async () => {
   const { shards, keep, kept } = await streamWith(50);
   const read = shards.read.bind(shards);
-  vi.spyOn(shards, 'read').mockImplementationOnce(read).mockRejectedValueOnce(new ServiceError('unavailable', 'away'));
+  vi.spyOn(shards, 'read')
+    .mockImplementationOnce(read)
+    .mockRejectedValueOnce(new ServiceError('unavailable', 'injected failure'));
   await keep({ seconds: 10 });
   shards.nowMs += 10_000;
   expect(await kept()).toBe(0);
 });
 
-it('marks do not count when a message was deleted after they were found', async () => {
+it('samples are ignored if a message was deleted after they were taken', async () => {
   const { shards, streams, keep, kept } = await streamWith(50);
   const write = shards.write.bind(shards);
-  vi.spyOn(shards, 'write').mockImplementationOnce(async (...asked) => {
+  vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {
     for (const number of [49, 50]) await streams.change('a', { action: 'erase', number }, options);
-    return write(...asked);
+    return write(...args);
   });
   await keep({ bytes: 2000 });
   expect(await kept()).toBeGreaterThanOrEqual(4);

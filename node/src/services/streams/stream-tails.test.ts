@@ -119,7 +119,7 @@ it('readers of an idle stream with time-based retention share reads', async () =
 });
 
 it.each([
-  ['fails', async () => Promise.reject(new ServiceError('unavailable', 'the object store is away'))],
+  ['fails', async () => Promise.reject(new ServiceError('unavailable', 'the object store is unavailable'))],
   ['takes long', async () => new Promise<never>(() => {})],
 ])("a reader at the tail continues when another reader's read of old messages %s", async (_, readCold) => {
   await append('old', 'new');
@@ -136,7 +136,7 @@ it.each([
 it('retries a failed read for the next reader', async () => {
   await append('old');
   const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
-  vi.spyOn(streams, 'read').mockRejectedValueOnce(new ServiceError('unavailable', 'the object store is away'));
+  vi.spyOn(streams, 'read').mockRejectedValueOnce(new ServiceError('unavailable', 'the object store is unavailable'));
   await expect(followed.read(1)).rejects.toMatchObject({ kind: 'unavailable' });
   expect(await followed.read(1)).toMatchObject({ next: 2 });
 });

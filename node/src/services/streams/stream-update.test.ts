@@ -23,7 +23,7 @@ async function streamWith(count: number, clusterId = 'old') {
     const messages = Array.from({ length }, () => ({ headers: [], value: utf8('x') }));
     return streams.append('a', { messages, create, closes }, options);
   };
-  const change = async (asked: StreamChange) => streams.change('a', asked, options);
+  const change = async (request: StreamChange) => streams.change('a', request, options);
   const read = async (start: ReadStart = 0, maxBytes?: number) => {
     const { page, gone, position } = await readUpdate(streams, 'a', start, { ...options, maxBytes });
     return {
@@ -40,21 +40,21 @@ async function streamWith(count: number, clusterId = 'old') {
   return { shards, append, change, erase, read };
 }
 
-it('a reader that does as it is told has the messages that the stream has', async () => {
-  const act = fc.record({
+it('a reader that applies every update has the same messages as the stream', async () => {
+  const anyAction = fc.record({
     action: fc.constantFrom('append', 'erase', 'erase', 'trim'),
     number: fc.integer({ min: 1, max: 15 }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.array(act, { maxLength: 6 })), async (rounds) => {
+    fc.asyncProperty(fc.array(fc.array(anyAction, { maxLength: 6 })), async (rounds) => {
       const { append, change, read } = await streamWith(8);
       let { numbers: copy, position } = await read();
-      for (const acts of rounds) {
-        for (const { action, number } of acts) await (action === 'append' ? append(2) : change({ action, number }));
-        const told = await read(position);
-        const { deletedBefore = 0, deleted = [] } = told.gone ?? {};
-        copy = copy.filter((number) => number >= deletedBefore && !deleted.includes(number)).concat(told.numbers);
-        position = told.position;
+      for (const actions of rounds) {
+        for (const { action, number } of actions) await (action === 'append' ? append(2) : change({ action, number }));
+        const received = await read(position);
+        const { deletedBefore = 0, deleted = [] } = received.gone ?? {};
+        copy = copy.filter((number) => number >= deletedBefore && !deleted.includes(number)).concat(received.numbers);
+        position = received.position;
         expect(copy).toEqual((await read()).numbers);
         expect(await read(position)).toMatchObject({ numbers: [], gone: undefined });
       }
@@ -62,56 +62,60 @@ it('a reader that does as it is told has the messages that the stream has', asyn
   );
 });
 
-it('a reader is told every deletion, however many come before and between its pages', { tags: ['slow'] }, async () => {
-  const act = fc.record({
-    action: fc.constantFrom('append', 'erase', 'erase', 'erase', 'trim', 'rebuild', 'read', 'read', 'read'),
-    number: fc.nat(150),
-    length: fc.constantFrom(1, 16, 17, 20),
-  });
-  await fc.assert(
-    fc.asyncProperty(fc.array(act, { minLength: 6, maxLength: 20 }), async (acts) => {
-      const { shards, append, change, read } = await streamWith(30);
-      for (let i = 0; i < 4; i++) await append(30);
-      let { numbers: copy, position } = await read();
-      const readsMore = async (): Promise<boolean> => {
-        const told = await read(position, 1);
-        const { deletedBefore = 0, deleted = [] } = told.gone ?? {};
-        copy = copy.filter((number) => number >= deletedBefore && !deleted.includes(number)).concat(told.numbers);
-        position = told.position;
-        return !told.page.isAtEnd;
-      };
-      for (const [i, { action, number, length }] of acts.entries()) {
-        if (action === 'read') await readsMore();
-        else if (action === 'append') await append(length);
-        else if (action === 'rebuild') shards.clusterId = `cluster ${i}`;
-        else if (action === 'trim') await change({ action, number: number >> 2 });
-        else
-          for (const one of (await read()).numbers.slice(-number).slice(0, length))
-            await change({ action, number: one });
-      }
-      for (let pages = 0; await readsMore(); pages++) expect(pages).toBeLessThan(60);
-      expect(copy).toEqual((await read()).numbers);
-      expect(await read(position)).toMatchObject({ numbers: [], gone: undefined });
-    }),
-  );
-});
+it(
+  'a reader receives every deletion, however many occur before and between its pages',
+  { tags: ['slow'] },
+  async () => {
+    const anyAction = fc.record({
+      action: fc.constantFrom('append', 'erase', 'erase', 'erase', 'trim', 'rebuild', 'read', 'read', 'read'),
+      number: fc.nat(150),
+      length: fc.constantFrom(1, 16, 17, 20),
+    });
+    await fc.assert(
+      fc.asyncProperty(fc.array(anyAction, { minLength: 6, maxLength: 20 }), async (actions) => {
+        const { shards, append, change, read } = await streamWith(30);
+        for (let i = 0; i < 4; i++) await append(30);
+        let { numbers: copy, position } = await read();
+        const readsMore = async (): Promise<boolean> => {
+          const received = await read(position, 1);
+          const { deletedBefore = 0, deleted = [] } = received.gone ?? {};
+          copy = copy.filter((number) => number >= deletedBefore && !deleted.includes(number)).concat(received.numbers);
+          position = received.position;
+          return !received.page.isAtEnd;
+        };
+        for (const [i, { action, number, length }] of actions.entries()) {
+          if (action === 'read') await readsMore();
+          else if (action === 'append') await append(length);
+          else if (action === 'rebuild') shards.clusterId = `cluster ${i}`;
+          else if (action === 'trim') await change({ action, number: number >> 2 });
+          else
+            for (const one of (await read()).numbers.slice(-number).slice(0, length))
+              await change({ action, number: one });
+        }
+        for (let pages = 0; await readsMore(); pages++) expect(pages).toBeLessThan(60);
+        expect(copy).toEqual((await read()).numbers);
+        expect(await read(position)).toMatchObject({ numbers: [], gone: undefined });
+      }),
+    );
+  },
+);
 
-it('deletions during a search hold up neither the search nor new messages', async () => {
+it('deletions during a search delay neither the search nor new messages', async () => {
   const { append, erase, read } = await streamWith(100);
   for (let i = 0; i < 2; i++) await append(1);
-  let told = await read();
+  let received = await read();
   await erase(102, 1);
   for (let i = 0; i < 3; i++) {
     await erase(1 + 17 * i, 17);
     await append(1);
-    told = await read(told.position, 1);
-    expect(told.numbers).toEqual([103 + i]);
+    received = await read(received.position, 1);
+    expect(received.numbers).toEqual([103 + i]);
   }
-  expect(told.gone?.deleted).toEqual([102]);
-  expect((await read(told.position, 1)).gone?.deleted).toEqual(range(1, 51));
+  expect(received.gone?.deleted).toEqual([102]);
+  expect((await read(received.position, 1)).gone?.deleted).toEqual(range(1, 51));
 });
 
-it('a follower of a closed stream ends after its search, which believes no older shared page', async () => {
+it('a consumer of a closed stream stops after its search, which ignores older shared pages', async () => {
   const { append, erase, read } = await streamWith(10);
   await append(10, true);
   const older = await read();
@@ -122,9 +126,9 @@ it('a follower of a closed stream ends after its search, which believes no older
     changed: async () => {},
     close: () => {},
   };
-  const told: unknown[] = [];
-  for await (const { gone } of followUpdates(followed, older.position, () => false)) told.push(gone?.deleted);
-  expect(told).toEqual([range(2, 9), range(11, 8)]);
+  const received: unknown[] = [];
+  for await (const { gone } of followUpdates(followed, older.position, () => false)) received.push(gone?.deleted);
+  expect(received).toEqual([range(2, 9), range(11, 8)]);
 });
 
 it('a reader of lost messages is rewound to the end of the backup, before and after the next append', async () => {
@@ -133,30 +137,34 @@ it('a reader of lost messages is rewound to the end of the backup, before and af
   shards.clusterId = 'new';
   expect((await read(position)).gone?.rewoundTo).toBe(4);
   await append(1);
-  const told = await read(position);
-  expect(told).toMatchObject({ numbers: [], gone: { rewoundTo: 4 } });
-  expect(await read(position.number)).toMatchObject({ page: told.page, gone: told.gone, position: { number: 4 } });
-  expect(await read(told.position)).toMatchObject({ numbers: [4 + 2 ** 40], gone: undefined });
+  const received = await read(position);
+  expect(received).toMatchObject({ numbers: [], gone: { rewoundTo: 4 } });
+  expect(await read(position.number)).toMatchObject({
+    page: received.page,
+    gone: received.gone,
+    position: { number: 4 },
+  });
+  expect(await read(received.position)).toMatchObject({ numbers: [4 + 2 ** 40], gone: undefined });
   await change({ action: 'trim', number: 4 + 2 ** 40 });
-  expect((await read(told.position)).gone?.areSomeMissed).toBe(false);
+  expect((await read(received.position)).gone?.areSomeMissed).toBe(false);
 });
 
-it('a reader of a stream that was lost and made anew is rewound to its beginning', async () => {
+it('a reader of a stream that was lost and recreated is rewound to its beginning', async () => {
   const { position } = await (await streamWith(2)).read();
   const { read } = await streamWith(3, 'new');
-  const told = await read(position);
-  expect(told.gone?.rewoundTo).toBe(1);
-  expect(await read(told.position)).toMatchObject({ numbers: [1, 2, 3], gone: undefined });
+  const received = await read(position);
+  expect(received.gone?.rewoundTo).toBe(1);
+  expect(await read(received.position)).toMatchObject({ numbers: [1, 2, 3], gone: undefined });
 });
 
-it('a deletion that was lost is not taken for one that was made since', async () => {
+it('a deletion that was lost is not confused with a later one', async () => {
   const [lost, rebuilt] = [await streamWith(3), await streamWith(3)];
   await lost.change({ action: 'erase', number: 1 });
   await rebuilt.change({ action: 'erase', number: 2 });
   expect((await rebuilt.read((await lost.read()).position)).gone?.deleted).toEqual([2]);
 });
 
-it('a follower passes over a shared page that is older than what it knows', async () => {
+it('a consumer skips a shared page that is older than its position', async () => {
   const { append, change, read } = await streamWith(2);
   const older = await read(3);
   await change({ action: 'erase', number: 1 });
@@ -165,9 +173,9 @@ it('a follower passes over a shared page that is older than what it knows', asyn
   const reads = [first, older, await read(3)];
   const next = async () => reads.shift()?.page;
   const followed = { read: next, readEarlier: next, changed: async () => {}, close: () => {} };
-  const told: unknown[] = [];
-  for await (const { gone } of followUpdates(followed, 0, () => false)) told.push(gone);
-  expect(told).toEqual([undefined, undefined]);
+  const received: unknown[] = [];
+  for await (const { gone } of followUpdates(followed, 0, () => false)) received.push(gone);
+  expect(received).toEqual([undefined, undefined]);
 });
 
 it('a burst of deletions near the end is found without a search of the messages before', async () => {
@@ -177,12 +185,12 @@ it('a burst of deletions near the end is found without a search of the messages 
   await erase(721, 80);
   const { position } = await read();
   await erase(801, 20);
-  const told = await read(position);
-  expect(told.gone?.deleted.slice(-20)).toEqual(range(801, 20));
-  expect(told.gone?.deleted[0]).toBeGreaterThan(720);
+  const received = await read(position);
+  expect(received.gone?.deleted.slice(-20)).toEqual(range(801, 20));
+  expect(received.gone?.deleted[0]).toBeGreaterThan(720);
 });
 
-it('after a rebuild, deletions are told whose count a reader has from the lost cluster', async () => {
+it('after a rebuild, deletions are reported even if the deletion count of a reader comes from the lost cluster', async () => {
   const [lost, rebuilt] = [await streamWith(200), await streamWith(200)];
   await lost.erase(1, 64);
   await lost.append(1);
@@ -192,7 +200,7 @@ it('after a rebuild, deletions are told whose count a reader has from the lost c
   expect((await rebuilt.read(rewound.position)).gone?.deleted).toEqual(range(101, 100));
 });
 
-it('a position that a client has made up leads to the end, and no message that is there is told as gone', async () => {
+it('a forged position leads to the end, and no existing message is reported as deleted', async () => {
   const { append, change, erase, read } = await streamWith(10);
   for (let i = 0; i < 4; i++) await append(10);
   await erase(15, 20);
@@ -211,12 +219,12 @@ it('a position that a client has made up leads to the end, and no message that i
   });
   await fc.assert(
     fc.asyncProperty(madeUp, async (position) => {
-      let told = await read(position, 1);
-      for (let pages = 0; !told.page.isAtEnd || told.gone !== undefined; pages++) {
-        const { deletedBefore = 0, deleted = [] } = told.gone ?? {};
+      let received = await read(position, 1);
+      for (let pages = 0; !received.page.isAtEnd || received.gone !== undefined; pages++) {
+        const { deletedBefore = 0, deleted = [] } = received.gone ?? {};
         expect(real.numbers.filter((one) => one < deletedBefore || deleted.includes(one))).toEqual([]);
         expect(pages).toBeLessThan(15);
-        told = await read(told.position, 1);
+        received = await read(received.position, 1);
       }
     }),
     { numRuns: 500 },

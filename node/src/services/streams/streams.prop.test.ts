@@ -38,7 +38,8 @@ class Model {
       this.producers.clear();
     } else {
       const verdict =
-        (producer && this.#repeats(producer)) ?? this.#refuses({ messages, closes, expected, order, fence, producer });
+        (producer && this.#repeats(producer)) ??
+        this.#rejectionOf({ messages, closes, expected, order, fence, producer });
       if (verdict !== undefined) return verdict;
     }
     this.messages.push(...messages.map(({ value }) => fromUtf8(value)));
@@ -57,7 +58,7 @@ class Model {
     return sequence > last.sequence ? 'gap' : 'repeated';
   }
 
-  #refuses({ messages, closes, expected, order, fence, producer }: Append): string | undefined {
+  #rejectionOf({ messages, closes, expected, order, fence, producer }: Append): string | undefined {
     if (this.isClosed && (closes !== true || messages.length > 0 || producer !== undefined)) return 'closed';
     if (fence !== undefined && fence !== this.fence) return 'fence';
     if (expected !== undefined && expected !== this.next) return 'expected';
@@ -115,19 +116,19 @@ const change: fc.Arbitrary<StreamChange> = fc.oneof(
     }),
   }),
 );
-const act = fc.oneof(
+const action = fc.oneof(
   { weight: 8, arbitrary: fc.record({ name, append }) },
   { weight: 2, arbitrary: fc.record({ name, change }) },
 );
 
 it('streams behave like an append-only list with stable message numbers', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(act, { maxLength: 40 }), fc.integer({ min: 1, max: 12 }), async (acts, from) => {
+    fc.asyncProperty(fc.array(action, { maxLength: 40 }), fc.integer({ min: 1, max: 12 }), async (actions, from) => {
       const shards = new FakeShards(['g', 'p']);
       const streams = newStreamService(fakeDependencies(shards));
       const models = new Map<string, Model>();
       const seen: string[] = [];
-      for (const one of acts) {
+      for (const one of actions) {
         const model = models.get(one.name) ?? new Model();
         models.set(one.name, model);
         const expected = 'append' in one ? model.append(one.append) : model.change(one.change);

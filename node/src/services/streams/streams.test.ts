@@ -37,8 +37,8 @@ it('a JSON stream rejects invalid JSON, whether or not the append names the type
 
 it('a full stream rejects appends until it is trimmed', async () => {
   const append = async (bytes: number) => {
-    const asked = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
-    return (await streams.append('log', asked, options)).verdict;
+    const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
+    return (await streams.append('log', request, options)).verdict;
   };
   expect(await append(2000)).toBe('full');
   expect(await streams.head('log', { ...options, consistency: 'linearizable' })).toBeUndefined();
@@ -52,8 +52,8 @@ it('a full stream rejects appends until it is trimmed', async () => {
 
 it('erasing individual messages frees space', async () => {
   const append = async (...bytes: number[]) => {
-    const asked = { messages: messages(...bytes.map((count) => 'x'.repeat(count))), create: typed('text/plain') };
-    return (await streams.append('log', asked, options)).verdict;
+    const request = { messages: messages(...bytes.map((count) => 'x'.repeat(count))), create: typed('text/plain') };
+    return (await streams.append('log', request, options)).verdict;
   };
   expect([await append(300, 300), await append(300), await append(300)]).toEqual(['done', 'done', 'full']);
   await streams.change('log', { action: 'erase', number: 2 }, options);
@@ -64,8 +64,8 @@ it('erasing individual messages frees space', async () => {
 
 it('trimming a full stream frees the trimmed bytes, to within 1/16 of the limit', async () => {
   const append = async (bytes: number) => {
-    const asked = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
-    return (await streams.append('log', asked, options)).verdict;
+    const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
+    return (await streams.append('log', request, options)).verdict;
   };
   for (let i = 0; i < 20; i++) expect(await append(44)).toBe('done');
   expect(await append(44)).toBe('full');
@@ -75,8 +75,8 @@ it('trimming a full stream frees the trimmed bytes, to within 1/16 of the limit'
 
 it('a stream with byte retention up to streams.maxBytes accepts appends indefinitely', async () => {
   const append = async (bytes: number) => {
-    const asked = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
-    return (await streams.append('log', asked, options)).verdict;
+    const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
+    return (await streams.append('log', request, options)).verdict;
   };
   const keep = async (bytes: number) =>
     streams.change('log', { action: 'keep', retention: { messages: undefined, seconds: undefined, bytes } }, options);
@@ -90,8 +90,8 @@ it('a stream with byte retention up to streams.maxBytes accepts appends indefini
 
 it('messages that count-based retention drops free space for the same append', async () => {
   const append = async (bytes: number) => {
-    const asked = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
-    return (await streams.append('log', asked, options)).verdict;
+    const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
+    return (await streams.append('log', request, options)).verdict;
   };
   const keep = async (count: number) => {
     const retention = { messages: count, seconds: undefined, bytes: undefined };
@@ -180,6 +180,6 @@ it.each([
   ['order', { order: long }],
   ['fence', { fence: long }],
 ])('rejects an append whose %s is too long to fit in a chunk row', async (field, more) => {
-  const asked = { messages: messages('m'), create: typed('a/b'), ...more };
-  await expect(streams.append('a', asked, options)).rejects.toMatchObject({ kind: 'invalid', field });
+  const request = { messages: messages('m'), create: typed('a/b'), ...more };
+  await expect(streams.append('a', request, options)).rejects.toMatchObject({ kind: 'invalid', field });
 });

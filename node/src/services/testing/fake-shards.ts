@@ -239,7 +239,7 @@ export const fakeRing: RingReport = {
       chunkBytes: 1 << 20,
       diskFreeBytes: undefined,
       chunkProblem: 'the disk is full',
-      storeProblem: 'the store is away',
+      storeProblem: 'the store is unavailable',
     },
   ],
   chunks: { total: 5, underReplicated: 1, moving: 2 },

@@ -26,16 +26,16 @@ function newWorld(readMs = 20) {
   for (const shard of [1, 2]) shards.logOf(shard).pageEntries = 1000;
   const time = new FakeTime();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
-  const asked: string[] = [];
+  const requests: string[] = [];
   const read: Shards['read'] = async (shard, operations, how) => {
-    asked.push(...operations.map(({ type }) => type));
+    requests.push(...operations.map(({ type }) => type));
     await new Promise<void>((resolve) => void time.after(readMs, resolve));
     return shards.read(shard, operations, how);
   };
   const slow = new Proxy(shards, {
     get: (_, name: keyof Shards) => (name === 'read' ? read : shards[name].bind(shards)),
   });
-  return { shards, time, dependencies, asked, watches: newWatchService({ ...dependencies, shards: slow }) };
+  return { shards, time, dependencies, requests, watches: newWatchService({ ...dependencies, shards: slow }) };
 }
 
 /** Updates one key and adds a new key in each shard, four times per read duration. Returns the writes. */
@@ -56,9 +56,9 @@ async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWor
 it.each([true, false])(
   'bookmarks are exact under continuous writes (W-I1); local replicas: %s',
   { tags: ['slow'] },
-  async (isHere) => {
+  async (isLocal) => {
     const world = newWorld();
-    world.shards.hasReplicas = isHere;
+    world.shards.hasReplicas = isLocal;
     const client = new WatchingClient();
     client.connect(world.watches, allKeys);
     await world.time.pass(200);
@@ -88,11 +88,11 @@ it('watchers of a busy key share bookmark reads and receive no other keys', asyn
   for (const client of clients) client.close();
   expect(clients.every(({ events }) => events.some(({ type }) => type === 'mark'))).toBe(true);
   expect(clients.every(({ known }) => [...known.keys()].join() === 'counter')).toBe(true);
-  expect(world.asked.filter((type) => type === 'changedRows').length).toBeLessThan(5);
+  expect(world.requests.filter((type) => type === 'changedRows').length).toBeLessThan(5);
 });
 
 it('a long listing without matches reports progress, so the client need not restart', async () => {
-  const { time, dependencies, watches, asked } = newWorld(600);
+  const { time, dependencies, watches, requests } = newWorld(600);
   const streams = newStreamService(dependencies);
   for (let i = 0; i < 4000; i++) await streams.append(`a${i}.other`, { create, messages: [] }, options);
   await streams.append('z.errors', { create, messages: [] }, options);
@@ -106,7 +106,7 @@ it('a long listing without matches reports progress, so the client need not rest
   client.close();
   expect([...client.known.keys()].sort()).toEqual(['stream b.errors', 'stream z.errors']);
   // Five pages of the first shard and one of the second.
-  expect(asked.filter((type) => type === 'streams')).toHaveLength(6);
+  expect(requests.filter((type) => type === 'streams')).toHaveLength(6);
 });
 
 it('a stream listing is complete when a page has more matches than fit in one event', async () => {

@@ -37,7 +37,7 @@ it("rejected changes to other creators' links send no events (W-I2)", async () =
   expect(client.events.map(({ type }) => type)).toEqual(['mark']);
 });
 
-it.each(['there', 'away'])(
+it.each(['connected', 'disconnected'])(
   'below level 3, a deletion resets a watcher that is %s and reveals no code (W-I2)',
   async (where) => {
     const { shards, client, connect, write } = await newWorld();
@@ -46,9 +46,9 @@ it.each(['there', 'away'])(
     await write(createLink('secret', { creatorId: 'bob' }));
     await write(updateLink('kept', { url: 'https://example.com/new' }));
     expect(client.events).not.toContainEqual({ type: 'reset' });
-    if (where === 'away') client.close();
+    if (where === 'disconnected') client.close();
     for (const code of ['secret', 'lost']) await write(deleteLink(code));
-    if (where === 'away') await connect();
+    if (where === 'disconnected') await connect();
     expect(JSON.stringify(client.events)).not.toContain('secret');
     expect([...client.known]).toEqual([['/kept', 'https://example.com/new']]);
     expect(client.events.at(-1)?.type).toBe('mark');

@@ -50,12 +50,12 @@ it.each([
   ['links, and is too short', ofAnn, Uint8Array.of(1), ['/ann']],
   ['links, and is too great', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
   ['links, and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
-])('a forged position among %s reveals only watched rows (W-I3)', async (_, interest, after, told) => {
+])('a forged position among %s reveals only watched rows (W-I3)', async (_, interest, after, received) => {
   const { watch, hash } = await newWorld(interest);
   const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
   const client = await watch(encodeWatchToken(hash, new Map([[1, { index, listing: { done: 0, after } }]])));
   expect(client.error).toBeUndefined();
-  expect([...client.known.keys()]).toEqual(told);
+  expect([...client.known.keys()]).toEqual(received);
   expect(client.events.at(-1)?.type).toBe('mark');
 });
 

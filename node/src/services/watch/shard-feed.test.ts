@@ -15,10 +15,10 @@ it('is not up to date when an older response arrives after a newer one (W-I1)', 
   const put = async (count: number): Promise<void> => {
     for (let i = 0; i < count; i++) await kv.put({ key: utf8(`k${i}`), value: utf8('v') }, { timeoutMs: 1 });
   };
-  const answers: (() => void)[] = [];
+  const responses: (() => void)[] = [];
   const read: Shards['read'] = async (...call) => {
     const results = await shards.read(...call);
-    await new Promise<void>((resolve) => void answers.push(resolve));
+    await new Promise<void>((resolve) => void responses.push(resolve));
     return results;
   };
   const held: Shards = Object.assign(Object.create(shards) as Shards, { read });
@@ -26,7 +26,7 @@ it('is not up to date when an older response arrives after a newer one (W-I1)', 
   const all = { gte: emptyBytes, lt: undefined };
   const first = feed.page(all);
   await time.pass(0);
-  defined(answers.shift(), 'first answer')();
+  defined(responses.shift(), 'first response')();
   await first;
   expect(feed.isWhole).toBe(true);
 
@@ -37,9 +37,9 @@ it('is not up to date when an older response arrives after a newer one (W-I1)', 
   await put(4);
   const newer = feed.page(all);
   await time.pass(0);
-  defined(answers.pop(), 'newer answer')();
+  defined(responses.pop(), 'newer response')();
   expect((await newer).rows).toHaveLength(4);
-  defined(answers.pop(), 'older answer')();
+  defined(responses.pop(), 'older response')();
   await older;
   expect(feed.isWhole).toBe(false);
 });

@@ -38,15 +38,15 @@ const isWatched = ([known, value]: [string, string]): boolean =>
   /^(?:stream h\.|[ah-z](?!tream ))/.test(known) ||
   (known.startsWith('/') && /[13579]$/.test(value));
 
-type Act = (world: World) => Promise<unknown>;
+type Action = (world: World) => Promise<unknown>;
 
-const act: fc.Arbitrary<Act> = fc.oneof(
+const action: fc.Arbitrary<Action> = fc.oneof(
   { weight: 8, arbitrary: fc.record({ key: name, value: fc.nat(99) }).map(({ key, value }) => put(key, `${value}`)) },
   { weight: 2, arbitrary: fc.nat(99).map((value) => putBoth('h', 'hh', `${value}`)) },
   {
     weight: 3,
     arbitrary: name.map(
-      (key): Act =>
+      (key): Action =>
         async ({ kv }) =>
           kv.delete(utf8(key), { timeoutMs: 1 }),
     ),
@@ -54,7 +54,7 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   {
     weight: 3,
     arbitrary: name.map(
-      (code): Act =>
+      (code): Action =>
         async ({ links }) =>
           links.delete(code, { timeoutMs: 1 }),
     ),
@@ -66,27 +66,27 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   {
     weight: 12,
     arbitrary: fc.nat(20).map(
-      (ms): Act =>
+      (ms): Action =>
         async ({ time }) =>
           time.pass(ms),
     ),
   },
-  { weight: 1, arbitrary: fc.constant<Act>(async ({ time }) => time.pass(6000)) },
+  { weight: 1, arbitrary: fc.constant<Action>(async ({ time }) => time.pass(6000)) },
   {
     weight: 2,
     arbitrary: fc.constantFrom(1, 2, 3).map(
-      (shard): Act =>
+      (shard): Action =>
         async ({ shards }) =>
           shards.logOf(shard).cut(),
     ),
   },
-  { weight: 2, arbitrary: fc.constant<Act>(async ({ connect }) => connect()) },
-  { weight: 1, arbitrary: fc.constant<Act>(async ({ client }) => client.hang()) },
-  { weight: 1, arbitrary: fc.constant<Act>(async ({ client }) => client.goOn()) },
+  { weight: 2, arbitrary: fc.constant<Action>(async ({ connect }) => connect()) },
+  { weight: 1, arbitrary: fc.constant<Action>(async ({ client }) => client.hang()) },
+  { weight: 1, arbitrary: fc.constant<Action>(async ({ client }) => client.resume()) },
   {
     weight: 1,
     arbitrary: fc.boolean().map(
-      (has): Act =>
+      (has): Action =>
         async ({ shards }) =>
           void (shards.hasReplicas = has),
     ),
@@ -95,16 +95,16 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   { weight: 2, arbitrary: fc.integer({ min: 1, max: 4 }).map(breakAfter) },
   {
     weight: 2,
-    arbitrary: fc.record({ late: fc.constantFrom(1, 2, 3), changes: fc.integer({ min: 1, max: 4 }) }).map(beginAnew),
+    arbitrary: fc.record({ late: fc.constantFrom(1, 2, 3), changes: fc.integer({ min: 1, max: 4 }) }).map(restartWatch),
   },
 );
 
-function breakAfter(changes: number): Act {
+function breakAfter(changes: number): Action {
   return async ({ client }) => client.breakAfter(changes);
 }
 
 /** Restarts the watch with one shard delayed, breaks the connection during the listing, and then deletes the keys. */
-function beginAnew({ late, changes }: { readonly late: ShardId; readonly changes: number }): Act {
+function restartWatch({ late, changes }: { readonly late: ShardId; readonly changes: number }): Action {
   return async (world) => {
     world.client.token = resetToken;
     world.connect();
@@ -116,17 +116,17 @@ function beginAnew({ late, changes }: { readonly late: ShardId; readonly changes
   };
 }
 
-function put(key: string, value: string): Act {
+function put(key: string, value: string): Action {
   return async ({ kv }) => kv.put({ key: utf8(key), value: utf8(value) }, { timeoutMs: 1 });
 }
 
 /** Changes two keys of one shard atomically, so a client must never see only one of the new values. */
-function putBoth(one: string, other: string, value: string): Act {
+function putBoth(one: string, other: string, value: string): Action {
   const operations = [one, other].map((key) => ({ key: utf8(key), value: utf8(value), ifRevision: undefined }));
   return async ({ kv }) => kv.batch(operations, { timeoutMs: 1 });
 }
 
-function setLink(code: string, at: number): Act {
+function setLink(code: string, at: number): Action {
   const url = `https://example.com/${at}`;
   return async ({ links }) =>
     links.create({ code, url, creatorId: at % 2 === 0 ? 'ann' : 'bob' }, { timeoutMs: 1 }).catch(async () => {
@@ -138,7 +138,7 @@ function setLink(code: string, at: number): Act {
 }
 
 /** Changes the link and the key with the same name in one log entry. */
-function setTogether({ key, value }: { readonly key: string; readonly value: number }): Act {
+function setTogether({ key, value }: { readonly key: string; readonly value: number }): Action {
   return async ({ links, changes }) => {
     const before = await links.get(key, { timeoutMs: 1, consistency: 'linearizable' });
     const url = `${before.url.slice(0, -1)}${((value * 2) % 10) + (Number(before.url.at(-1)) % 2)}`;
@@ -150,17 +150,17 @@ function setTogether({ key, value }: { readonly key: string; readonly value: num
   };
 }
 
-function append(stream: string): Act {
+function append(stream: string): Action {
   const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
   const messages = [{ headers: [], value: utf8('m') }];
   return async ({ streams }) => streams.append(stream, { create, messages }, { timeoutMs: 1 });
 }
 
-function dropStream(stream: string): Act {
+function dropStream(stream: string): Action {
   return async ({ streams }) => streams.change(stream, { action: 'delete' }, { timeoutMs: 1 });
 }
 
-function failOnce(shard: ShardId): Act {
+function failOnce(shard: ShardId): Action {
   return async ({ shards, time }) => {
     shards.failures.set(shard, new ServiceError('unavailable', 'no leader'));
     await time.pass(20);
@@ -234,7 +234,7 @@ async function remember({ shards, kv, links, streams }: World, states: Map<strin
 it('at each bookmark, a client has exactly the watched state at that index (W-I1)', { tags: ['slow'] }, async () => {
   let marks = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 60, size: 'medium' }), async (acts) => {
+    fc.asyncProperty(fc.array(action, { minLength: 5, maxLength: 60, size: 'medium' }), async (actions) => {
       const world = newWorld();
       const states = new Map<string, Known>();
       const hash = watchedHash(
@@ -246,7 +246,7 @@ it('at each bookmark, a client has exactly the watched state at that index (W-I1
       world.client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
       await remember(world, states);
       world.connect();
-      for (const one of acts) {
+      for (const one of actions) {
         await one(world).catch((error: unknown) => {
           if (!(error instanceof ServiceError)) throw error;
         });
@@ -255,7 +255,7 @@ it('at each bookmark, a client has exactly the watched state at that index (W-I1
         await remember(world, states);
         for (const [shard, error] of failing) world.shards.failures.set(shard, error);
       }
-      world.client.goOn();
+      world.client.resume();
       world.client.breakAfter(Infinity);
       if (world.client.error !== undefined || !world.client.isConnected) world.connect();
       // Let the client reach the final state and receive another bookmark while idle.

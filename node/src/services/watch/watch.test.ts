@@ -98,9 +98,9 @@ it('a hung chunk read does not block other links or keys', async () => {
 it('a key sent before the first listing page is removed if deleted before the reconnect', async () => {
   const { shards, time, put, remove, client, newNode } = newWorld();
   await put('old', 'cold');
-  const away = Promise.reject(new ServiceError('unavailable', 'the chunk is away'));
-  away.catch(() => {});
-  shards.chunks.set('cold', away);
+  const unavailable = Promise.reject(new ServiceError('unavailable', 'the chunk is unavailable'));
+  unavailable.catch(() => {});
+  shards.chunks.set('cold', unavailable);
   const all = { codes: [], keys: [utf8('cold')], ranges: [{ gte: utf8('h'), lt: undefined }] };
   client.connect(newNode(), all);
   await time.pass(100);
@@ -165,11 +165,11 @@ it('one hung client among 1,000 delays no others and causes no extra reads', asy
     for (const client of clients) client.close();
     return { delaysMs, reads: shards.calls.length, first: clients[0]?.known.get('a') };
   };
-  const [healthy, hindered] = [await run(0), await run(1)];
-  expect([healthy.first, hindered.first]).toEqual(['value 9', 'value 0']);
+  const [healthy, faulty] = [await run(0), await run(1)];
+  expect([healthy.first, faulty.first]).toEqual(['value 9', 'value 0']);
   expect(healthy.delaysMs).toHaveLength(10 * 999);
-  expect(hindered.delaysMs).toEqual(healthy.delaysMs);
-  expect(hindered.reads).toBe(healthy.reads);
+  expect(faulty.delaysMs).toEqual(healthy.delaysMs);
+  expect(faulty.reads).toBe(healthy.reads);
 });
 
 it('a token from before a shard split causes a reset, which removes deleted keys', async () => {

@@ -29,7 +29,7 @@ const name = 'clusters/c/chunks/1/chunk';
 const rows = rowsOfLinks(plausibleLinks(20_000));
 const { bytes, summary } = buildChunk(rows);
 
-let folder: string;
+let directory: string;
 let objects: FileObjectStore;
 let kv: RocksKvEngine;
 let cold: ColdWorker;
@@ -37,8 +37,8 @@ let copies: MessageChannel;
 const fatal: string[] = [];
 
 function settings(): Config {
-  const argv = ['--node.name', 'a', '--data.dir', folder, '--cluster.initialNodes', 'a=127.0.0.1:8083'];
-  const url = pathToFileURL(join(folder, 'objects')).href;
+  const argv = ['--node.name', 'a', '--data.dir', directory, '--cluster.initialNodes', 'a=127.0.0.1:8083'];
+  const url = pathToFileURL(join(directory, 'objects')).href;
   const loaded = loadConfig({
     argv: [...argv, '--objectStore.url', url, '--log.level', 'error'],
     env: {},
@@ -58,10 +58,10 @@ function writeChunkSet(): void {
 }
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-cold-'));
-  objects = await FileObjectStore.open(join(folder, 'objects'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-cold-'));
+  objects = await FileObjectStore.open(join(directory, 'objects'));
   await objects.put(name, bytes, { timeoutMs: 10_000, crc32: codec.crc32(bytes) });
-  kv = await RocksKvEngine.open({ path: prepareDataDir(folder).store });
+  kv = await RocksKvEngine.open({ path: prepareDataDir(directory).store });
   writeChunkSet();
   copies = new MessageChannel();
 });
@@ -69,7 +69,7 @@ afterEach(async () => {
   await cold.stop();
   await kv.close();
   await objects.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   const [failure] = fatal.splice(0);
   if (failure !== undefined) throw new Error(failure);
 });
@@ -102,7 +102,7 @@ async function makeCopy(files: DiskChunkFiles, content: Uint8Array): Promise<voi
 }
 
 it('responds while another thread is blocked building chunks', { tags: ['slow'] }, async () => {
-  await makeCopy(await DiskChunkFiles.open(dataDirPaths(folder).chunks), bytes);
+  await makeCopy(await DiskChunkFiles.open(dataDirPaths(directory).chunks), bytes);
   // The existing copy starts the cold thread now, because this thread cannot start it while busy.
   openCold();
   const port = cold.connect();
@@ -119,7 +119,7 @@ it('responds while another thread is blocked building chunks', { tags: ['slow'] 
 });
 
 it('bypasses and reports a corrupt copy until it is replaced', { tags: ['slow'] }, async () => {
-  const files = await DiskChunkFiles.open(dataDirPaths(folder).chunks);
+  const files = await DiskChunkFiles.open(dataDirPaths(directory).chunks);
   openCold();
   const port = cold.connect();
   const blocksEnd = bytes.length - summary.tailBytes;
@@ -155,8 +155,8 @@ it('starts on the first query and responds to all pending queries', { tags: ['sl
 });
 
 it('starts while the object store is unavailable', { tags: ['slow'] }, async () => {
-  rmSync(join(folder, 'objects'), { recursive: true });
-  writeFileSync(join(folder, 'objects'), 'not a directory');
+  rmSync(join(directory, 'objects'), { recursive: true });
+  writeFileSync(join(directory, 'objects'), 'not a directory');
   openCold();
   const port = cold.connect();
   port.postMessage([query(rowAt(5))]);

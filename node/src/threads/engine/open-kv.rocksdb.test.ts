@@ -6,20 +6,20 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { configWith } from '../testing/config.ts';
 import { openKv } from './open-kv.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
   // The name contains "lock", which must not make other failures look like lock errors.
-  folder = mkdtempSync(join(tmpdir(), 'shortlink-blockstore-'));
+  directory = mkdtempSync(join(tmpdir(), 'shortlink-blockstore-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 it('reports that another process uses the store only if the lock is held', async () => {
-  const config = configWith({ 'data.dir': folder });
+  const config = configWith({ 'data.dir': directory });
   const store = await openKv(config);
   await expect(openKv(config)).rejects.toThrow(/^another process is using this data directory; stop it/);
   await store.close();
 
-  const lock = join(folder, 'store', 'LOCK');
+  const lock = join(directory, 'store', 'LOCK');
   unlinkSync(lock);
   mkdirSync(lock);
   await expect(openKv(config)).rejects.toThrow(/LOCK: Is a directory; check that the volume is writable/);
@@ -28,9 +28,9 @@ it('reports that another process uses the store only if the lock is held', async
 it('nodes with the same options get memtables of different sizes, within the budget', async () => {
   const sizes = new Set<number>();
   for (const name of ['a', 'b', 'c']) {
-    const config = configWith({ 'data.dir': join(folder, name) });
+    const config = configWith({ 'data.dir': join(directory, name) });
     await (await openKv(config)).close();
-    const store = join(folder, name, 'store');
+    const store = join(directory, name, 'store');
     const file = readdirSync(store).find((one) => one.startsWith('OPTIONS-')) ?? '';
     const bytes = 4 * Number(/ write_buffer_size=(\d+)/.exec(readFileSync(join(store, file), 'utf8'))?.[1]);
     expect(bytes).toBeLessThanOrEqual(config.rocksdb.memtableBytes);
@@ -41,7 +41,7 @@ it('nodes with the same options get memtables of different sizes, within the bud
 });
 
 it.skipIf(process.platform !== 'linux')('lowers the CPU priority of compactions but not of flushes', async () => {
-  await (await openKv(configWith({ 'data.dir': folder }))).close();
+  await (await openKv(configWith({ 'data.dir': directory }))).close();
   const prioritiesOf = (name: string) =>
     readdirSync('/proc/self/task')
       .filter((thread) => readFileSync(`/proc/self/task/${thread}/comm`, 'utf8') === `${name}\n`)

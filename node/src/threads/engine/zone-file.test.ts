@@ -6,19 +6,19 @@ import { pino } from 'pino';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ZoneFile } from './zone-file.ts';
 
-let folder: string;
+let directory: string;
 let path: string;
 let lines: string[];
 let opened: ZoneFile[];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zone-'));
-  path = join(folder, 'zone');
+  directory = mkdtempSync(join(tmpdir(), 'zone-'));
+  path = join(directory, 'zone');
   lines = [];
   opened = [];
 });
 afterEach(() => {
   for (const file of opened) file.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function open(): ZoneFile {
@@ -67,12 +67,12 @@ test('continues without a zone after the timeout and logs it', async () => {
 
 test('reports a new or changed zone, but not an empty or invalid one', async () => {
   const file = open();
-  const told: string[] = [];
-  file.onZone((zone) => told.push(zone));
+  const reported: string[] = [];
+  file.onZone((zone) => reported.push(zone));
   for (const text of ['a', '', 'not a zone!', 'b']) {
     writeFileSync(path, text);
     await vi.waitUntil(() => (text.length === 1 ? file.zone === text : true), { timeout: 15_000 });
   }
-  expect(told).toEqual(['a', 'b']);
+  expect(reported).toEqual(['a', 'b']);
   expect(file.zone).toBe('b');
 });

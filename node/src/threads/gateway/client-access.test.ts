@@ -10,19 +10,19 @@ import { openClientAccess } from './client-access.ts';
 import type { ClientAccess } from './client-access.ts';
 
 const logger = pino({ level: 'silent' });
-let folder: string;
+let directory: string;
 let opened: ClientAccess | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'access-'));
+  directory = mkdtempSync(join(tmpdir(), 'access-'));
 });
 afterEach(() => {
   opened?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function open(...files: readonly ('tokensFile' | 'adminTokenFile')[]): ClientAccess {
   const argv = ['--node.name=a', '--data.dir=/data', '--cluster.initialNodes=a=127.0.0.1:8083'];
-  const flags = files.map((name) => `--auth.${name}=${join(folder, name)}`);
+  const flags = files.map((name) => `--auth.${name}=${join(directory, name)}`);
   const loaded = loadConfig({ argv: [...argv, ...flags], env: {}, file: undefined });
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   opened = openClientAccess(loaded.config, logger);
@@ -36,8 +36,8 @@ function kindOf({ authenticator }: ClientAccess, token: string): string {
 const line = (token: string) => `admin ${createHash('sha256').update(token).digest('hex')} somebody\n`;
 
 test('accepts tokens from both files', () => {
-  writeFileSync(join(folder, 'tokensFile'), line('one'));
-  writeFileSync(join(folder, 'adminTokenFile'), 'two');
+  writeFileSync(join(directory, 'tokensFile'), line('one'));
+  writeFileSync(join(directory, 'adminTokenFile'), 'two');
   const access = open('tokensFile', 'adminTokenFile');
   expect(['one', 'two', 'three'].map((token) => kindOf(access, token))).toEqual([
     'granted',
@@ -47,23 +47,23 @@ test('accepts tokens from both files', () => {
 });
 
 test('files may be UTF-16, as PowerShell writes them', () => {
-  writeFileSync(join(folder, 'tokensFile'), `\uFEFF${line('one')}`, 'utf16le');
-  writeFileSync(join(folder, 'adminTokenFile'), '\uFEFFtwo\r\n', 'utf16le');
+  writeFileSync(join(directory, 'tokensFile'), `\uFEFF${line('one')}`, 'utf16le');
+  writeFileSync(join(directory, 'adminTokenFile'), '\uFEFFtwo\r\n', 'utf16le');
   const access = open('tokensFile', 'adminTokenFile');
   expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['granted', 'granted']);
 });
 
 test('with an admin token, the tokens file may be missing and appear later', async () => {
-  writeFileSync(join(folder, 'adminTokenFile'), 'two');
+  writeFileSync(join(directory, 'adminTokenFile'), 'two');
   const access = open('tokensFile', 'adminTokenFile');
   expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['unauthenticated', 'granted']);
-  writeFileSync(join(folder, 'tokensFile'), line('one'));
+  writeFileSync(join(directory, 'tokensFile'), line('one'));
   await vi.waitUntil(() => kindOf(access, 'one') === 'granted', { timeout: 10_000 });
 });
 
 test('requires the admin token file, and the tokens file if it is the only one', () => {
   expect(() => open('tokensFile')).toThrow('tokensFile not found');
-  writeFileSync(join(folder, 'tokensFile'), '');
+  writeFileSync(join(directory, 'tokensFile'), '');
   expect(() => open('tokensFile', 'adminTokenFile')).toThrow('adminTokenFile not found');
 });
 

@@ -35,15 +35,17 @@ async function visit(port: number): Promise<{ readonly socket: Socket; readonly 
 
 it("enforces one connection limit across a thread's servers, except the exempt port", async () => {
   const [redirects, api, probes] = [await listen(), await listen(), await listen()];
-  const refusals: number[] = [];
-  closers.push(limitConnections({ max: 2, exemptPort: probes, onRejected: (refused) => void refusals.push(refused) }));
+  const rejections: number[] = [];
+  closers.push(
+    limitConnections({ max: 2, exemptPort: probes, onRejected: (rejected) => void rejections.push(rejected) }),
+  );
   const first = await visit(redirects);
   expect(first.outcome).toBe('served');
   expect((await visit(api)).outcome).toBe('served');
   expect((await visit(api)).outcome).toBe('closed');
   expect((await visit(redirects)).outcome).toBe('closed');
   expect((await visit(probes)).outcome).toBe('served');
-  expect(refusals).toEqual([1, 2]);
+  expect(rejections).toEqual([1, 2]);
 
   first.socket.destroy();
   await expect.poll(async () => (await visit(redirects)).outcome).toBe('served');

@@ -14,9 +14,9 @@ async function collections(worker: Worker): Promise<number> {
 
 describe('a thread with room for garbage', () => {
   it('is not collected as a whole before the room is full, and threads after it are', { tags: ['slow'] }, async () => {
-    const roomy = await collections(startWithHeapHeadroom(1024, start));
+    const generous = await collections(startWithHeapHeadroom(1024, start));
     const after = await collections(start());
-    expect(roomy).toBe(0);
+    expect(generous).toBe(0);
     expect(after).toBeGreaterThan(0);
   });
 });

@@ -18,7 +18,7 @@ test('threads that become idle together shrink their heaps, but not in a short p
   for (const [first, later] of await Promise.all([collections(), collections()])) {
     expect(first.share).toBeLessThan(0.5);
     expect(later.share).toBeLessThan(0.5);
-    expect(later.looks).toBeGreaterThanOrEqual(30);
+    expect(later.polls).toBeGreaterThanOrEqual(30);
   }
 });
 

@@ -12,20 +12,20 @@ import { boundAddress } from '../../servers/shared/listen.ts';
 import { watchTls } from './tls-files.ts';
 
 describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
-  let folder: string;
-  const at = (name: string): string => join(folder, name);
+  let directory: string;
+  const at = (name: string): string => join(directory, name);
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'tls-files-'));
-    for (const name of ['old', 'new']) makePair(folder, name);
+    directory = mkdtempSync(join(tmpdir(), 'tls-files-'));
+    for (const name of ['old', 'new']) makePair(directory, name);
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it('are applied atomically', async () => {
     const files = { ca: at('ca'), cert: at('cert'), key: at('key') };
-    const troubles: unknown[] = [];
+    const errors: unknown[] = [];
     const events = {
-      onError: (error: unknown) => void troubles.push(error),
+      onError: (error: unknown) => void errors.push(error),
       onProblem: () => expect.unreachable(),
     };
     expect(() => watchTls(files, events)).toThrow(`certificates are missing: ${files.ca}`);
@@ -37,7 +37,7 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
     try {
       const before = followed.value;
       put('new', 'ca', 'cert');
-      await vi.waitUntil(() => troubles.length > 0, { timeout: 15_000 });
+      await vi.waitUntil(() => errors.length > 0, { timeout: 15_000 });
       expect(followed.value).toBe(before);
       put('new', 'key');
       await vi.waitUntil(() => followed.value !== before, { timeout: 15_000 });

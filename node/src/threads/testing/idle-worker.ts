@@ -8,19 +8,19 @@ import { IdleHeap } from '../shared/idle-heap.ts';
 export interface Collected {
   /** The heap size after collection, as a fraction of its filled size. */
   readonly share: number;
-  readonly looks: number;
+  readonly polls: number;
 }
 
 const size = (): number => getHeapStatistics().total_physical_size;
 const heap = new IdleHeap();
 
-async function fillAndRest(): Promise<Collected> {
+async function fillAndIdle(): Promise<Collected> {
   const rows = Array.from({ length: 900_000 }, (_, at) => ({ at, code: `code${at}` }));
   const filled = size();
   rows.length = 0;
-  let looks = 1;
-  for (; !heap.poll(); looks++) await sleep(100);
-  return { share: size() / filled, looks };
+  let polls = 1;
+  for (; !heap.poll(); polls++) await sleep(100);
+  return { share: size() / filled, polls };
 }
 
-parentPort?.postMessage([await fillAndRest(), await fillAndRest()]);
+parentPort?.postMessage([await fillAndIdle(), await fillAndIdle()]);

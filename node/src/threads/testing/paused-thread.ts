@@ -28,13 +28,13 @@ const kept: object[] = [];
 let reports = 0;
 // V8 does not mark these collections as forced, so count the polls that trigger them. idle-heap.test.ts checks that
 // they actually run.
-const look = mock.method(IdleHeap.prototype, 'poll');
+const poll = mock.method(IdleHeap.prototype, 'poll');
 
 const root = new ThreadRoot<PausedThreadData, never>(thread);
 root.run(async () => {
   root.reportMetrics(reportIntervalMs, () => {
     reports++;
-    const collections = look.mock.calls.filter(({ result }) => result === true).length;
+    const collections = poll.mock.calls.filter(({ result }) => result === true).length;
     if (collections > 0) while (kept.length < keptRows) kept.push({ code: `code${kept.length}` });
     const report: PausedThreadReport = { type: 'paused', reports, collections };
     parentPort?.postMessage(report);

@@ -15,4 +15,4 @@ const collections = await collectionsDuring(async () => {
     if (at % 500 === 0) await nextTurn();
   }
 });
-defined(parentPort, 'the thread that asked').postMessage(collections);
+defined(parentPort, 'the parent thread').postMessage(collections);

@@ -9,8 +9,8 @@ import { afterAll, expect, test } from 'vitest';
 import { KubeConnection } from './connection.ts';
 import { json, startServer } from './testing/scripted-server.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'kube-connection-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'kube-connection-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const base = { name: 'c', server: 'https://api.example:6443/' };
 
@@ -21,7 +21,7 @@ function connect(cluster: object, user: object): KubeConnection {
 }
 
 test('connections are reused while the credentials are the same, and replaced when they change', async () => {
-  const caFile = join(folder, 'ca.crt');
+  const caFile = join(directory, 'ca.crt');
   writeFileSync(caFile, 'one');
   const connection = connect({ caFile }, { token: 't' });
   const first = await connection.target();
@@ -39,26 +39,26 @@ test('changed credentials let in-flight requests finish and close idle connectio
     if (url.pathname === '/slow') await slow;
     json(response, 200, {});
   });
-  const keyFile = join(folder, 'some.key');
+  const keyFile = join(directory, 'some.key');
   writeFileSync(keyFile, 'one');
   const connection = connect({ server: server.url, skipTLSVerify: true }, { keyFile });
   const get = async (path: string, agent: Agent) =>
     new Promise<number | undefined>((resolve, reject) => {
-      request(`${server.url}${path}`, { agent }, (answer) => {
-        answer.resume().on('end', () => resolve(answer.statusCode));
+      request(`${server.url}${path}`, { agent }, (response) => {
+        response.resume().on('end', () => resolve(response.statusCode));
       })
         .on('error', reject)
         .end();
     });
   const { callAgent, watchAgent } = await connection.target();
   await get('/fast', watchAgent);
-  const answer = get('/slow', callAgent);
+  const result = get('/slow', callAgent);
   await expect.poll(() => server.received.length).toBe(2);
   writeFileSync(keyFile, 'two');
   expect((await connection.target()).callAgent).not.toBe(callAgent);
   await expect.poll(server.connections).toBe(1);
   finish();
-  expect(await answer).toBe(200);
+  expect(await result).toBe(200);
   await expect.poll(server.connections).toBe(0);
   await server.close();
 });

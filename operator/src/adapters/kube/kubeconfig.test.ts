@@ -9,9 +9,9 @@ import { KubeConnection } from './connection.ts';
 import { loadKubeconfig } from './kubeconfig.ts';
 import { json, startServer } from './testing/scripted-server.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'kubeconfig-'));
-const at = (name: string) => join(folder, name);
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'kubeconfig-'));
+const at = (name: string) => join(directory, name);
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function write(name: string, content: object | string): string {
   writeFileSync(at(name), typeof content === 'string' ? content : JSON.stringify(content));
@@ -31,7 +31,7 @@ function configOf(context: string, { cluster = {}, user = {} }: { cluster?: obje
 const listed = (...names: string[]): void => void vi.stubEnv('KUBECONFIG', names.map(at).join(delimiter));
 const headersOf = async (config = loadKubeconfig()) => (await new KubeConnection(config).target()).headers;
 
-beforeEach(() => vi.stubEnv('HOME', folder));
+beforeEach(() => vi.stubEnv('HOME', directory));
 afterEach(() => void vi.unstubAllEnvs());
 
 // The expectations match the output of `kubectl config view --raw` and `kubectl config current-context` for the same
@@ -111,7 +111,7 @@ test('ignores an invalid entry that is not used', () => {
 });
 
 describe('rejects with an actionable message', () => {
-  const refused: readonly (readonly [string, () => unknown, string])[] = [
+  const rejected: readonly (readonly [string, () => unknown, string])[] = [
     ['a chosen file that is missing', () => loadKubeconfig({ file: at('missing') }), 'missing cannot be read: ENOENT'],
     ['broken YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
     ['a text', () => loadKubeconfig({ file: write('text', 'hello') }), 'text is not a kubeconfig file'],
@@ -142,7 +142,7 @@ describe('rejects with an actionable message', () => {
       'which require "as"',
     ],
   ];
-  test.each(refused)('%s', (_what, load, why) => {
+  test.each(rejected)('%s', (_what, load, why) => {
     expect(load).toThrow(why);
   });
 
@@ -164,8 +164,8 @@ describe('a user', () => {
     write('token', 'from-file\n');
     const file = write('with-file', configOf('here', { user: { tokenFile: 'token' } }));
     expect(await headersOf(loadKubeconfig({ file }))).toEqual({ Authorization: 'Bearer from-file' });
-    const gone = write('without-file', configOf('here', { user: { tokenFile: 'gone' } }));
-    expect(await headersOf(loadKubeconfig({ file: gone }))).toEqual({ Authorization: 'Bearer here' });
+    const missing = write('without-file', configOf('here', { user: { tokenFile: 'gone' } }));
+    expect(await headersOf(loadKubeconfig({ file: missing }))).toEqual({ Authorization: 'Bearer here' });
   });
 
   const user = {

@@ -29,21 +29,21 @@ class FakeTunnel extends EventTarget implements Tunnel {
  * A pod that echoes its input. Like client-node's tunnels, it first sends a frame with the port number on each channel.
  */
 function echo(tunnels: FakeTunnel[]): OpenTunnel {
-  return async (socket, complaints) => {
+  return async (socket, errorStream) => {
     await Promise.resolve();
     const tunnel = new FakeTunnel();
     tunnels.push(tunnel);
     socket.write('');
-    complaints.write('');
+    errorStream.write('');
     socket.on('data', (data: Buffer) => {
-      if (data.toString() === 'complain') complaints.write('connection refused');
+      if (data.toString() === 'complain') errorStream.write('connection refused');
       else socket.write(data);
     });
     return tunnel;
   };
 }
 
-async function answerOf(socket: net.Socket, text: string): Promise<string> {
+async function responseOf(socket: net.Socket, text: string): Promise<string> {
   socket.write(text);
   const [data] = (await once(socket, 'data')) as [Buffer];
   return data.toString();
@@ -54,23 +54,23 @@ describe('a forwarded port', () => {
     const tunnels: FakeTunnel[] = [];
     const { connect } = await listen(echo(tunnels));
     const [one, two] = [connect(), connect()];
-    expect(await answerOf(one, 'first')).toBe('first');
-    expect(await answerOf(two, 'second')).toBe('second');
+    expect(await responseOf(one, 'first')).toBe('first');
+    expect(await responseOf(two, 'second')).toBe('second');
     expect(tunnels).toHaveLength(2);
     one.end();
     await once(one, 'close');
-    expect(await answerOf(two, 'still')).toBe('still');
+    expect(await responseOf(two, 'still')).toBe('still');
     expect(tunnels.map(({ closed }) => closed).toSorted()).toEqual([0, 1]);
   });
 
   it('closes a connection when its tunnel closes or the pod refuses it', async () => {
     const tunnels: FakeTunnel[] = [];
     const { connect } = await listen(echo(tunnels));
-    const refused = connect();
-    refused.write('complain');
-    await once(refused, 'close');
+    const rejected = connect();
+    rejected.write('complain');
+    await once(rejected, 'close');
     const dropped = connect();
-    await answerOf(dropped, 'x');
+    await responseOf(dropped, 'x');
     tunnels.at(-1)?.dispatchEvent(new Event('close'));
     await once(dropped, 'close');
   });
@@ -85,7 +85,7 @@ describe('a forwarded port', () => {
   it('stops listening when aborted', async () => {
     const { connect, stop } = await listen(echo([]));
     const open = connect();
-    await answerOf(open, 'x');
+    await responseOf(open, 'x');
     stop();
     await once(open, 'close');
     const late = connect();

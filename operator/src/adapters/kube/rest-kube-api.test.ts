@@ -7,7 +7,7 @@ import { systemClock } from '../system-clock.ts';
 import { connectKube } from './connect.ts';
 import { RateLimiter } from './rate-limiter.ts';
 import { json, startServer } from './testing/scripted-server.ts';
-import type { Answer, ScriptedServer } from './testing/scripted-server.ts';
+import type { Responder, ScriptedServer } from './testing/scripted-server.ts';
 
 const never = new AbortController().signal;
 const maps = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namespaced: true };
@@ -20,14 +20,14 @@ let server: ScriptedServer;
 afterEach(async () => server.close());
 
 /** Starts a server that responds with `object` by default, and returns a client for it. */
-async function serve(answer: Answer = (_request, response) => json(response, 200, object)) {
-  server = await startServer(answer);
+async function serve(result: Responder = (_request, response) => json(response, 200, object)) {
+  server = await startServer(result);
   return server.api();
 }
 
 function lastRequest() {
   const request = server.received.at(-1);
-  if (request === undefined) throw new Error('no request came');
+  if (request === undefined) throw new Error('no request arrived');
   return { line: `${request.method} ${request.url.pathname}${request.url.search}`, ...request };
 }
 
@@ -208,13 +208,13 @@ describe('failures', () => {
   });
 
   test('a missing object is not an error, but an unknown resource is', async () => {
-    const answers: [number, object][] = [
+    const responses: [number, object][] = [
       [404, status(404, 'NotFound', { details: { name: 'a', kind: 'configmaps' } })],
       [404, status(404, 'NotFound', { details: { name: 'a', kind: 'configmaps' } })],
       [404, status(404, 'NotFound', { details: {} })],
     ];
     const api = await serve((_request, response) => {
-      const [code, body] = answers.shift() ?? [500, {}];
+      const [code, body] = responses.shift() ?? [500, {}];
       json(response, code, body);
     });
     expect(await api.get(maps, key, never)).toBeUndefined();
@@ -245,16 +245,16 @@ describe('failures', () => {
 
   test('missing headers and an unfinished body time out', async () => {
     const clock = new ManualClock();
-    let came = Promise.withResolvers<void>();
+    let arrived = Promise.withResolvers<void>();
     server = await startServer(({ url }, response) => {
       if (url.pathname.endsWith('/slow')) response.write('{');
-      came.resolve();
+      arrived.resolve();
     });
     const api = server.api({ clock });
     for (const name of ['silent', 'slow']) {
-      came = Promise.withResolvers();
+      arrived = Promise.withResolvers();
       const call = errorOf(api.get(maps, { namespace: 'ns', name }, never));
-      await came.promise;
+      await arrived.promise;
       await clock.advance(30_000);
       expect(await call).toMatchObject({ status: 0, reason: 'Timeout' });
       expect(clock.timers).toBe(0);
@@ -337,10 +337,10 @@ describe('discovery', () => {
   });
 
   test('treats only 404 as an absent group', async () => {
-    let answer = status(404, 'NotFound');
-    const api = await serve((_request, response) => json(response, answer.code, answer));
+    let result = status(404, 'NotFound');
+    const api = await serve((_request, response) => json(response, result.code, result));
     expect(await api.serves(clusters, never)).toBe(false);
-    answer = status(403, 'Forbidden');
+    result = status(403, 'Forbidden');
     expect((await errorOf(api.serves(clusters, never))).status).toBe(403);
   });
 });

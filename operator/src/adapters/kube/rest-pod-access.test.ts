@@ -5,7 +5,7 @@ import { RecordingMetrics } from '../../runtime/testing/recorders.ts';
 import { systemClock } from '../system-clock.ts';
 import { connectKube } from './connect.ts';
 import { json, startServer } from './testing/scripted-server.ts';
-import type { Answer, ScriptedServer } from './testing/scripted-server.ts';
+import type { Responder, ScriptedServer } from './testing/scripted-server.ts';
 
 const never = new AbortController().signal;
 const pod = { namespace: 'web', name: 'links-0' };
@@ -18,8 +18,8 @@ afterEach(async () => {
   await server.close();
 });
 
-async function serve(answer: Answer) {
-  server = await startServer(answer);
+async function serve(response: Responder) {
+  server = await startServer(response);
   const config = new KubeConfig();
   config.loadFromClusterAndUser({ name: 'c', server: server.url, skipTLSVerify: true }, { name: 'u', token: 't' });
   const kube = connectKube({ config, clock: systemClock, metrics: new RecordingMetrics(), userAgent: 'test' });

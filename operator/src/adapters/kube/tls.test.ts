@@ -18,17 +18,17 @@ const key = { namespace: 'ns', name: 'a' };
 const never = new AbortController().signal;
 
 describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certificates)', () => {
-  let folder: string;
+  let directory: string;
   let server: Server | undefined;
   let kube: Kube | undefined;
 
-  const file = (name: string) => join(folder, name);
+  const file = (name: string) => join(directory, name);
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'kube-tls-'));
-    for (const name of ['server', 'stranger', 'user']) makePair(folder, name);
+    directory = mkdtempSync(join(tmpdir(), 'kube-tls-'));
+    for (const name of ['server', 'stranger', 'user']) makePair(directory, name);
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
   afterEach(() => {
     kube?.close();
     server?.close();

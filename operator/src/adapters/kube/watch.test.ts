@@ -33,14 +33,14 @@ interface WatchScript {
 
 /** Serves one watch. Returns its events and the error that ended it, if any. */
 async function watch({ begin, onEvent, signal = never }: WatchScript) {
-  const answers: ServerResponse[] = [];
+  const responses: ServerResponse[] = [];
   server = await startServer((_request, response) => {
-    answers.push(response);
+    responses.push(response);
     response.writeHead(200, { 'content-type': 'application/json' });
     begin(response);
   });
   return collect(server.api().watch(maps, options, signal), () => {
-    for (const response of answers) onEvent?.(response);
+    for (const response of responses) onEvent?.(response);
   });
 }
 
@@ -148,10 +148,10 @@ describe('a watch fails instead of ending normally on', () => {
 
   test('a timeout while waiting for headers', async () => {
     const clock = new ManualClock();
-    const came = Promise.withResolvers<void>();
-    server = await startServer(() => came.resolve());
+    const arrived = Promise.withResolvers<void>();
+    server = await startServer(() => arrived.resolve());
     const watching = collect(server.api({ clock }).watch(maps, options, never));
-    await came.promise;
+    await arrived.promise;
     await clock.advance(30_000);
     const { error } = await watching;
     expect(error).toMatchObject({ name: 'KubeError', status: 0, reason: 'Timeout' });
@@ -176,15 +176,15 @@ describe('a watch fails instead of ending normally on', () => {
 
 test('client-node #3020: the request timeout does not close an idle watch', async () => {
   const clock = new ManualClock();
-  const answers: ServerResponse[] = [];
+  const responses: ServerResponse[] = [];
   server = await startServer((_request, response) => {
-    answers.push(response);
+    responses.push(response);
     response.write(line('ADDED', item('a', '6')));
   });
   const watching = server.api({ clock }).watch(maps, options, never);
   expect((await watching.next()).value).toMatchObject({ type: 'ADDED' });
   await clock.advance(3_600_000);
-  answers[0]?.end(line('MODIFIED', item('a', '7')));
+  responses[0]?.end(line('MODIFIED', item('a', '7')));
   expect((await watching.next()).value).toMatchObject({ type: 'MODIFIED' });
   expect((await watching.next()).done).toBe(true);
   expect(clock.timers).toBe(0);

@@ -6,11 +6,11 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { afterAll, expect, it } from 'vitest';
 import { readClusterFile } from './cluster-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'cluster-file-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'cluster-file-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 it.each(['kind: [', 'kind: *unknown', '['.repeat(100_000)])('reports a file that is not valid YAML: %.20s', (text) => {
-  const path = join(folder, 'links.yaml');
+  const path = join(directory, 'links.yaml');
   writeFileSync(path, text);
   expect(() => readClusterFile(path)).toThrow(CliError);
 });

@@ -102,7 +102,7 @@ describe('upload', () => {
     for (let i = 0; i < 5; i++) await scene.round();
     expect(await waiting).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^uploaded at 20/) });
     await scene.want({ paused: true });
-    scene.life.end();
+    scene.operator.end();
     expect(await rig.run('upload')).toMatchObject({ exitCode: 4, err: expect.stringContaining('paused') });
     await scene.want({ paused: false });
     expect(await rig.run('upload --wait --timeout 50ms')).toMatchObject({
@@ -182,10 +182,10 @@ describe('transfer and promote', () => {
   });
 
   it('reject non-voters, unknown shards and invalid arguments', { tags: ['slow'] }, async () => {
-    const [stranger = ''] = scene.nodes.model.nodes.map(({ name }) => name).filter((name) => !voters(1).includes(name));
-    expect(await rig.run(`transfer 1 ${stranger}`)).toMatchObject({
+    const [nonVoter = ''] = scene.nodes.model.nodes.map(({ name }) => name).filter((name) => !voters(1).includes(name));
+    expect(await rig.run(`transfer 1 ${nonVoter}`)).toMatchObject({
       exitCode: 4,
-      err: expect.stringContaining(`${stranger} is not a voter of shard 1`),
+      err: expect.stringContaining(`${nonVoter} is not a voter of shard 1`),
     });
     expect(await rig.run('transfer 9 0')).toMatchObject({
       exitCode: 3,
@@ -241,29 +241,29 @@ describe('logs', { tags: ['slow'] }, () => {
       yield 'hello';
     };
   };
-  const answer = (status: number) => () => Promise.resolve(new KubeError('no log', { status, reason: 'NoLog' }));
+  const response = (status: number) => () => Promise.resolve(new KubeError('no log', { status, reason: 'NoLog' }));
 
   describe.each(['logs', 'logs -f'])('of %s', (line) => {
     it.each([0, 400, 404, 500])('come from the other pods when one fails with status %d', async (status) => {
-      failLogs(/links-1/, answer(status));
-      const ran = await rig.run(line);
-      expect(ran).toMatchObject({ exitCode: 0, err: 'links-1: no log' });
-      expect(ran.out.split('\n')).toEqual(expect.arrayContaining(['links-0 hello', 'links-2 hello']));
+      failLogs(/links-1/, response(status));
+      const result = await rig.run(line);
+      expect(result).toMatchObject({ exitCode: 0, err: 'links-1: no log' });
+      expect(result.out.split('\n')).toEqual(expect.arrayContaining(['links-0 hello', 'links-2 hello']));
     });
 
     it.each([401, 403])('fail when the user is rejected with status %d', async (status) => {
-      failLogs(/links-1/, answer(status));
+      failLogs(/links-1/, response(status));
       expect(await rig.run(line)).toMatchObject({ exitCode: 1 });
     });
 
     it('fail when no pod can be read', async () => {
-      failLogs(/links/, answer(500));
+      failLogs(/links/, response(500));
       expect(await rig.run(line)).toMatchObject({ exitCode: 5, err: expect.stringContaining('links-2: no log') });
     });
   });
 
   it('succeed with --previous when no pod has a previous log', async () => {
-    failLogs(/links/, answer(400));
+    failLogs(/links/, response(400));
     expect(await rig.run('logs --previous')).toMatchObject({ exitCode: 0, out: '' });
   });
 

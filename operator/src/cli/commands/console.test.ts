@@ -24,15 +24,15 @@ async function run(line: string, spec: Parameters<Scene['want']>[0], takenPort?:
 }
 
 it('prints the URL and the token command, and reports a missing permission', async () => {
-  const ran = await run('console --port 9000 --context prod', { links: { publicUrl: 'https://go.example.com' } });
-  expect(ran.out).toContain('http://127.0.0.1:9000/console/');
-  expect(ran.out).toContain("kubectl --context 'prod' --namespace 'default' get secret links-admin-token");
-  expect(ran).toMatchObject({ forwarded: [8081], exitCode: 1, err: expect.stringContaining('pods/portforward') });
+  const result = await run('console --port 9000 --context prod', { links: { publicUrl: 'https://go.example.com' } });
+  expect(result.out).toContain('http://127.0.0.1:9000/console/');
+  expect(result.out).toContain("kubectl --context 'prod' --namespace 'default' get secret links-admin-token");
+  expect(result).toMatchObject({ forwarded: [8081], exitCode: 1, err: expect.stringContaining('pods/portforward') });
 });
 
 it('uses the TLS port if TLS is required, and forwards redirects if there is no public URL', async () => {
-  const ran = await run('console --port 9000', { tls: { api: 'Required' } });
-  expect(ran).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
+  const result = await run('console --port 9000', { tls: { api: 'Required' } });
+  expect(result).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
 });
 
 it('continues if the redirect port is taken, and fails if the requested port is', { tags: ['slow'] }, async () => {

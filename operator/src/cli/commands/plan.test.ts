@@ -13,15 +13,15 @@ import { shortlinkPlan } from './plan.ts';
 interface Printed {
   readonly waitingFor: string | null;
   readonly warnings: readonly string[];
-  readonly refusals: readonly string[];
+  readonly rejections: readonly string[];
   readonly steps: readonly { readonly step: string; readonly reason: string; readonly precondition: string }[];
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'plan-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'plan-test-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function file(name: string, spec: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(
     path,
     `apiVersion: shortlink.dev/v1alpha1\nkind: ShortLinkCluster\nmetadata: {name: links}\nspec: ${spec}\n`,
@@ -58,7 +58,7 @@ describe('shortlink plan -f', () => {
   });
 
   it('finds the cluster among other objects and reports its errors', async () => {
-    const mixed = join(folder, 'mixed.yaml');
+    const mixed = join(directory, 'mixed.yaml');
     writeFileSync(
       mixed,
       `kind: Namespace\n---\n{"kind":"List","items":[{"apiVersion":"shortlink.dev/v1alpha1","kind":"ShortLinkCluster","metadata":{"name":"a"},"spec":{"storage":{"size":"1Gi"}}}]}\n`,
@@ -69,7 +69,7 @@ describe('shortlink plan -f', () => {
     expect(exitCode).toBe(2);
     expect(err).toContain('spec.replcas: is not a field of this resource; did you mean replicas?');
     expect(err).toContain('spec.storage.size: "big" is not a size');
-    expect((await offline(['-f', join(folder, 'none')])).err).toContain('the file cannot be read');
+    expect((await offline(['-f', join(directory, 'none')])).err).toContain('the file cannot be read');
     expect((await offline([])).err).toContain('--file: is required');
   });
 });
@@ -79,7 +79,7 @@ describe('a file with a ShortLinkCluster', () => {
     `apiVersion: shortlink.dev/v1alpha1\r\nkind: ShortLinkCluster\r\nmetadata: ${metadata}\r\nspec: {storage: {size: 1Gi}}\r\n`;
 
   it('may be UTF-16, as PowerShell writes it', async () => {
-    const path = join(folder, 'utf16.yaml');
+    const path = join(directory, 'utf16.yaml');
     writeFileSync(path, `\uFEFF${written('{name: links}')}`, 'utf16le');
     expect(await offline(['-f', path])).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^links: /) });
   });
@@ -90,7 +90,7 @@ describe('a file with a ShortLinkCluster', () => {
     [`{name: ${'a'.repeat(41)}}`, 'at most 40 characters'],
     ['{name: links, namespace: Team A}', 'metadata.namespace: "Team A" is invalid'],
   ])('is rejected if its name is invalid in Kubernetes: %s', async (metadata, message) => {
-    const path = join(folder, 'named.yaml');
+    const path = join(directory, 'named.yaml');
     writeFileSync(path, written(metadata));
     expect(await offline(['-f', path])).toMatchObject({ exitCode: 2, out: '', err: expect.stringContaining(message) });
   });
@@ -119,7 +119,7 @@ describe('kubectl shortlink plan', () => {
     const image = await plan(`plan -f ${file('image.yaml', '{replicas: 3, image: "x:2", storage: {size: 1Gi}}')}`);
     expect(image.steps.map(({ step }) => step)).toContain('applyObject StatefulSet links');
     const few = await plan(`plan -f ${file('few.yaml', '{replicas: 1, storage: {size: 1Gi}}')}`);
-    expect(few.refusals).toEqual([expect.stringContaining('less than the 3 replicas of each shard')]);
+    expect(few.rejections).toEqual([expect.stringContaining('less than the 3 replicas of each shard')]);
     expect(await scene.cluster()).toEqual(before);
   });
 
@@ -133,18 +133,18 @@ describe('kubectl shortlink plan', () => {
     let compared = 0;
     for (let i = 0; i < 60; i++) {
       await live.double.settle();
-      const told = live.life.told.length;
+      const reported = live.operator.reported.length;
       const { steps } = JSON.parse((await liveRig.run('plan -o json')).out) as Printed;
       await live.round();
-      if (live.life.told.length !== told + 1 || steps[0] === undefined) continue;
-      expect(live.life.told.at(-1)).toBe(steps[0].reason);
+      if (live.operator.reported.length !== reported + 1 || steps[0] === undefined) continue;
+      expect(live.operator.reported.at(-1)).toBe(steps[0].reason);
       compared++;
     }
     expect(compared).toBeGreaterThan(3);
   });
 
   it('plans the creation of a cluster that does not exist', async () => {
-    const path = join(folder, 'new.yaml');
+    const path = join(directory, 'new.yaml');
     writeFileSync(
       path,
       'apiVersion: shortlink.dev/v1alpha1\nkind: ShortLinkCluster\nmetadata: {name: fresh, namespace: kube-system}\nspec: {storage: {size: 1Gi}}\n',

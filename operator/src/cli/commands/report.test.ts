@@ -28,8 +28,8 @@ const seeds = {
   user: 'seed-user-of-an-url',
 } as const;
 
-const folder = mkdtempSync(join(tmpdir(), 'report-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'report-test-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const scene = new Scene();
 const rig = new PluginRig(scene);
@@ -106,12 +106,12 @@ function expectNoSeed(text: string): void {
 
 describe('report', () => {
   it('writes an archive of diagnostics with every planted secret redacted', async () => {
-    const file = join(folder, 'report.tar.gz');
-    const ran = await rig.run(`report links -f ${file} -o json`);
-    expect(ran.exitCode).toBe(0);
+    const file = join(directory, 'report.tar.gz');
+    const result = await rig.run(`report links -f ${file} -o json`);
+    expect(result.exitCode).toBe(0);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const names = execFileSync('tar', ['-tzf', file], { encoding: 'utf8' }).trim().split('\n');
-    expect(names).toEqual((JSON.parse(ran.out) as { readonly entries: string[] }).entries);
+    expect(names).toEqual((JSON.parse(result.out) as { readonly entries: string[] }).entries);
     const wanted = [
       'README.txt',
       'cluster.yaml',
@@ -124,7 +124,7 @@ describe('report', () => {
     expect(names).toEqual(expect.arrayContaining([...wanted, 'nodes/links-2.yaml', 'logs/links-2.log']));
     expect(names).toContain('objects/statefulset-links.yaml');
     const text = execFileSync('tar', ['-xzOf', file], { encoding: 'utf8' });
-    expectNoSeed(`${text}${ran.out}${ran.err}`);
+    expectNoSeed(`${text}${result.out}${result.err}`);
     // Proves that the report contains the places where the secrets were.
     expect(text).toContain('reason: Seeded');
     expect(text).toContain('HARMLESS');
@@ -134,7 +134,7 @@ describe('report', () => {
   });
 
   it('writes a directory for a non-archive name and never overwrites', async () => {
-    const path = join(folder, 'plain');
+    const path = join(directory, 'plain');
     expect((await rig.run(`report -f ${path}`)).exitCode).toBe(0);
     const secrets = readFileSync(join(path, 'secrets.yaml'), 'utf8');
     expect(secrets).toContain('AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY');
@@ -149,7 +149,7 @@ describe('report', () => {
     eve.kube = withoutPermissions(scene.kubectl, ['secrets', 'nodes'], (plural) => {
       return new KubeError(`${plural} is forbidden`, { status: 403, reason: 'Forbidden' });
     });
-    const path = join(folder, 'eve');
+    const path = join(directory, 'eve');
     const { err } = await eve.run(`report -f ${path}`);
     expect(err).toContain('skipped: nodes: nodes is forbidden');
     expect(err).toContain('you do not have permission to read Secret s3');

@@ -45,13 +45,13 @@ describe('status', () => {
   });
 
   it('shows what is wrong with a cluster, and what the operator waits for', async () => {
-    const sick = new Scene();
-    await sick.want({ replicas: 4 });
-    await sick.settle();
-    sick.nodes.scripted.badImages.add('shortlink/node:bad');
-    await sick.want({ image: 'shortlink/node:bad' });
-    for (let i = 0; i < 20; i++) await sick.round();
-    const { out } = await new PluginRig(sick).run('status');
+    const unhealthy = new Scene();
+    await unhealthy.want({ replicas: 4 });
+    await unhealthy.settle();
+    unhealthy.nodes.scripted.badImages.add('shortlink/node:bad');
+    await unhealthy.want({ image: 'shortlink/node:bad' });
+    for (let i = 0; i < 20; i++) await unhealthy.round();
+    const { out } = await new PluginRig(unhealthy).run('status');
     expect(out).toMatch(/^phase +Upgrading, degraded$/m);
     expect(out).toMatch(
       /^waiting for +pod links-\d to be ready \(ErrImageNeverPull: image shortlink\/node:bad is not on /m,
@@ -66,7 +66,7 @@ describe('status', () => {
       const left = new Scene();
       await left.want({});
       await left.settle();
-      left.life.end();
+      left.operator.end();
       for (const pod of ['links-0', 'links-1', 'links-2']) left.nodes.scripted.unready.add(pod);
       await left.double.run(90_000);
       const { out } = await new PluginRig(left).run('status');
@@ -96,8 +96,8 @@ describe('status', () => {
 
   it('shows the certificate expiry that the operator reports', async () => {
     const message = 'Valid until 2030-04-01T00:00:00Z; the operator will renew it after 2030-03-01T00:00:00Z.';
-    const told = new PluginRig(scene);
-    told.kube = {
+    const otherRig = new PluginRig(scene);
+    otherRig.kube = {
       ...withoutPermissions(scene.kubectl, [], forbidden),
       get: async (resource, key, signal) => {
         const found = (await scene.kubectl.get(resource, key, signal)) as ShortLinkCluster | undefined;
@@ -114,7 +114,7 @@ describe('status', () => {
           : { ...found, ...{ status: { ...found.status, conditions: [...others, valid] } } };
       },
     };
-    expect((await told.run('status links')).out).toMatch(/^certificates +Valid until 2030-04-01T00:00:00Z;/m);
+    expect((await otherRig.run('status links')).out).toMatch(/^certificates +Valid until 2030-04-01T00:00:00Z;/m);
   });
 
   it('leaves out what the user has no permission to read, and reports it', async () => {
@@ -127,8 +127,8 @@ describe('status', () => {
     });
     expect(out).toMatch(/^links-2 +node-/m);
     eve.kube = withoutPermissions(scene.kubectl, ['shortlinkclusters'], forbidden);
-    const refused = await eve.run('status links');
-    expect(refused).toMatchObject({
+    const rejected = await eve.run('status links');
+    expect(rejected).toMatchObject({
       exitCode: 1,
       err: expect.stringContaining('permission denied: shortlinkclusters'),
     });
@@ -164,11 +164,11 @@ describe('status', () => {
   it('shows pods that are not members', async () => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'links-9', namespace: 'default', labels: {} } };
     const labels = { 'shortlink.dev/cluster': 'links', 'app.kubernetes.io/component': 'node' };
-    const stranger = new Scene();
-    await stranger.want({});
-    await stranger.settle();
+    const foreign = new Scene();
+    await foreign.want({});
+    await foreign.settle();
     const spec = { containers: [{ name: 'node', image: 'x' }] };
-    await stranger.kubectl.create(pods, { ...pod, metadata: { ...pod.metadata, labels }, ...{ spec } }, never);
-    expect((await new PluginRig(stranger).run('status')).out).toMatch(/^links-9 .*NO MEMBER/m);
+    await foreign.kubectl.create(pods, { ...pod, metadata: { ...pod.metadata, labels }, ...{ spec } }, never);
+    expect((await new PluginRig(foreign).run('status')).out).toMatch(/^links-9 .*NO MEMBER/m);
   });
 });

@@ -14,7 +14,7 @@ import type { Scene } from '../../reconcile/testing/scene.ts';
 import { pluginProgram } from '../program.ts';
 import type { KubeTarget } from '../session/session.ts';
 
-export interface Ran {
+export interface CliResult {
   readonly exitCode: number;
   readonly out: string;
   readonly err: string;
@@ -55,7 +55,7 @@ export class PluginRig {
   }
 
   /** `line` is the text that follows `kubectl shortlink`. */
-  async run(line: string): Promise<Ran> {
+  async run(line: string): Promise<CliResult> {
     const out: string[] = [];
     const err: string[] = [];
     const isOutputGone = () => out.length >= this.readerLines;

@@ -17,7 +17,7 @@ export interface RuleCase {
 }
 
 /** Returns the messages of the rules that an object breaks; empty when it is valid. */
-export type Judge = (before: Fields | undefined, after: Fields) => Promise<readonly string[]>;
+export type RuleValidator = (before: Fields | undefined, after: Fields) => Promise<readonly string[]>;
 
 /** The format of crds/fixtures/rules: patches (RFC 7396) of the smallest valid object. */
 interface WrittenCases {
@@ -67,8 +67,8 @@ function merge(target: unknown, patch: unknown): unknown {
  * Describes how the judge's verdict differs from the expected one, or returns undefined if it matches. A rejected
  * object must violate only the rule under test.
  */
-export async function caseProblem(one: RuleCase, judge: Judge): Promise<string | undefined> {
-  const verdicts = await judge(one.before, one.after);
+export async function caseProblem(one: RuleCase, validate: RuleValidator): Promise<string | undefined> {
+  const verdicts = await validate(one.before, one.after);
   if (one.isAccepted) return verdicts.length === 0 ? undefined : `is rejected: ${verdicts.join('; ')}`;
   if (verdicts.length === 0) return `is accepted, though ${one.message}`;
   const [verdict = '', ...others] = verdicts;

@@ -8,13 +8,13 @@ import { connectTestKube } from '../../../testing/connect-test-kube.ts';
 import { namespacesOf } from '../../../testing/kinds/infrastructure.ts';
 import { addDefinitions } from '../../../testing/neighbours/definitions.ts';
 import { caseProblem, readRuleCases } from './rule-cases.ts';
-import { serverJudge } from './server-judge.ts';
+import { serverValidator } from './server-validator.ts';
 
 const root = dirname(dirname(dirname(dirname(import.meta.dirname))));
 const { api, close } = connectTestKube();
 const { signal } = new AbortController();
 const namespace = `rules-${Date.now().toString(36)}`;
-const judge = serverJudge(api, namespace, signal);
+const validate = serverValidator(api, namespace, signal);
 const crd = parse(readFileSync(join(root, 'crds', 'shortlink.dev_shortlinkclusters.yaml'), 'utf8')) as Crd;
 let removeDefinitions: (() => Promise<void>) | undefined;
 
@@ -31,6 +31,6 @@ afterAll(async () => {
 
 describe('the rules of the CustomResourceDefinition, on the cluster of KUBECONFIG', () => {
   test.each(readRuleCases(root))('$isAccepted $name', async (one) => {
-    expect(await caseProblem(one, judge)).toBeUndefined();
+    expect(await caseProblem(one, validate)).toBeUndefined();
   });
 });

@@ -39,7 +39,7 @@ async function formed(spec: object = {}): Promise<Scene> {
 describe('operator-managed certificates', () => {
   it('precede the StatefulSet, are owned by the cluster, and hide the CA key from pods', async () => {
     const scene = await formed();
-    const written = scene.life.gateway.writes.map(({ resource, key }) => `${resource.kind} ${key.name}`);
+    const written = scene.operator.gateway.writes.map(({ resource, key }) => `${resource.kind} ${key.name}`);
     const order = ['Secret links-ca', 'Secret links-nodes-tls', 'StatefulSet links'].map((one) => written.indexOf(one));
     expect(order).toEqual(order.toSorted((a, b) => a - b));
     expect(order).not.toContain(-1);
@@ -76,7 +76,7 @@ describe('operator-managed certificates', () => {
     await scene.secret('mine');
     await scene.want(spec);
     await scene.settle();
-    const { calls } = scene.life.gateway;
+    const { calls } = scene.operator.gateway;
     const before = calls.length;
     const minutes = 9;
     // An idle cluster is reconciled every 15 s.
@@ -130,9 +130,9 @@ describe('a CA whose Secret is deleted', () => {
     }
     const [first, last] = [defined(states[0], 'first'), defined(states.at(-1), 'last')];
     expect(last.issuer).not.toBe(first.issuer);
-    const writes = scene.life.gateway.writes.length;
+    const writes = scene.operator.gateway.writes.length;
     for (let i = 0; i < 20; i++) await scene.round();
-    expect(scene.life.gateway.writes.slice(writes)).toEqual([]);
+    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
   });
 });
 

@@ -106,9 +106,9 @@ describe('cert-manager certificates', () => {
     await rounds(scene, 30);
     expect(await seen(scene)).toEqual({ reason: 'Issued', isStarted: true, waitingFor: undefined });
     expect(await scene.kubectl.get(resources.secret, { namespace, name: 'links-ca' }, never)).toBeUndefined();
-    const writes = scene.life.gateway.writes.length;
+    const writes = scene.operator.gateway.writes.length;
     await rounds(scene, 20);
-    expect(scene.life.gateway.writes.slice(writes)).toEqual([]);
+    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
     expect(scene.errors).toEqual([]);
   });
 
@@ -170,7 +170,7 @@ describe('cert-manager certificates', () => {
       status: 404,
       reason: 'NotFound',
     });
-    scene.life.gateway.fail({ verb: 'get', plural: 'certificates', when: 'before', error, times: 1000 });
+    scene.operator.gateway.fail({ verb: 'get', plural: 'certificates', when: 'before', error, times: 1000 });
     await scene.want({ tls: byCertManager });
     for (let i = 0; i < 10; i++) await scene.round();
     expect(await seen(scene)).toMatchObject({

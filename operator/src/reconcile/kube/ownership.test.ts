@@ -78,9 +78,9 @@ describe('an object that does not belong to the cluster', () => {
 
   it('is not adopted even if it is created between the check and the write', async () => {
     await scene.want({});
-    const list = scene.life.gateway.list.bind(scene.life.gateway);
+    const list = scene.operator.gateway.list.bind(scene.operator.gateway);
     const content = { spec: { selector: { app: 'other' }, ports: webPorts } };
-    scene.life.gateway.list = async (resource, options, signal) => {
+    scene.operator.gateway.list = async (resource, options, signal) => {
       const page = await list(resource, options, signal);
       const isSearch = options.name === 'links-api' && page.items.length === 0;
       if (isSearch) await make(resource, { name: 'links-api' }, content);

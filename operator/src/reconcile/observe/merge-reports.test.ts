@@ -24,7 +24,7 @@ const ring: RingReport = {
       chunksHeld: 1,
       chunkBytes: 2,
       diskFreeBytes: 3,
-      objectStoreProblem: id === 'b' ? 'the store is away' : '',
+      objectStoreProblem: id === 'b' ? 'the store is unavailable' : '',
     };
   }),
   chunks: { total: 5, underReplicated: 0, moving: 0 },
@@ -53,7 +53,7 @@ describe('mergeReports', () => {
       state?.nodes.map(({ id, liveness, isHeld, objectStoreProblem }) => [id, liveness, isHeld, objectStoreProblem]),
     ).toEqual([
       ['a', 'alive', false, undefined],
-      ['b', 'alive', true, 'the store is away'],
+      ['b', 'alive', true, 'the store is unavailable'],
       ['c', 'alive', false, undefined],
     ]);
   });
@@ -80,8 +80,8 @@ describe('mergeReports', () => {
       20,
       undefined,
     ]);
-    const sick = report('b', { replicas: [{ ...replica, isHealthy: false }] });
-    expect(mergeReports([report('a'), sick])?.shards[0]?.replicas[1]?.lagEntries).toBeUndefined();
+    const unhealthy = report('b', { replicas: [{ ...replica, isHealthy: false }] });
+    expect(mergeReports([report('a'), unhealthy])?.shards[0]?.replicas[1]?.lagEntries).toBeUndefined();
   });
 
   it('picks the leader that most nodes follow', () => {

@@ -163,10 +163,10 @@ describe('observed state', () => {
     };
     const bound = { status: { phase: 'Bound', capacity: { storage: '1Gi' } } };
     const resizing = { type: 'FileSystemResizePending', status: 'True', message: 'waiting for the pod' };
-    const refused = { type: 'ControllerResizeError', status: 'True', message: 'quota of the driver exceeded' };
-    const failing = [{ type: 'Resizing', status: 'True', message: '' }, refused];
-    const told = seen({ claims: [claim('data-links-0', { status: { ...bound.status, conditions: failing } })] });
-    expect(told.claims[0]?.resizeProblem).toBe(refused.message);
+    const rejected = { type: 'ControllerResizeError', status: 'True', message: 'quota of the driver exceeded' };
+    const failing = [{ type: 'Resizing', status: 'True', message: '' }, rejected];
+    const reported = seen({ claims: [claim('data-links-0', { status: { ...bound.status, conditions: failing } })] });
+    expect(reported.claims[0]?.resizeProblem).toBe(rejected.message);
     const { claims } = seen({
       storageClasses: [fast],
       claims: [

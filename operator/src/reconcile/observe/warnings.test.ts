@@ -34,17 +34,17 @@ function event(reason: string, message: string): EventObject {
 
 /** Reads warnings, given the event for each object UID. */
 async function warnings(events: Readonly<Record<string, EventObject>>, cached: Partial<CachedObjects>) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const api = kubeApiWith(new MemoryKubeApi(), {
     list: async (_resource, { fields = {} }) => {
       const uid = fields['involvedObject.uid'] ?? '';
-      asked.push(uid);
+      requests.push(uid);
       const found = events[uid];
       return { items: found === undefined ? [] : [found], resourceVersion: '1', continue: undefined };
     },
   });
   const found = await new WarningReader(api, clock).read({ ...none, ...cached }, never);
-  return { found: Object.fromEntries(found), asked };
+  return { found: Object.fromEntries(found), requests };
 }
 
 describe('warnings', () => {
@@ -64,39 +64,42 @@ describe('warnings', () => {
   });
 
   it('omit failed startup probes, because the node reports what it is waiting for', async () => {
-    const refused = event('Unhealthy', 'Startup probe failed: dial tcp 10.244.2.30:9090: connect: connection refused');
-    expect((await warnings({ 'pod-0': refused }, { pods: [pod(0)] })).found).toEqual({});
+    const rejected = event('Unhealthy', 'Startup probe failed: dial tcp 10.244.2.30:9090: connect: connection refused');
+    expect((await warnings({ 'pod-0': rejected }, { pods: [pod(0)] })).found).toEqual({});
   });
 
   it('cost few requests in a large cluster', async () => {
-    const { asked } = await warnings({}, { pods: Array.from({ length: 100 }, (_, i) => pod(i)) });
-    expect(asked).toHaveLength(5);
+    const { requests } = await warnings({}, { pods: Array.from({ length: 100 }, (_, i) => pod(i)) });
+    expect(requests).toHaveLength(5);
   });
 
   it('about a rejected pod are cleared once that pod has been created', async () => {
-    const refusal = event('FailedCreate', 'create Pod links-0 in StatefulSet links failed error: exceeded quota: team');
-    let items: readonly EventObject[] = [refusal];
+    const rejection = event(
+      'FailedCreate',
+      'create Pod links-0 in StatefulSet links failed error: exceeded quota: team',
+    );
+    let items: readonly EventObject[] = [rejection];
     const list = async () => ({ items, resourceVersion: '1', continue: undefined });
     const reader = new WarningReader(kubeApiWith(new MemoryKubeApi(), { list }), clock);
     const metadata = { ...old, name: 'links', uid: 'set' };
     const statefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { replicas: 1 } };
-    const refused = async (pods: readonly PodObject[]) => [
+    const rejected = async (pods: readonly PodObject[]) => [
       ...(await reader.read({ ...none, statefulSet, pods }, never)).values(),
     ];
-    expect(await refused([])).toEqual(['FailedCreate: exceeded quota: team']);
+    expect(await rejected([])).toEqual(['FailedCreate: exceeded quota: team']);
     const created = pod(0);
-    await refused([{ ...created, metadata: { ...created.metadata, creationTimestamp: '2026-01-01T00:59:30Z' } }]);
-    expect(await refused([])).toEqual([]);
-    items = [{ ...refusal, lastTimestamp: '2026-01-01T01:00:00Z' }];
+    await rejected([{ ...created, metadata: { ...created.metadata, creationTimestamp: '2026-01-01T00:59:30Z' } }]);
+    expect(await rejected([])).toEqual([]);
+    items = [{ ...rejection, lastTimestamp: '2026-01-01T01:00:00Z' }];
     await clock.advance(10_000);
-    expect(await refused([])).toEqual(['FailedCreate: exceeded quota: team']);
+    expect(await rejected([])).toEqual(['FailedCreate: exceeded quota: team']);
   });
 
   it('delay a round by at most two seconds if events hang, and are not retried immediately', async () => {
-    const asked: string[] = [];
+    const requests: string[] = [];
     const api = kubeApiWith(new MemoryKubeApi(), {
       list: async (_resource, { fields = {} }, signal) => {
-        asked.push(fields['involvedObject.uid'] ?? '');
+        requests.push(fields['involvedObject.uid'] ?? '');
         await sleep(clock, 30_000, signal);
         return { items: [], resourceVersion: '1', continue: undefined };
       },
@@ -113,7 +116,7 @@ describe('warnings', () => {
     expect(endsMs).toEqual([2000]);
     await read();
     expect(endsMs).toEqual([2000, 5000]);
-    expect(asked).toEqual(['pod-0', 'pod-1']);
+    expect(requests).toEqual(['pod-0', 'pod-1']);
   });
 
   it('contain only the cause, even from combined events', async () => {

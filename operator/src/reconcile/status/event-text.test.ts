@@ -9,8 +9,8 @@ test('the events of a new cluster do not suggest a fault', async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();
-  expect(scene.life.told).toContain('the cluster is new');
-  expect(scene.life.told.filter((text) => /differ|missing|fail|wrong|not as/.test(text))).toEqual([]);
+  expect(scene.operator.reported).toContain('the cluster is new');
+  expect(scene.operator.reported.filter((text) => /differ|missing|fail|wrong|not as/.test(text))).toEqual([]);
 });
 
 test('sizes are printed with units', () => {

@@ -183,8 +183,8 @@ describe('the status', () => {
 describe('conditions', () => {
   it.each([
     ['a step that failed', { failure: 'could not delete pod links-1: forbidden' }, 'StepFailed', 'forbidden'],
-    ['a refusal', { plan: { ...idle, rejections: ['no room'] } }, 'Refused', 'No room.'],
-    ['a node that is away', {}, 'NodeNotAlive', 'links-1'],
+    ['a rejection', { plan: { ...idle, rejections: ['no room'] } }, 'Refused', 'No room.'],
+    ['a node that is unavailable', {}, 'NodeNotAlive', 'links-1'],
   ] as const)('say why the cluster is degraded: %s', (_, change, reason, words) => {
     const degraded = condition(status(change), 'Degraded');
     expect(degraded).toMatchObject({ status: 'True', reason });
@@ -192,11 +192,11 @@ describe('conditions', () => {
   });
 
   it('report whether a PodMonitor exists, and why not', () => {
-    const asking = cluster({ monitoring: { podMonitor: { enabled: true } } });
+    const withPodMonitor = cluster({ monitoring: { podMonitor: { enabled: true } } });
     const monitored = (change: Partial<StatusInput>) => condition(status(change), 'Monitored');
     expect(monitored({})).toBeUndefined();
-    expect(monitored({ cluster: asking })).toMatchObject({ status: 'True', reason: 'PodMonitor' });
-    const problem = monitored({ cluster: asking, podMonitorProblem: 'Kubernetes knows no PodMonitor' });
+    expect(monitored({ cluster: withPodMonitor })).toMatchObject({ status: 'True', reason: 'PodMonitor' });
+    const problem = monitored({ cluster: withPodMonitor, podMonitorProblem: 'Kubernetes knows no PodMonitor' });
     expect(problem).toMatchObject({ status: 'False', reason: 'NoPodMonitors' });
     expect(problem?.message).toContain(
       'Kubernetes knows no PodMonitor. Check that the Prometheus operator is installed.',
@@ -235,10 +235,12 @@ describe('conditions', () => {
   const waiting = (count: number, oldestStartMs?: number) => [
     { shard: 1, waiting: count, oldestStartMs, chunkCount: 0, chunkBytes: 0 },
   ];
-  const asked = (requestedAt: string): ShortLinkClusterStatus => ({ upload: { reason: 'Annotation', requestedAt } });
+  const requested = (requestedAt: string): ShortLinkClusterStatus => ({
+    upload: { reason: 'Annotation', requestedAt },
+  });
   it.each([
     ['without an object store', {}, undefined, undefined, 'Unknown', 'NoObjectStore'],
-    ['while no node answers', objectStore, undefined, undefined, 'Unknown', 'NoAnswer'],
+    ['while no node responds', objectStore, undefined, undefined, 'Unknown', 'NoAnswer'],
     [
       'with a wrong schedule',
       { ...objectStore, chunks: { uploadSchedule: '99 * * * *' } },
@@ -248,20 +250,20 @@ describe('conditions', () => {
       'WrongSchedule',
     ],
     ['with many waiting', objectStore, undefined, waiting(4), 'False', 'Behind'],
-    ['long after it was asked for', objectStore, asked('2026-01-01T22:59:00Z'), waiting(1), 'False', 'Late'],
+    ['long after it was requested', objectStore, requested('2026-01-01T22:59:00Z'), waiting(1), 'False', 'Late'],
     [
-      'long after it was asked for, of what was written since',
+      'long after it was requested, of what was written since',
       objectStore,
-      asked('2026-01-01T22:59:00Z'),
+      requested('2026-01-01T22:59:00Z'),
       waiting(1, Date.parse('2026-01-01T23:30:00Z')),
       'True',
       'Uploading',
     ],
-    ['soon after it was asked for', objectStore, asked('2026-01-01T23:01:00Z'), waiting(1), 'True', 'Uploading'],
+    ['soon after it was requested', objectStore, requested('2026-01-01T23:01:00Z'), waiting(1), 'True', 'Uploading'],
     ['as usual', objectStore, undefined, waiting(3), 'True', 'Uploading'],
   ] as const)('report upload health: %s', (_, spec, before, uploads, wanted, reason) => {
-    const said = condition(status({ cluster: cluster(spec, before), uploads }), 'UploadsHealthy');
-    expect(said).toMatchObject({ status: wanted, reason });
+    const message = condition(status({ cluster: cluster(spec, before), uploads }), 'UploadsHealthy');
+    expect(message).toMatchObject({ status: wanted, reason });
   });
 
   it("quote a node's object store error, unless uploads are too far behind", () => {
@@ -315,7 +317,7 @@ describe('conditions', () => {
     };
     expect(silent(false)).toMatchObject({ reason: 'NoAnswer', message: expect.not.stringContaining('mesh') });
     expect(silent(true)).toMatchObject({ reason: 'NoAnswer', message: expect.stringContaining('in a service mesh') });
-    const waitsFor = 'the object store s3://b, which refuses the key';
+    const waitsFor = 'the object store s3://b, which rejects the key';
     const starting = pods.map((one) => ({ ...one, isReady: false, waitsFor, unreadySinceMs: observed.nowMs }));
     const others = starting.map((one) => ({ ...one, name: 'links-1', ordinal: 1, waitsFor: 'node links-0' }));
     const after = (ms: number) =>

@@ -10,8 +10,8 @@ import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { resources } from '../../desired/resources.ts';
 import type { KubeApi, OwnerReference } from '../../ports/kube-api.ts';
 import { clusters } from '../kube/watched.ts';
-import { OperatorLife } from './operator-life.ts';
-import type { Installation } from './operator-life.ts';
+import { OperatorProcess } from './operator-process.ts';
+import type { Installation } from './operator-process.ts';
 
 const namespace = 'default';
 const name = 'links';
@@ -28,7 +28,7 @@ export class Scene {
   /** The API as seen by a kubectl user. */
   readonly kubectl: KubeApi;
   readonly errors: unknown[] = [];
-  life: OperatorLife;
+  operator: OperatorProcess;
   #spec: Spec = { replicas: 3, storage: { size: '1Gi' } };
 
   constructor(seed = 1, options: Pick<KubeDoubleOptions, 'nodes'> = {}) {
@@ -42,7 +42,7 @@ export class Scene {
     this.double = new KubeDouble({ ...options, seed, runtime: this.nodes, kinds: [kind] });
     this.nodes.attach(this.double.core);
     this.kubectl = this.double.connect();
-    this.life = new OperatorLife(this.double, this.nodes, new CrashPoints());
+    this.operator = new OperatorProcess(this.double, this.nodes, new CrashPoints());
   }
 
   /** Applies the spec with the given changes. */
@@ -68,19 +68,19 @@ export class Scene {
 
   /** Starts another operator, as after a crash. */
   replaceOperator(crash?: CrashPoint, installation?: Installation): void {
-    this.life.end();
-    this.life = new OperatorLife(this.double, this.nodes, new CrashPoints(crash), installation);
+    this.operator.end();
+    this.operator = new OperatorProcess(this.double, this.nodes, new CrashPoints(crash), installation);
   }
 
   /** Runs every part of the system once. */
   async round(check: () => void = () => {}): Promise<void> {
     await this.double.settle();
     this.nodes.step();
-    if (this.life.points.isCrashed) this.replaceOperator();
+    if (this.operator.points.isCrashed) this.replaceOperator();
     await this.double.settle();
-    if (this.life.hasSynced) {
-      const error = await this.life.reconcile(key);
-      if (error !== undefined && !this.life.points.isCrashed) this.errors.push(error);
+    if (this.operator.hasSynced) {
+      const error = await this.operator.reconcile(key);
+      if (error !== undefined && !this.operator.points.isCrashed) this.errors.push(error);
     }
     check();
     await this.double.run(roundMs);
@@ -97,7 +97,7 @@ export class Scene {
     }
     const { status } = await this.cluster();
     throw new Error(
-      `no end: ${JSON.stringify(status?.plan)} ${String(this.errors.at(-1))} ${JSON.stringify(this.life.told)}`,
+      `no end: ${JSON.stringify(status?.plan)} ${String(this.errors.at(-1))} ${JSON.stringify(this.operator.reported)}`,
     );
   }
 }

@@ -2,7 +2,7 @@
 import { CrashPoints } from '../../../testing/gateway/crash-points.ts';
 import type { ConditionsItemStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { clusters, pods } from '../kube/watched.ts';
-import { OperatorLife } from './operator-life.ts';
+import { OperatorProcess } from './operator-process.ts';
 import { Scene } from './scene.ts';
 
 type Spec = Readonly<Record<string, unknown>>;
@@ -16,12 +16,12 @@ export const secondRegion = { name: 'us', join: ['links-0.links-nodes.default.sv
 export class TwoRegions {
   readonly scene: Scene;
   /** The operator of the second region. */
-  operator: OperatorLife;
+  operator: OperatorProcess;
   #spec: Spec = { replicas: 2, storage: { size: '1Gi' }, tls, region: secondRegion };
 
   private constructor(scene: Scene) {
     this.scene = scene;
-    this.operator = new OperatorLife(scene.double, scene.nodes, new CrashPoints());
+    this.operator = new OperatorProcess(scene.double, scene.nodes, new CrashPoints());
   }
 
   /** Creates the first region. */

@@ -145,7 +145,7 @@ describe('failures', () => {
   test('are retried without notifying the caller', async () => {
     let failures = 3;
     api.before = () => {
-      if (failures-- > 0) throw new KubeError('away', { status: 503, reason: 'ServiceUnavailable' });
+      if (failures-- > 0) throw new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
     };
     recorder.record(input());
     await clock.advance(60_000);
@@ -154,7 +154,7 @@ describe('failures', () => {
 
   test('drop the event if they persist or are rejections', async () => {
     api.before = () => {
-      throw new KubeError('away', { status: 503, reason: 'ServiceUnavailable' });
+      throw new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
     };
     recorder.record(input());
     await clock.advance(600_000);
@@ -182,7 +182,7 @@ describe('failures', () => {
 
 test('memory is bounded', async () => {
   api.before = () => {
-    throw new Error('away');
+    throw new Error('unavailable');
   };
   for (let i = 0; i < 1500; i++) recorder.record(input({ regarding: widget('w', { uid: `u${i}` }) }));
   await clock.advance(600_000);

@@ -106,10 +106,10 @@ describe('client-node', () => {
     expect([count('list'), rig.api.watchers]).toEqual([2, 1]);
     rig.api.bookmark(widgets);
     await rig.clock.advance(0);
-    let refused = false;
+    let rejected = false;
     rig.api.before = ({ verb }) => {
-      if (verb !== 'watch' || refused) return;
-      refused = true;
+      if (verb !== 'watch' || rejected) return;
+      rejected = true;
       throw expired();
     };
     rig.api.endWatches();

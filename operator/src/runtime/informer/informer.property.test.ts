@@ -13,7 +13,7 @@ const step = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('pass' as const), ms: fc.integer({ min: 0, max: 40_000 }) }) },
   {
     weight: 5,
-    arbitrary: fc.record({ kind: fc.constantFrom('compact', 'bookmark', 'end', 'reset', 'expire', 'away', 'back') }),
+    arbitrary: fc.record({ kind: fc.constantFrom('compact', 'bookmark', 'end', 'reset', 'expire', 'down', 'up') }),
   },
 );
 const fault = fc.constantFrom('none', 'none', 'none', 'refused', 'expired', 'hangs' as const);
@@ -39,10 +39,11 @@ test('after any faults, the cache and its change events match the server', async
           observeList: () => {},
         });
         let isFaulty = true;
-        let isAway = false;
+        let isUnavailable = false;
         rig.api.before = async (_call, signal) => {
           const next = isFaulty ? faults.next().value : 'none';
-          if (next === 'refused' || isAway) throw new KubeError('refused', { status: 0, reason: 'ECONNREFUSED' });
+          if (next === 'refused' || isUnavailable)
+            throw new KubeError('refused', { status: 0, reason: 'ECONNREFUSED' });
           if (next === 'expired') throw expired();
           if (next === 'hangs') {
             await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
@@ -56,16 +57,16 @@ test('after any faults, the cache and its change events match the server', async
           else if (one.kind === 'compact') rig.api.compact();
           else if (one.kind === 'bookmark') rig.api.bookmark(widgets);
           else if (one.kind === 'end') rig.api.endWatches();
-          else if (one.kind === 'back') isAway = false;
-          else if (one.kind === 'away') isAway = true;
-          if (one.kind === 'reset' || one.kind === 'away' || one.kind === 'expire') {
+          else if (one.kind === 'up') isUnavailable = false;
+          else if (one.kind === 'down') isUnavailable = true;
+          if (one.kind === 'reset' || one.kind === 'down' || one.kind === 'expire') {
             rig.api.endWatches(one.kind === 'expire' ? expired() : new Error('ECONNRESET'));
           }
           // The informer may have seen all, some or none of the changes so far.
           if (one.kind !== 'pass') await Promise.resolve();
         }
         isFaulty = false;
-        isAway = false;
+        isUnavailable = false;
         await rig.clock.advance(300_000);
         const state = (objects: readonly KubeObject[]) =>
           objects.toSorted((one, other) => one.metadata.name.localeCompare(other.metadata.name));

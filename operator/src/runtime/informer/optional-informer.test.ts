@@ -24,11 +24,11 @@ afterEach(async () => {
 /** `serves` returns whether the server currently serves widgets. */
 function optionalRig(serves: () => boolean) {
   const [api, clock, logger] = [new MemoryKubeApi(), new ManualClock(), new RecordingLogger()];
-  const told: Informer[] = [];
-  let questions = 0;
+  const notified: Informer[] = [];
+  let probes = 0;
   const discovery = {
     serves: async () => {
-      questions++;
+      probes++;
       return serves();
     },
   };
@@ -42,7 +42,7 @@ function optionalRig(serves: () => boolean) {
     random: new SeededRandom(1),
     metrics: new RecordingMetrics(),
     logger,
-    onInformer: (one) => told.push(one),
+    onInformer: (one) => notified.push(one),
   });
   const stopping = new AbortController();
   const running = informer.run(stopping.signal);
@@ -55,8 +55,8 @@ function optionalRig(serves: () => boolean) {
     logger,
     running,
     stopping,
-    told,
-    questions: () => questions,
+    notified,
+    questions: () => probes,
     isSettled: () => isSettled,
   };
 }
@@ -81,7 +81,7 @@ test('watches a kind only while the server serves it', async () => {
   isServed = true;
   await rig.clock.advance(6 * minuteMs);
   await settle();
-  expect(rig.told).toHaveLength(1);
+  expect(rig.notified).toHaveLength(1);
   expect(rig.informer.absence).toBeUndefined();
   expect(rig.informer.get({ namespace: 'ns', name: 'a' })).toMatchObject({ metadata: { name: 'a' } });
   isServed = false;

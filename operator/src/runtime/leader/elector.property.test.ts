@@ -11,13 +11,13 @@ import type { Call } from '../testing/memory-kube-api.ts';
 const fault = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant('none' as const), ms: fc.integer({ min: 0, max: 200 }) }) },
   fc.record({
-    kind: fc.constantFrom('refused', 'lostAnswer', 'slow' as const),
+    kind: fc.constantFrom('refused', 'lostResponse', 'slow' as const),
     ms: fc.integer({ min: 0, max: 12_000 }),
   }),
 );
 const step = fc.oneof(
   { weight: 5, arbitrary: fc.record({ kind: fc.constant('pass' as const), ms: fc.integer({ min: 1, max: 15_000 }) }) },
-  { weight: 4, arbitrary: fc.record({ kind: fc.constantFrom('away', 'back'), who: fc.nat(3), ms: fc.constant(1) }) },
+  { weight: 4, arbitrary: fc.record({ kind: fc.constantFrom('down', 'up'), who: fc.nat(3), ms: fc.constant(1) }) },
   fc.record({ kind: fc.constant('join' as const), ms: fc.constant(1) }),
 );
 
@@ -29,27 +29,28 @@ test('two processes never believe that they lead at the same time', async () => 
       fc.infiniteStream(fault),
       async (steps, faults) => {
         const rig = new ElectionRig();
-        const away = new Set<number>();
-        const unanswered = new Set<Call>();
+        const unavailable = new Set<number>();
+        const pendingCalls = new Set<Call>();
         rig.api.before = async (call, signal) => {
           const next = faults.next().value ?? { kind: 'none' as const, ms: 0 };
-          if (next.kind === 'refused') throw new KubeError('away', { status: 503, reason: 'ServiceUnavailable' });
+          if (next.kind === 'refused')
+            throw new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
           if (next.ms > 0) await sleep(rig.clock, next.ms, signal);
-          if (next.kind === 'lostAnswer') unanswered.add(call);
+          if (next.kind === 'lostResponse') pendingCalls.add(call);
         };
         rig.api.after = (call) => {
-          if (unanswered.has(call)) throw new Error('ECONNRESET');
+          if (pendingCalls.has(call)) throw new Error('ECONNRESET');
         };
         const join = (skewMs: number) => {
           const number = rig.candidates.length;
-          rig.join(`c${number}`, { skewMs, api: reachable(rig.api, () => !away.has(number)) });
+          rig.join(`c${number}`, { skewMs, api: reachable(rig.api, () => !unavailable.has(number)) });
         };
         join(-86_400_000);
         join(86_400_000);
         for (const one of steps) {
           if (one.kind === 'join') join(40_000 * rig.candidates.length);
-          else if (one.kind === 'away') away.add(one.who);
-          else if (one.kind === 'back') away.delete(one.who);
+          else if (one.kind === 'down') unavailable.add(one.who);
+          else if (one.kind === 'up') unavailable.delete(one.who);
           for (let ms = 0; ms < one.ms; ms += 500) {
             await rig.clock.advance(Math.min(500, one.ms - ms));
             const leaders = rig.candidates.filter(({ elector }) => elector.isLeader());
@@ -59,7 +60,7 @@ test('two processes never believe that they lead at the same time', async () => 
         }
         rig.api.before = () => {};
         rig.api.after = () => {};
-        away.clear();
+        unavailable.clear();
         // In the end, one of them must lead.
         rig.join('last');
         await rig.clock.advance(60_000);

@@ -16,7 +16,7 @@ afterEach(async () => {
   rig.clock.checkNoTimers();
 });
 
-const unavailable = () => new KubeError('away', { status: 503, reason: 'ServiceUnavailable' });
+const unavailable = () => new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
 
 describe('a candidate', () => {
   test('creates the lease and leads', async () => {

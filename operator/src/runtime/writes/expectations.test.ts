@@ -56,7 +56,7 @@ async function deleteIt(): Promise<void> {
 }
 
 /** Hides all further changes from the cache, until `back` is called. */
-function cutOff(): { readonly back: () => void } {
+function disconnect(): { readonly back: () => void } {
   rig.api.before = ({ verb }) => {
     if (verb === 'watch' || verb === 'list') throw new Error('ECONNREFUSED');
   };
@@ -74,7 +74,7 @@ test('a key without writes waits for nothing', () => {
 
 describe('after a write', () => {
   test('its key waits until the cache shows it; other keys do not', async () => {
-    const network = cutOff();
+    const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
     expect(expectations.awaited('owner')).toEqual({ what: 'widgets ns/a', remainingMs: 30_000 });
@@ -86,7 +86,7 @@ describe('after a write', () => {
   });
 
   test('that changed nothing, its key does not wait', async () => {
-    cutOff();
+    disconnect();
     await applySize(1);
     expect(expectations.awaited('owner')).toBeUndefined();
   });
@@ -102,7 +102,7 @@ describe('after a write', () => {
   });
 
   test('a later list ends the wait, even if it shows only a newer version', async () => {
-    const network = cutOff();
+    const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
     rig.api.put(widgets, widget('a', { size: 3 }));
@@ -163,7 +163,7 @@ describe('after a write', () => {
   });
 
   test('that never appears in the cache, the wait times out and logs a warning', async () => {
-    cutOff();
+    disconnect();
     await applySize(2);
     await rig.clock.advance(29_999);
     expect(expectations.awaited('owner')?.remainingMs).toBe(1);
@@ -176,7 +176,7 @@ describe('after a write', () => {
 
 describe('after a deletion', () => {
   test('its key waits until the object is gone', async () => {
-    const network = cutOff();
+    const network = disconnect();
     await rig.clock.advance(0);
     await deleteIt();
     expect(expectations.awaited('owner')?.what).toBe('the deletion of widgets ns/a');
@@ -195,7 +195,7 @@ describe('after a deletion', () => {
   });
 
   test('a new object with the same name ends the wait', async () => {
-    const network = cutOff();
+    const network = disconnect();
     await rig.clock.advance(0);
     await deleteIt();
     rig.api.put(widgets, widget('a', { size: 9 }));
@@ -208,7 +208,7 @@ describe('after a deletion', () => {
 });
 
 test('a forgotten key does not wait', async () => {
-  cutOff();
+  disconnect();
   await applySize(2);
   expectations.forget('owner');
   expect(expectations.awaited('owner')).toBeUndefined();

@@ -5,7 +5,7 @@ import type { PersistentVolumeClaim } from '../../kinds/infrastructure.ts';
 import { pods, statefulSets } from '../../kinds/workloads.ts';
 import type { Pod, StatefulSet } from '../../kinds/workloads.ts';
 import { isEqual } from '../../objects/json.ts';
-import type { Hands } from '../hands.ts';
+import type { CoreClient } from '../core-client.ts';
 import { claimNames } from './identity.ts';
 
 /**
@@ -13,19 +13,19 @@ import { claimNames } from './identity.ts';
  * with it, and a pod owns claims that must be deleted when it is scaled away. The garbage collector deletes them.
  */
 export function keepClaimOwners(
-  hands: Hands,
+  client: CoreClient,
   set: StatefulSet,
   pod: Pod,
   where: { ordinal: number; isCondemned: boolean },
 ): void {
   const policy = set.spec.persistentVolumeClaimRetentionPolicy;
   for (const name of claimNames(set, where.ordinal)) {
-    const claim = hands.get(claims, { namespace: set.metadata.namespace, name });
+    const claim = client.get(claims, { namespace: set.metadata.namespace, name });
     if (claim === undefined) continue;
     const others = (claim.metadata.ownerReferences ?? []).filter((one) => !isOurs(one, set, pod));
     const owner = ownerOf(policy, set, pod, where.isCondemned);
     const wanted = owner === undefined ? others : [...others, owner];
-    if (!isEqual(wanted, claim.metadata.ownerReferences ?? [])) setOwners(hands, claim, wanted);
+    if (!isEqual(wanted, claim.metadata.ownerReferences ?? [])) setOwners(client, claim, wanted);
   }
 }
 
@@ -49,6 +49,6 @@ function referenceTo(resource: { apiVersion: string; kind: string }, owner: Pod 
   return { apiVersion: resource.apiVersion, kind: resource.kind, name, uid: uid ?? '' };
 }
 
-function setOwners(hands: Hands, claim: PersistentVolumeClaim, ownerReferences: readonly OwnerReference[]): void {
-  hands.update(claims, { ...claim, metadata: { ...claim.metadata, ownerReferences } });
+function setOwners(client: CoreClient, claim: PersistentVolumeClaim, ownerReferences: readonly OwnerReference[]): void {
+  client.update(claims, { ...claim, metadata: { ...claim.metadata, ownerReferences } });
 }

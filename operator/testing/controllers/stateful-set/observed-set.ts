@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Pod, StatefulSet } from '../../kinds/workloads.ts';
-import type { Hands } from '../hands.ts';
+import type { CoreClient } from '../core-client.ts';
 import type { Revision } from './revisions.ts';
 
 export interface OwnPod {
@@ -10,13 +10,13 @@ export interface OwnPod {
 
 /** A StatefulSet and its pods, as observed by the controller before it acts. */
 export interface ObservedSet {
-  readonly hands: Hands;
+  readonly client: CoreClient;
   readonly set: StatefulSet;
   readonly current: Revision;
   readonly update: Revision;
   readonly own: readonly OwnPod[];
   /** Names of pods that could not be created in this round. */
-  readonly refused: string[];
+  readonly rejected: string[];
   /** Whether the status reports an update with OnDelete as complete, as Kubernetes does since 1.36. */
   readonly onDeleteFinishes: boolean;
 }

@@ -41,15 +41,15 @@ export function processPods(observed: ObservedSet): boolean {
   }
   if (!isDone) return false;
   for (const { ordinal, pod } of condemned(observed))
-    keepClaimOwners(observed.hands, observed.set, pod, { ordinal, isCondemned: true });
+    keepClaimOwners(observed.client, observed.set, pod, { ordinal, isCondemned: true });
   return processCondemned(observed);
 }
 
 function processReplica(observed: ObservedSet, ordinal: number): 'next' | 'wait' {
-  const { hands, set } = observed;
+  const { client, set } = observed;
   const pod = observed.own.find((one) => one.ordinal === ordinal)?.pod;
   if (pod !== undefined && hasEnded(pod)) {
-    if (!isTerminating(pod)) hands.delete(pods, pod);
+    if (!isTerminating(pod)) client.delete(pods, pod);
     return 'wait';
   }
   if (pod === undefined) {
@@ -57,9 +57,9 @@ function processReplica(observed: ObservedSet, ordinal: number): 'next' | 'wait'
     return isOrdered(observed) ? 'wait' : 'next';
   }
   if (pod.status?.phase === 'Pending' && !isTerminating(pod)) createClaims(observed, ordinal);
-  if (isOrdered(observed) && (!isHealthy(pod) || !isAvailable(set, pod, hands.nowMs))) return 'wait';
+  if (isOrdered(observed) && (!isHealthy(pod) || !isAvailable(set, pod, client.nowMs))) return 'wait';
   if (isTerminating(pod)) return 'next';
-  keepClaimOwners(hands, set, pod, { ordinal, isCondemned: false });
+  keepClaimOwners(client, set, pod, { ordinal, isCondemned: false });
   restoreIdentity(observed, ordinal, pod);
   return 'next';
 }
@@ -69,11 +69,11 @@ function processReplica(observed: ObservedSet, ordinal: number): 'next' | 'wait'
  * get a volume that is about to disappear.
  */
 function createClaims(observed: ObservedSet, ordinal: number): boolean {
-  const { hands, set } = observed;
+  const { client, set } = observed;
   return claimsFor(set, ordinal).every((claim) => {
     const key = { namespace: set.metadata.namespace, name: claim.metadata.name };
-    const found = hands.get(claims, key);
-    if (found === undefined) hands.create(claims, claim);
+    const found = client.get(claims, key);
+    if (found === undefined) client.create(claims, claim);
     return found === undefined || !isTerminating(found);
   });
 }
@@ -83,29 +83,29 @@ function createClaims(observed: ObservedSet, ordinal: number): boolean {
  * pkg/controller/statefulset/stateful_pod_control.go).
  */
 function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
-  const { hands, set } = observed;
+  const { client, set } = observed;
   try {
     return createPod(observed, ordinal);
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const pod = newPod(set, set.spec.template, ordinal, '').metadata.name;
     const message = `create Pod ${pod} in StatefulSet ${set.metadata.name} failed error: ${error.message}`;
-    hands.report(set, { type: 'Warning', reason: 'FailedCreate', message });
-    observed.refused.push(pod);
+    client.report(set, { type: 'Warning', reason: 'FailedCreate', message });
+    observed.rejected.push(pod);
     return false;
   }
 }
 
 function createPod(observed: ObservedSet, ordinal: number): boolean {
-  const { hands, set } = observed;
+  const { client, set } = observed;
   if (!createClaims(observed, ordinal)) return false;
   // A same-named pod that the set does not control blocks the new pod.
   const name = newPod(set, set.spec.template, ordinal, '').metadata.name;
-  if (hands.get(pods, { namespace: set.metadata.namespace, name }) !== undefined) return false;
+  if (client.get(pods, { namespace: set.metadata.namespace, name }) !== undefined) return false;
   const revision = needsCurrent(observed, ordinal) ? observed.current : observed.update;
-  hands.create(pods, newPod(set, revision.template, ordinal, revision.name));
+  client.create(pods, newPod(set, revision.template, ordinal, revision.name));
   const message = `create Pod ${name} in StatefulSet ${set.metadata.name} successful`;
-  hands.report(set, { type: 'Normal', reason: 'SuccessfulCreate', message });
+  client.report(set, { type: 'Normal', reason: 'SuccessfulCreate', message });
   return true;
 }
 
@@ -119,8 +119,8 @@ function needsCurrent(observed: ObservedSet, ordinal: number): boolean {
 function restoreIdentity(observed: ObservedSet, ordinal: number, pod: Pod): void {
   const labels = identityLabels(observed.set, ordinal);
   if (Object.entries(labels).every(([name, value]) => pod.metadata.labels?.[name] === value)) return;
-  const current = observed.hands.get(pods, { namespace: pod.metadata.namespace, name: pod.metadata.name }) ?? pod;
-  observed.hands.update(pods, {
+  const current = observed.client.get(pods, { namespace: pod.metadata.namespace, name: pod.metadata.name }) ?? pod;
+  observed.client.update(pods, {
     ...current,
     metadata: { ...current.metadata, labels: { ...current.metadata.labels, ...labels } },
   });
@@ -139,7 +139,7 @@ function processCondemned(observed: ObservedSet): boolean {
       continue;
     }
     if (isOrdered(observed) && !isReady(pod) && pod !== firstUnhealthy) return false;
-    observed.hands.delete(pods, pod);
+    observed.client.delete(pods, pod);
     if (isOrdered(observed)) return false;
   }
   return true;
@@ -158,7 +158,7 @@ export function updatePods(observed: ObservedSet): void {
     const pod = observed.own.find((one) => one.ordinal === ordinal)?.pod;
     if (pod === undefined) return;
     if (pod.metadata.labels?.[revisionLabel] !== observed.update.name && !isTerminating(pod)) {
-      observed.hands.delete(pods, pod);
+      observed.client.delete(pods, pod);
       return;
     }
     if (!isHealthy(pod)) return;

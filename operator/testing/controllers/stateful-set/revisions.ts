@@ -3,7 +3,7 @@ import { controllerRevisions } from '../../kinds/workloads.ts';
 import type { ControllerRevision, StatefulSet } from '../../kinds/workloads.ts';
 import { canonicalText, fieldsOf, isEqual, mapIn } from '../../objects/json.ts';
 import { matchesSelector } from '../../server/label-selector.ts';
-import type { Hands } from '../hands.ts';
+import type { CoreClient } from '../core-client.ts';
 import { controllerOf, ownerReference } from './identity.ts';
 
 type Template = StatefulSet['spec']['template'];
@@ -25,17 +25,17 @@ function templateOf(revision: ControllerRevision): Template {
   return template as Template;
 }
 
-function historyOf(hands: Hands, set: StatefulSet): readonly ControllerRevision[] {
-  const all = hands.list(controllerRevisions, set.metadata.namespace);
+function historyOf(client: CoreClient, set: StatefulSet): readonly ControllerRevision[] {
+  const all = client.list(controllerRevisions, set.metadata.namespace);
   for (const one of all) {
     const isOrphan = controllerOf(one) === undefined && matchesSelector(one.metadata.labels, set.spec.selector);
     if (!isOrphan || !one.metadata.name.startsWith(`${set.metadata.name}-`)) continue;
-    hands.update(controllerRevisions, {
+    client.update(controllerRevisions, {
       ...one,
       metadata: { ...one.metadata, ownerReferences: [ownerReference(set)] },
     });
   }
-  return hands
+  return client
     .list(controllerRevisions, set.metadata.namespace)
     .filter((one) => controllerOf(one)?.uid === set.metadata.uid)
     .toSorted((a, b) => a.revision - b.revision);
@@ -45,15 +45,18 @@ function historyOf(hands: Hands, set: StatefulSet): readonly ControllerRevision[
  * Returns the update revision for the set's template, creating it if necessary, and the current revision that the pods
  * had before the update.
  */
-export function revisionsOf(hands: Hands, set: StatefulSet): { readonly current: Revision; readonly update: Revision } {
-  const history = historyOf(hands, set);
+export function revisionsOf(
+  client: CoreClient,
+  set: StatefulSet,
+): { readonly current: Revision; readonly update: Revision } {
+  const history = historyOf(client, set);
   const { template } = set.spec;
   const same = history.find((one) => isEqual(templateOf(one), template));
   const newest = history.at(-1);
   const name = same?.metadata.name ?? `${set.metadata.name}-${hashOf(canonicalText(fieldsOf(template)))}`;
   const number = (newest?.revision ?? 0) + 1;
   if (same === undefined) {
-    hands.create(controllerRevisions, {
+    client.create(controllerRevisions, {
       apiVersion: controllerRevisions.apiVersion,
       kind: controllerRevisions.kind,
       metadata: {
@@ -67,7 +70,7 @@ export function revisionsOf(hands: Hands, set: StatefulSet): { readonly current:
     });
   } else if (same !== newest) {
     // The template was rolled back: its old revision becomes the newest and keeps its name.
-    hands.update(controllerRevisions, { ...same, revision: number });
+    client.update(controllerRevisions, { ...same, revision: number });
   }
   const update = { name, template };
   const before = history.find((one) => one.metadata.name === set.status?.currentRevision);

@@ -13,7 +13,7 @@ export function isAvailable(set: StatefulSet, pod: Pod, nowMs: number): boolean 
 
 /** Returns the status of the set. Terminating pods count as replicas, but not for any revision. */
 export function statusOf(observed: ObservedSet): StatefulSetStatus {
-  const { set, current, update, hands } = observed;
+  const { set, current, update, client } = observed;
   const all = observed.own.map(({ pod }) => pod);
   const ofRevision = (name: string): number =>
     all.filter((pod) => !isTerminating(pod) && pod.metadata.labels?.[revisionLabel] === name).length;
@@ -27,7 +27,7 @@ export function statusOf(observed: ObservedSet): StatefulSetStatus {
     observedGeneration: set.metadata.generation ?? 0,
     replicas: all.length,
     readyReplicas: ready,
-    availableReplicas: all.filter((pod) => isAvailable(set, pod, hands.nowMs)).length,
+    availableReplicas: all.filter((pod) => isAvailable(set, pod, client.nowMs)).length,
     currentReplicas: isComplete ? updated : ofRevision(current.name),
     updatedReplicas: updated,
     currentRevision: isComplete ? update.name : current.name,

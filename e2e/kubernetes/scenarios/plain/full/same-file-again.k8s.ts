@@ -27,7 +27,7 @@ scenario(
     await deleteCluster();
     await provider.kubectl('-n', namespace, 'delete', 'pvc', '--selector', cluster.selector);
     const claims = async () => world.objects.list(kinds.claims, namespace, cluster.selector);
-    await eventually('the volumes to be gone', async () => (await claims()).length === 0, goneMs);
+    await eventually('the volumes to be deleted', async () => (await claims()).length === 0, goneMs);
 
     const again = await world.request({ objectStore: spec });
     await again.until(

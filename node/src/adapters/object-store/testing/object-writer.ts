@@ -4,8 +4,8 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { FileObjectStore } from '../file-store.ts';
 
-const [folder = '', run = '', count = '0', bytes = '0'] = process.argv.slice(2);
-const store = await FileObjectStore.open(folder);
+const [directory = '', run = '', count = '0', bytes = '0'] = process.argv.slice(2);
+const store = await FileObjectStore.open(directory);
 const call = { timeoutMs: 60_000 };
 for (let i = 0; i < Number(count); i++) {
   const name = `${run}/${i % 10}/object-${i}`;

@@ -17,21 +17,21 @@ export interface StubRequest {
 }
 
 /** Handles one request, possibly without responding. */
-export type StubAnswer = (response: ServerResponse, request: StubRequest) => void;
+export type StubResponder = (response: ServerResponse, request: StubRequest) => void;
 
 /** An S3 response with a status, body and headers. */
-export function answer(status: number, body = '', headers: Readonly<Record<string, string>> = {}): StubAnswer {
+export function reply(status: number, body = '', headers: Readonly<Record<string, string>> = {}): StubResponder {
   return (response) => {
     response.writeHead(status, headers).end(body);
   };
 }
 
-export function errorAnswer(status: number, code: string): StubAnswer {
-  return answer(status, `<Error><Code>${code}</Code><Message>the words of the store</Message></Error>`);
+export function errorResponse(status: number, code: string): StubResponder {
+  return reply(status, `<Error><Code>${code}</Code><Message>the words of the store</Message></Error>`);
 }
 
 /** Breaks the connection after `bytes` bytes of a 1,000-byte body. */
-export function cutAnswer(bytes: number): StubAnswer {
+export function cutResponse(bytes: number): StubResponder {
   return (response) => {
     if (bytes > 0) response.writeHead(200, { 'content-length': '1000' }).write(Buffer.alloc(bytes));
     setImmediate(() => response.destroy());
@@ -39,7 +39,7 @@ export function cutAnswer(bytes: number): StubAnswer {
 }
 
 /** Hangs, either before responding or after the first `bytes` bytes of the body. */
-export function hangingAnswer(bytes: number): StubAnswer {
+export function hangingResponse(bytes: number): StubResponder {
   return (response) => {
     if (bytes > 0) response.writeHead(200, { 'content-length': '1000' }).write(Buffer.alloc(bytes));
   };
@@ -50,8 +50,8 @@ export class StubS3 {
   readonly requests: StubRequest[] = [];
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  readonly #folder = mkdtempSync(join(tmpdir(), 'stub-s3-'));
-  #script: StubAnswer[] = [];
+  readonly #directory = mkdtempSync(join(tmpdir(), 'stub-s3-'));
+  #script: StubResponder[] = [];
 
   constructor() {
     this.#server = createServer((request, response) => void this.#serve(request, response));
@@ -63,7 +63,7 @@ export class StubS3 {
   }
 
   get credentialsFile(): string {
-    return join(this.#folder, 'credentials');
+    return join(this.#directory, 'credentials');
   }
 
   async listen(): Promise<void> {
@@ -89,15 +89,15 @@ export class StubS3 {
   }
 
   /** Sets the responses to the next requests. The last one repeats. */
-  script(...answers: readonly StubAnswer[]): void {
-    this.#script = [...answers];
+  script(...responses: readonly StubResponder[]): void {
+    this.#script = [...responses];
   }
 
   async close(): Promise<void> {
     for (const socket of this.#sockets) socket.destroy();
     this.#server.close();
     await once(this.#server, 'close');
-    rmSync(this.#folder, { recursive: true });
+    rmSync(this.#directory, { recursive: true });
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -113,6 +113,6 @@ export class StubS3 {
     };
     this.requests.push(seen);
     const next = this.#script.length > 1 ? this.#script.shift() : this.#script[0];
-    (next ?? answer(500))(response, seen);
+    (next ?? reply(500))(response, seen);
   }
 }

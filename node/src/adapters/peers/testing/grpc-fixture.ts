@@ -11,9 +11,9 @@ import type { GrpcPeersOptions } from '../grpc-peers.ts';
 import type { PeerCertificates } from '../peer-certificates.ts';
 import type { PeersEvent, PeersObserver } from '../peers-observer.ts';
 
-const patienceMs = 20_000;
+const waitLimitMs = 20_000;
 /** Long enough for several dial attempts and many loopback round trips. */
-const aWhileMs = 400;
+const briefWaitMs = 400;
 
 export interface NodeOptions {
   readonly nodeId: string;
@@ -33,11 +33,11 @@ export interface NodeOptions {
 export class RecordingObserver implements PeersObserver {
   readonly lines: string[] = [];
   dropped = 0;
-  refused = 0;
+  rejected = 0;
 
   count(what: PeersEvent): void {
     if (what === 'frameDropped') this.dropped++;
-    else this.refused++;
+    else this.rejected++;
   }
 
   log(level: string, message: string, fields: Readonly<Record<string, unknown>> = {}): void {
@@ -81,13 +81,13 @@ export class GrpcFixture implements PeersFixture {
 
   async until(condition: () => boolean): Promise<void> {
     for (let waitedMs = 0; !condition(); waitedMs += 5) {
-      if (waitedMs > patienceMs) throw new Error('what was waited for did not happen');
+      if (waitedMs > waitLimitMs) throw new Error('what was waited for did not happen');
       await sleep(5);
     }
   }
 
-  async aWhile(): Promise<void> {
-    await sleep(aWhileMs);
+  async waitBriefly(): Promise<void> {
+    await sleep(briefWaitMs);
   }
 
   async dispose(): Promise<void> {

@@ -20,6 +20,6 @@ try {
   engine.get('raft', utf8('key000000'));
   process.stdout.write('reads\n');
 } catch (error) {
-  process.stdout.write(`refuses ${error instanceof Error ? error.name : 'unknown'}\n`);
+  process.stdout.write(`rejects ${error instanceof Error ? error.name : 'unknown'}\n`);
 }
 setInterval(() => {}, 1000);

@@ -58,12 +58,12 @@ async function own(path: string, keeper: bigint, death: Death): Promise<void> {
 function read(handle: RocksHandle): void {
   const reader = attachReader(handle);
   defined(parentPort, 'parent').postMessage('reading');
-  const readOn = (): void => {
+  const continueReading = (): void => {
     for (let i = 0; i < 1000; i++) reader.get('state', key);
     // Read buffers are freed only between event loop iterations.
-    setImmediate(readOn);
+    setImmediate(continueReading);
   };
-  readOn();
+  continueReading();
 }
 
 const role = workerData as Role | null;

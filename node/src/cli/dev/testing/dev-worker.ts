@@ -13,16 +13,16 @@ const slowFlushMs = 200;
 
 const argv = process.argv.slice(2);
 if (argv[0] === 'node') {
-  const folder = dirname(argv.at(-1) ?? '');
+  const directory = dirname(argv.at(-1) ?? '');
   const awaitPeers = joinShutdown();
   const stopped = new Promise((resolve) => process.once('SIGTERM', resolve));
   process.once('disconnect', () => process.exit());
-  writeFileSync(join(folder, 'pid'), String(process.pid));
+  writeFileSync(join(directory, 'pid'), String(process.pid));
   await stopped;
-  if (basename(folder) === 'node0') await sleep(slowFlushMs);
-  appendFileSync(join(folder, '..', 'steps'), 'flush ');
+  if (basename(directory) === 'node0') await sleep(slowFlushMs);
+  appendFileSync(join(directory, '..', 'steps'), 'flush ');
   await awaitPeers();
-  appendFileSync(join(folder, '..', 'steps'), 'exit ');
+  appendFileSync(join(directory, '..', 'steps'), 'exit ');
   process.exit();
 } else {
   const program = { name: 'shortlink', version: 'test', headline: '', commands: [devCommand(import.meta.filename)] };

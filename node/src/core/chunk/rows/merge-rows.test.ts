@@ -90,14 +90,14 @@ describe('a merge', () => {
   it('drops only the tombstones that hide nothing any more', async () => {
     const index = rowKey(namespaces.linkByCreator, creatorIndexSuffix(utf8('bob'), 4));
     const rows = sortedRows([pair('a', undefined, 2), pair('b', undefined, 3), { key: index, value: indexTombstone }]);
-    const asked: Uint8Array[] = [];
+    const requested: Uint8Array[] = [];
     const merged = await merge([rows], (one) => {
-      asked.push(one);
+      requested.push(one);
       return one[1] !== 'b'.charCodeAt(0);
     });
     expect(merged.rows).toEqual([pair('b', undefined, 3)]);
     expect(merged.dropped).toEqual(rows.slice(0, 2));
-    expect(asked).toEqual(rows.map((row) => row.key));
+    expect(requested).toEqual(rows.map((row) => row.key));
   });
 
   it('never drops the tombstone of a code', async () => {

@@ -16,20 +16,20 @@ const producer = (name: string, incarnation: number): ChunkRow =>
 
 /** Returns the remainders of the rows; a row without changes is the same object. */
 function remainders(asOfMs: number, ...rows: readonly ChunkRow[]): (ChunkRow | undefined)[] {
-  const lasting = new RetainedRows(asOfMs);
-  return rows.map((one) => lasting.remainderOf(one));
+  const retained = new RetainedRows(asOfMs);
+  return rows.map((one) => retained.remainderOf(one));
 }
 
 describe('of a stream', () => {
-  it('batches before its first message go, and the one in which it lies keeps the others', () => {
+  it('batches before the first message are dropped, and the batch that contains it keeps the remaining messages', () => {
     const rows = [
       headRow('s', { first: 5 }),
       batchRow('s', 1, 'a', 'b'),
       batchRow('s', 3, 'c', 'd', 'e'),
       batchRow('s', 6, 'f'),
     ];
-    const [kept, gone, part, whole] = remainders(0, ...rows);
-    expect([kept, gone, whole]).toEqual([rows[0], undefined, rows[3]]);
+    const [kept, dropped, part, whole] = remainders(0, ...rows);
+    expect([kept, dropped, whole]).toEqual([rows[0], undefined, rows[3]]);
     const pair = decodeKvValue(part?.value ?? utf8(''));
     const { timeMs, messages } = decodeBatch(pair.value ?? utf8(''));
     expect(messages.map((message) => message && fromUtf8(message.value))).toEqual([undefined, undefined, 'e']);
@@ -44,22 +44,22 @@ describe('of a stream', () => {
     ).toBe(part);
   });
 
-  it('everything stays where its head is not in the merge, or is that of another stream', () => {
+  it('all rows are kept if the head is not in the merge, or belongs to another stream', () => {
     const rows = [batchRow('s', 1, 'a'), headRow('other', { first: 50 }), batchRow('s2', 1, 'a'), producer('s2', 1)];
     expect(remainders(9_000_000, ...rows)).toEqual(rows);
   });
 
-  it('everything but the head goes when it was deleted', () => {
+  it('all rows except the head are dropped after a deletion', () => {
     const rows = [headRow('s', { isDeleted: true }), batchRow('s', 99, 'a'), producer('s', 2)];
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, undefined]);
   });
 
-  it('producers of earlier streams of the name go', () => {
+  it('producers of earlier streams of the same name are dropped', () => {
     const rows = [headRow('s', {}), producer('s', 1), producer('s', 2)];
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, rows[2]]);
   });
 
-  it('a limit of time counts as of the time until which the merge knows all heads', () => {
+  it('a time limit is evaluated at the latest time for which the merge has all heads', () => {
     const retention = { ...keepAll, seconds: 10 };
     const marks = [{ number: 3, timeMs: 1000, bytes: 9 }];
     const rows = [headRow('s', { retention, marks }), batchRow('s', 1, 'a', 'b'), batchRow('s', 3, 'c')];
@@ -71,7 +71,7 @@ describe('of a stream', () => {
     expect(remainders(11_000, ...ended)).toEqual([ended[0], undefined]);
   });
 
-  it('rows of a kind that is not known here stay, and so do links and keys', () => {
+  it('rows of unknown kinds, links and keys are kept', () => {
     const unknown = streamRow(Uint8Array.of(...streamHeadKey('s').slice(0, -1), 77, 1), utf8('x'));
     const rows = [headRow('s', { isDeleted: true }), unknown, kvRow(streamBatchKey('s', 1), utf8('v'), 3)];
     expect(remainders(0, ...rows)).toEqual(rows);

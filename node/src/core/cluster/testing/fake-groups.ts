@@ -78,20 +78,20 @@ export class FakeGroups {
     const nodes = this.map.nodes.map(({ id, isOut }) => {
       const isSilent = this.silent.has(id);
       const hasHeartbeat = !isSilent && !this.unheard.has(id);
-      const heard = { silentMs: isSilent ? 100_000 : 0, steadyMs: hasHeartbeat ? 100_000 : 0, hasHeartbeat };
+      const heartbeats = { silentMs: isSilent ? 100_000 : 0, steadyMs: hasHeartbeat ? 100_000 : 0, hasHeartbeat };
       return {
         id,
-        ...heard,
+        ...heartbeats,
         isSilent,
         state: isOut ? ('OUT' as const) : isSilent ? ('DOWN' as const) : ('ALIVE' as const),
       };
     });
-    const heardOf = (id: NodeId) =>
+    const heartbeatsOf = (id: NodeId) =>
       defined(
         nodes.find((node) => node.id === id),
         'node',
       );
-    const { otherBrakes } = assessLiveness(this.map.nodes, heardOf, ringSettings, firstHome(this.map));
+    const { otherBrakes } = assessLiveness(this.map.nodes, heartbeatsOf, ringSettings, firstHome(this.map));
     return { nodes, brake: this.brake, otherBrakes };
   }
 

@@ -43,10 +43,10 @@ describe('servers with pre-vote and different terms (etcd#8243, etcd#8501, openr
     (type) => {
       const member = loneMember({ log: [5], config: { preVote: true } });
       member.node.step(messageFrom(2, type, { term: 3, index: 1, logTerm: 5 }));
-      const [answer] = sent(member, 'MsgAppResp');
-      expect(answer).toMatchObject({ to: 2, term: 5 });
+      const [response] = sent(member, 'MsgAppResp');
+      expect(response).toMatchObject({ to: 2, term: 5 });
       const leader = winElection(loneMember({ log: [2], config: { preVote: true } }), 2);
-      leader.node.step(messageFrom(3, 'MsgAppResp', { term: answer?.term ?? 0 }));
+      leader.node.step(messageFrom(3, 'MsgAppResp', { term: response?.term ?? 0 }));
       expect(leader.node.basicStatus()).toMatchObject({ role: 'follower', hardState: { term: 5 } });
     },
   );

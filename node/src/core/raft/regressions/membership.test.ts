@@ -40,12 +40,12 @@ describe('a leader that is removed or demoted (etcd#11038, raft#77, raft-rs#584,
 });
 
 describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', () => {
-  const commitsNews = (message: Message): boolean => message.type === 'MsgApp' && message.entries.length === 0;
+  const commitsNewEntries = (message: Message): boolean => message.type === 'MsgApp' && message.entries.length === 0;
 
   it('learns of the removal from a leader that continues to lead until it is stopped', () => {
     const network = new Network([1, 2]);
     const leader = network.elect(1);
-    network.lose = commitsNews;
+    network.lose = commitsNewEntries;
     leader.node.proposeConfChange(confChangeV1('removeNode', 1));
     network.settle();
     expect(network.get(2).node.status().confState.voters).toEqual([1, 2]);
@@ -59,7 +59,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
   it('elects the remaining replica with the vote of the one that stepped down', () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true, preVote: true, checkQuorum: true });
     const leader = network.elect(1);
-    network.lose = commitsNews;
+    network.lose = commitsNewEntries;
     leader.node.proposeConfChange(confChangeV1('removeNode', 1));
     network.settle();
     expect(leader.node.basicStatus().role).toBe('follower');
@@ -75,7 +75,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
     network.elect(1).node.transferLeader(2);
     network.settle();
     const leader = network.get(2);
-    network.lose = commitsNews;
+    network.lose = commitsNewEntries;
     leader.node.proposeConfChange(confChangeV1('removeNode', 1));
     network.settle();
     network.isolate(1);

@@ -51,12 +51,12 @@ it('a repeated read is not confirmed by heartbeats that began before it (raft#39
   const leader = network.elect(1);
   leader.node.readIndex(bytes('first'));
   const heartbeats = leader.drain().filter((message) => message.type === 'MsgHeartbeat');
-  const early = answers(network, heartbeats);
+  const early = responses(network, heartbeats);
   // The heartbeats for the second request are lost. The responses for the first arrive after the second request.
   leader.node.readIndex(bytes('second'));
   leader.node.readIndex(bytes('first'));
   leader.drain();
-  for (const answer of early) leader.node.step(answer);
+  for (const response of early) leader.node.step(response);
   leader.drain();
   expect(leader.readStates).toEqual([{ index: 1, requestContext: bytes('first') }]);
   leader.node.tick();
@@ -118,7 +118,7 @@ it('a removed leader does not mistake the one remaining voter for itself', () =>
 });
 
 /** Returns the responses of the other members to these messages. */
-function answers(network: Network, messages: readonly Message[]): readonly Message[] {
+function responses(network: Network, messages: readonly Message[]): readonly Message[] {
   return messages.flatMap((message) => {
     const member = network.get(message.to);
     member.node.step(message);

@@ -51,9 +51,9 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
       fc.property(responses, fc.constantFrom(1, 256), (inputs, maxInflightMsgs) => {
         const member = winElection(loneMember({ log: [1, 1, 2, 2, 3], config: { maxInflightMsgs } }), 2);
         for (const { kind, from, index, hint, hintTerm } of inputs) {
-          const answer = { term: 4, index, rejectHint: hint, logTerm: hintTerm };
+          const response = { term: 4, index, rejectHint: hint, logTerm: hintTerm };
           if (kind === 'accept') member.node.step(messageFrom(from, 'MsgAppResp', { term: 4, index }));
-          if (kind === 'reject') member.node.step(messageFrom(from, 'MsgAppResp', { ...answer, reject: true }));
+          if (kind === 'reject') member.node.step(messageFrom(from, 'MsgAppResp', { ...response, reject: true }));
           if (kind === 'heartbeat') member.node.step(messageFrom(from, 'MsgHeartbeatResp', { term: 4 }));
           if (kind === 'unreachable') member.node.reportUnreachable(from);
           if (kind === 'tick') member.node.tick();
@@ -119,9 +119,9 @@ it('the removal of a voter commits the entries that the smaller majority has (et
   member.node.step(messageFrom(2, 'MsgAppResp', { term: 1, index: 3 }));
   member.node.step(messageFrom(3, 'MsgAppResp', { term: 1, index: 2 }));
   expect(member.node.basicStatus().hardState.commit).toBe(2);
-  const told = member.drain().filter(({ type }) => type === 'MsgApp');
+  const appends = member.drain().filter(({ type }) => type === 'MsgApp');
   expect(member.node.basicStatus().hardState.commit).toBe(3);
-  expect(told.some(({ to, commit }) => to === 2 && commit === 3)).toBe(true);
+  expect(appends.some(({ to, commit }) => to === 2 && commit === 3)).toBe(true);
   expect(member.appliedTexts().at(-1)).toBe('x');
 });
 

@@ -122,7 +122,7 @@ describe('a follower that has received a snapshot (hashicorp#212, cockroach#8659
 
   it('receives no appends during the transfer, and is probed from the end of the snapshot afterwards', () => {
     const member = leaderThatSent(3);
-    for (let beat = 0; beat < 5; beat++) {
+    for (let heartbeat = 0; heartbeat < 5; heartbeat++) {
       member.node.tick();
       member.node.step(messageFrom(3, 'MsgHeartbeatResp', { term: 2 }));
     }
@@ -143,16 +143,16 @@ describe('a follower that has received a snapshot (hashicorp#212, cockroach#8659
 it('an idle group keeps sending heartbeats and notices the loss of its leader (cockroach#26257, tikv#16429)', () => {
   const network = new Network([1, 2, 3], { checkQuorum: true, preVote: true, random: seededRandom(2) });
   network.elect(1);
-  let beats = 0;
+  let heartbeats = 0;
   network.lose = (message) => {
-    if (message.type === 'MsgHeartbeat') beats++;
+    if (message.type === 'MsgHeartbeat') heartbeats++;
     return false;
   };
   for (let tick = 0; tick < 100 * electionTicks; tick++) {
     for (const member of network.members.values()) member.node.tick();
     network.settle();
   }
-  expect(beats).toBe(2 * 100 * electionTicks);
+  expect(heartbeats).toBe(2 * 100 * electionTicks);
   network.isolate(1);
   for (let tick = 0; tick < 4 * electionTicks; tick++) {
     for (const id of [2, 3]) network.get(id).node.tick();

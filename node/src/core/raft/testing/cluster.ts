@@ -23,7 +23,7 @@ export interface ClusterOptions {
    * impossible. A configuration takes effect when it is applied, so a remaining voter that has not applied it still
    * needs votes from the removed voters. They reject the request if their logs are longer (etcd#10563).
    */
-  readonly carefulChanges?: boolean | undefined;
+  readonly safeChanges?: boolean | undefined;
 }
 
 const maxMessagesInFlight = 400;
@@ -40,8 +40,8 @@ export class Cluster {
   readonly random: (n: number) => number;
   inFlight: Message[] = [];
   /** The members of the smaller side of a partition; empty if there is none. */
-  cutOff: ReadonlySet<ReplicaId> = new Set();
-  readonly #carefulChanges: boolean;
+  isolated: ReadonlySet<ReplicaId> = new Set();
+  readonly #safeChanges: boolean;
   readonly #removed = new Set<ReplicaId>();
   #proposals = 0;
   #reads = 0;
@@ -49,7 +49,7 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     this.random = seededRandom(options.seed);
-    this.#carefulChanges = options.carefulChanges ?? false;
+    this.#safeChanges = options.safeChanges ?? false;
     this.checker = new SafetyChecker({
       confStateOf: (id) => this.node(id).raw?.status().confState ?? votersOnly([]),
       durableLogOf: (id) => this.nodes.find((node) => node.id === id)?.disk.mirror,
@@ -95,7 +95,7 @@ export class Cluster {
     const message = this.inFlight.splice(at, 1)[0];
     if (message === undefined) return;
     const target = this.nodes.find((node) => node.id === message.to);
-    const arrives = target?.raw !== undefined && this.cutOff.has(message.from) === this.cutOff.has(message.to);
+    const arrives = target?.raw !== undefined && this.isolated.has(message.from) === this.isolated.has(message.to);
     if (arrives) target.input((raw) => raw.step(message));
     this.#reportSnapshot(message, arrives ? 'finished' : 'failed');
     // In long schedules the oldest messages are dropped, because they would only be stale.
@@ -156,7 +156,7 @@ export class Cluster {
   #isValid(voters: readonly ReplicaId[], changes: readonly ConfChangeSingle[]): boolean {
     const leaving = new Set(changes.flatMap(({ type, nodeId }) => (type === 'addNode' ? [] : [nodeId])));
     const staying = voters.filter((id) => !leaving.has(id)).length;
-    if (this.#carefulChanges) return staying * 2 > voters.length;
+    if (this.#safeChanges) return staying * 2 > voters.length;
     return staying > 0 || changes.some(({ type }) => type === 'addNode');
   }
 
@@ -190,7 +190,7 @@ export class Cluster {
    * Runs without faults until each voter has applied a new proposal. Returns false if that takes more than `maxTicks`.
    */
   recover(maxTicks: number): boolean {
-    this.cutOff = new Set();
+    this.isolated = new Set();
     for (const node of this.nodes) node.start();
     let target = 0;
     for (let tick = 0; tick < maxTicks; tick++) {

@@ -135,7 +135,7 @@ function campaignTwiceInOneTerm(cluster: Cluster): void {
 }
 
 /** Responses to the heartbeats of one read arrive while another read waits and another replica leads. */
-function lateHeartbeatAnswers(cluster: Cluster): void {
+function lateHeartbeatResponses(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   cluster.read(cluster.node(1));
   for (let left = cluster.inFlight.length; left > 0; left--) cluster.deliver(0);
@@ -158,7 +158,7 @@ function readBesideDeposedLeader(cluster: Cluster): void {
 }
 
 /** All clocks run at the same speed, so this breaks the lease without clock drift. */
-function cutOffLeaderReads(cluster: Cluster): void {
+function isolatedLeaderReads(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   for (let tick = 0; tick < 40 && cluster.node(1).leads; tick++) {
     for (const node of cluster.nodes) cluster.tick(node);
@@ -198,7 +198,7 @@ export const mutants: readonly Mutant[] = [
     run: voteAgainAfterCrash,
   },
   {
-    name: 'a candidate that asks for votes before its own term and log are durable',
+    name: 'a candidate that requests votes before its own term and log are durable',
     violates: /^leader completeness: leader 2 of term 3 lacks 3 \(term 2\)$/,
     voters: 3,
     options: () => ({ config: { earlyVoteRequests: true } }),
@@ -232,7 +232,7 @@ export const mutants: readonly Mutant[] = [
             : message,
       },
     }),
-    run: lateHeartbeatAnswers,
+    run: lateHeartbeatResponses,
   },
   {
     name: 'a follower that vouches for a leader whose term it has left',
@@ -254,7 +254,7 @@ export const mutants: readonly Mutant[] = [
     violates: /^reads: 1 answers/,
     voters: 3,
     options: () => ({ config: { checkQuorum: true, readOnlyOption: 'leaseBased' } }),
-    run: cutOffLeaderReads,
+    run: isolatedLeaderReads,
   },
 ];
 

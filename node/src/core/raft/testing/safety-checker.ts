@@ -94,9 +94,9 @@ export class SafetyChecker {
     const context = decoder.decode(read.requestContext);
     const from = this.#readsFrom.get(context);
     this.served++;
-    if (from === undefined) this.report(`reads: ${id} answers ${context}, which was never requested`);
+    if (from === undefined) this.report(`reads: ${id} serves ${context}, which was never requested`);
     else if (read.index < from) {
-      this.report(`reads: ${id} answers ${context} at ${read.index}, but ${from} was committed before it began`);
+      this.report(`reads: ${id} serves ${context} at ${read.index}, but ${from} was committed before it began`);
     }
   }
 
@@ -106,7 +106,7 @@ export class SafetyChecker {
     const known = this.#prefixes.get(key);
     if (known === undefined) this.#prefixes.set(key, chain);
     else if (known !== chain) this.report(`log matching: ${id} has another log up to entry ${key}`);
-    if (entry.term < (log.termAt(entry.index - 1) ?? 0)) this.report(`log of ${id}: terms fall at ${key}`);
+    if (entry.term < (log.termAt(entry.index - 1) ?? 0)) this.report(`log of ${id}: terms decrease at ${key}`);
   }
 
   #checkElection({ id, status, log }: Observed): void {
@@ -136,7 +136,7 @@ export class SafetyChecker {
     const before = this.#commits.get(id) ?? 0;
     if (commit === before) return;
     this.#commits.set(id, commit);
-    if (commit < before) this.report(`commit index of ${id} falls from ${before} to ${commit}`);
+    if (commit < before) this.report(`commit index of ${id} decreases from ${before} to ${commit}`);
     const known = this.#committed.get(Math.min(commit, this.committedIndex));
     if (known !== undefined && !log.holds(Math.min(commit, this.committedIndex), known.chain)) {
       this.report(`committed entries lost: ${id} has committed ${commit}, but its log differs from the committed one`);

@@ -49,12 +49,12 @@ const steps: readonly Step[] = [
       for (const node of cluster.nodes) node.start();
     },
   },
-  { name: 'partition', weight: 2, run: (cluster, a, b) => cutOff(cluster, a, b) },
+  { name: 'partition', weight: 2, run: (cluster, a, b) => partition(cluster, a, b) },
   {
     name: 'heal',
     weight: 3,
     run: (cluster) => {
-      cluster.cutOff = new Set();
+      cluster.isolated = new Set();
     },
   },
   { name: 'campaign', weight: 2, run: (cluster, a) => pick(cluster, a).input((raw) => raw.campaign()) },
@@ -80,10 +80,10 @@ function withLeader(cluster: Cluster, run: (leader: SimNode) => void): void {
   if (leader !== undefined) run(leader);
 }
 
-function cutOff(cluster: Cluster, a: number, b: number): void {
+function partition(cluster: Cluster, a: number, b: number): void {
   // Often isolates only the leader, which then does not know that it has lost its quorum.
   const leader = b % 2 === 0 ? cluster.leader() : undefined;
-  cluster.cutOff = new Set([leader?.id ?? pick(cluster, a).id, ...(b % 3 === 0 ? [pick(cluster, b).id] : [])]);
+  cluster.isolated = new Set([leader?.id ?? pick(cluster, a).id, ...(b % 3 === 0 ? [pick(cluster, b).id] : [])]);
 }
 
 function stepAt(point: number): Step | undefined {

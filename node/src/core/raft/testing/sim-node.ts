@@ -119,7 +119,7 @@ export class SimNode {
     const message = this.appends.shift();
     if (message === undefined) return;
     this.#write(message);
-    this.#answer(message);
+    this.#respond(message);
   }
 
   /** Completes the apply thread's oldest pending message, skipping entries that a snapshot already covers. */
@@ -128,7 +128,7 @@ export class SimNode {
     if (message === undefined) return;
     for (const entry of message.entries) this.#apply(entry);
     this.disk.save();
-    this.#answer(message);
+    this.#respond(message);
   }
 
   #take(raw: RawNode, ready: Ready): void {
@@ -188,7 +188,7 @@ export class SimNode {
     this.disk.machine = { applied: entry.index, term: entry.term, chain, confState };
   }
 
-  #answer(message: Message): void {
+  #respond(message: Message): void {
     for (const response of message.responses ?? []) {
       if (response.to === this.id) this.input((raw) => raw.step(response));
       else this.#send(response);

@@ -72,14 +72,14 @@ describe.each([
   it('uses one revision and returns the result of each part', () => {
     const shard = filled(isCold);
     const producer = { id: 'p', epoch: 0, sequence: 1 };
-    const asked = change(
+    const command = change(
       updateLink('hello', { url: 'https://new/', ifRevision: 1 }),
       kvPut('hello', 'new', { ifRevision: 2 }),
       appendStream(log, ['new'], { expected: 2, fence: 'mine', producer }),
       changeStream(log, 'trim', { number: 2 }),
     );
     const revision = shard.state.revision + 1;
-    expect(shard.apply(shard.coldChecked(asked))).toMatchObject({
+    expect(shard.apply(shard.coldChecked(command))).toMatchObject({
       kind: 'atomicChange',
       revision,
       results: [
@@ -113,36 +113,36 @@ describe.each([
     ['the producer has left out a batch', sent(3), { verdict: 'gap', sequence: 1 }],
     ['the producer has sent the batch before', sent(0), { verdict: 'repeated' }],
     ['stream not found', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
-  ])('has no effect when %s', (_why, refused, reason) => {
+  ])('has no effect when %s', (_why, rejected, reason) => {
     const shard = filled(isCold);
     const before = rowsOf(shard);
-    const asked = change(appendStream('{hello}.new', ['half']), refused, appendStream('{hello}.new', ['half']));
-    expect(shard.apply(shard.coldChecked(asked))).toMatchObject({ kind: 'atomicChangeRefused', part: 1, reason });
+    const command = change(appendStream('{hello}.new', ['half']), rejected, appendStream('{hello}.new', ['half']));
+    expect(shard.apply(shard.coldChecked(command))).toMatchObject({ kind: 'atomicChangeRefused', part: 1, reason });
     expect(rowsOf(shard)).toEqual(before);
   });
 
   it('must be proposed again if a generation was retired after its cold check', () => {
     const shard = filled(isCold);
-    const asked = change(appendStream('{hello}.new', ['half']), kvPut('hello', 'new', { ifRevision: 2 }));
-    const checked = shard.coldChecked(asked);
+    const command = change(appendStream('{hello}.new', ['half']), kvPut('hello', 'new', { ifRevision: 2 }));
+    const checked = shard.coldChecked(command);
     shard.apply(shard.coldChecked(kvPut('filler', '')));
     goToChunks(shard);
     const before = rowsOf(shard);
     expect(shard.apply(checked)).toEqual({ kind: 'lookAgain' });
     expect(rowsOf(shard)).toEqual(before);
-    expect(shard.apply(shard.coldChecked(asked))).toMatchObject({ kind: 'atomicChange' });
+    expect(shard.apply(shard.coldChecked(command))).toMatchObject({ kind: 'atomicChange' });
   });
 
   it('returns the original result on retry, including a rejection', () => {
     const shard = filled(isCold);
     const appends = shard.coldChecked(change(kvPut('hello', 'new'), appendStream(log, ['new'])));
-    const refused = shard.coldChecked(change(kvPut('hello', 'never', { ifRevision: 2 })));
-    const answers = shard.applyAll(appends, refused);
-    expect(answers).toMatchObject([{ kind: 'atomicChange' }, { kind: 'atomicChangeRefused', part: 0 }]);
+    const rejected = shard.coldChecked(change(kvPut('hello', 'never', { ifRevision: 2 })));
+    const responses = shard.applyAll(appends, rejected);
+    expect(responses).toMatchObject([{ kind: 'atomicChange' }, { kind: 'atomicChangeRefused', part: 0 }]);
     shard.apply(shard.coldChecked(kvDelete('hello')));
     const before = rowsOf(shard);
     shard.timeMs += testWindowMs;
-    expect(shard.applyAll(appends, refused)).toEqual(answers);
+    expect(shard.applyAll(appends, rejected)).toEqual(responses);
     expect(rowsOf(shard)).toEqual(before);
   });
 });
@@ -167,10 +167,10 @@ it('requires a single routing key and an explicit link code', () => {
 
 it('reports changed links to redirect caches and to watches by creator', () => {
   const shard = filled(false);
-  const asked = change(kvPut('hello', ''), deleteLink('hello'));
-  expect(changedLinks(shard.entry(asked).data)).toEqual(['hello']);
+  const command = change(kvPut('hello', ''), deleteLink('hello'));
+  expect(changedLinks(shard.entry(command).data)).toEqual(['hello']);
   const tier = { reader: shard.memory, scope: shard.scope, generations: shard.state.generations };
-  expect(ownersNote([asked], tier, 0)?.owners).toEqual([{ code: 'hello', creatorId: 'ada' }]);
+  expect(ownersNote([command], tier, 0)?.owners).toEqual([{ code: 'hello', creatorId: 'ada' }]);
 });
 
 const ifRevision = fc.option(fc.integer({ min: 0, max: 3 }), { nil: undefined, freq: 2 });

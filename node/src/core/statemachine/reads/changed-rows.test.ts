@@ -12,14 +12,14 @@ import { executeRead } from './execute-read.ts';
  * Reads all changes since index 0. `meanwhile` runs before each poll of the log, to simulate concurrent writes by the
  * engine thread.
  */
-function readWhile(meanwhile: (put: (key: string, value: string) => void, look: number, shard: TestShard) => void) {
+function readWhile(meanwhile: (put: (key: string, value: string) => void, pass: number, shard: TestShard) => void) {
   const shard = new TestShard();
   const written: string[] = [];
   const put = (key: string, value: string): void => void (shard.apply(kvPut(key, value)), written.push(key));
-  let looks = 0;
+  let passes = 0;
   const log: ChangeLog = {
     after: (index) => {
-      meanwhile(put, looks++, shard);
+      meanwhile(put, passes++, shard);
       shard.memory.put(shardStateKey(shard.scope), encodeShardState(shard.state));
       const points = written.slice(index).map((key) => ({ namespace: namespaces.kv, suffix: utf8(key) }));
       return { index: written.length, revision: 0, isWhole: true, points };
@@ -33,10 +33,10 @@ function readWhile(meanwhile: (put: (key: string, value: string) => void, look: 
 }
 
 it('rereads concurrently changed rows until all rows are from one index (W-I1)', () => {
-  const read = readWhile((put, look) => {
-    if (look > 2) return;
-    put('counter', `count ${look}`);
-    put(`item ${look}`, `item ${look}`);
+  const read = readWhile((put, pass) => {
+    if (pass > 2) return;
+    put('counter', `count ${pass}`);
+    put(`item ${pass}`, `item ${pass}`);
   });
   expect(read).toEqual({ index: 6, values: ['count 2', 'item 0', 'item 1', 'item 2'] });
 });
@@ -46,16 +46,16 @@ it('gives up when rows change as fast as they are read', () => {
 });
 
 it('gives up when the rows exceed the size of one response', () => {
-  const read = readWhile((put, look) => {
-    if (look === 0) for (const key of ['a', 'b']) put(key, 'x'.repeat(600_000));
+  const read = readWhile((put, pass) => {
+    if (pass === 0) for (const key of ['a', 'b']) put(key, 'x'.repeat(600_000));
   });
   expect(read).toBeUndefined();
 });
 
 it('gives up when a row is written to a generation created after the read began', () => {
-  const read = readWhile((put, look, shard) => {
-    if (look === 0) put('counter', 'old');
-    if (look !== 1) return;
+  const read = readWhile((put, pass, shard) => {
+    if (pass === 0) put('counter', 'old');
+    if (pass !== 1) return;
     shard.seal();
     put('counter', 'new');
   });

@@ -35,6 +35,6 @@ it('a resolution becomes gone at the exact millisecond of its expiry', () => {
   const found = resolutionOf({ kind: 'link', link });
   expect(resolutionAt(found, 999)).toBe(found);
   expect(resolutionAt(found, 1000)).toEqual({ kind: 'gone', reason: 'expired' });
-  const lasting = resolutionOf({ kind: 'link', link: { ...link, expiresAtMs: undefined } });
-  expect(resolutionAt(lasting, Number.MAX_SAFE_INTEGER)).toBe(lasting);
+  const permanent = resolutionOf({ kind: 'link', link: { ...link, expiresAtMs: undefined } });
+  expect(resolutionAt(permanent, Number.MAX_SAFE_INTEGER)).toBe(permanent);
 });

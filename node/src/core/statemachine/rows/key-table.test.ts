@@ -8,7 +8,7 @@ describe('KeyTable', () => {
   it('behaves like a Map with hex keys', () => {
     const keys = fc.array(fc.uint8Array({ maxLength: 3, max: 3 }), { maxLength: 400 });
     fc.assert(
-      fc.property(keys, keys, (added, asked) => {
+      fc.property(keys, keys, (added, requested) => {
         const table = new KeyTable<{ readonly key: Uint8Array; readonly place: number }>();
         const model = new Map<string, number>();
         for (const [place, key] of added.entries()) {
@@ -17,7 +17,7 @@ describe('KeyTable', () => {
           table.add({ key, place });
           model.set(toHex(key), place);
         }
-        for (const key of asked) expect(table.find(key)?.place).toBe(model.get(toHex(key)));
+        for (const key of requested) expect(table.find(key)?.place).toBe(model.get(toHex(key)));
       }),
     );
   });

@@ -29,8 +29,8 @@ it('erasing a message equals encoding the row without it and without trimmed mes
     fc.property(fc.array(message, { maxLength: 8 }), places, fc.nat(4), (messages, place, cut) => {
       const left = messages.map((one, i) => (i === place || i < cut ? undefined : one));
       const erased = { bytes: row(left), freedBytes: countedBytes(messages) - countedBytes(left) };
-      const isThere = place >= cut && messages[place] !== undefined;
-      expect(eraseMessage(row(messages), place, cut)).toEqual(isThere ? erased : undefined);
+      const exists = place >= cut && messages[place] !== undefined;
+      expect(eraseMessage(row(messages), place, cut)).toEqual(exists ? erased : undefined);
     }),
   );
 });

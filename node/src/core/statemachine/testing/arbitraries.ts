@@ -56,9 +56,9 @@ const creates = fc
     coldVersion: orUndefined(number),
     linkDedups: orUndefined(fc.array(dedup, { minLength: 4, maxLength: 4 })),
   })
-  .map(({ dedup: asked, codeLength, links, drawn, coldVersion, linkDedups }) => ({
+  .map(({ dedup: requestDedup, codeLength, links, drawn, coldVersion, linkDedups }) => ({
     type: 'createLinks' as const,
-    dedup: asked,
+    dedup: requestDedup,
     codeLength,
     count: links.length,
     rows: newLinkRows(links),

@@ -22,9 +22,9 @@ let minted = 0;
  * Without a `name`, the key is unique. `question` sets the fingerprint, so commands with the same `name` and `question`
  * are retries of each other.
  */
-export function dedup(name?: string, question = 'same'): Dedup {
+export function dedup(name?: string, fingerprint = 'same'): Dedup {
   const text = name ?? `minted ${++minted}`;
-  return { key: utf8(text.padEnd(16, '.').slice(0, 16)), fingerprint: utf8(question.padEnd(8, '.').slice(0, 8)) };
+  return { key: utf8(text.padEnd(16, '.').slice(0, 16)), fingerprint: utf8(fingerprint.padEnd(8, '.').slice(0, 8)) };
 }
 
 export function createLink(code: string, fields: Partial<CreateLink> = {}): CreateLink {
@@ -72,7 +72,7 @@ export function newLinkRows(links: readonly Partial<NewLinkFields>[]): Uint8Arra
 
 /** Returns the codes of the links that were created, in their order. */
 export function createdCodes(result: CommandResult): string[] {
-  if (result.kind !== 'linksCreated') throw new Error(`the answer is ${result.kind}, not created links`);
+  if (result.kind !== 'linksCreated') throw new Error(`the result is ${result.kind}, not created links`);
   const { codes, codeLength, notCreated } = result.created;
   const failed = new Set(notCreated.map(({ row }) => row));
   return Array.from({ length: codes.length / codeLength }, (_, row) => row)
@@ -119,6 +119,6 @@ export function kvWrites(...operations: readonly KvOperation[]): KvWrites {
 
 /** Returns the link of a result that must have one. */
 export function linkOf(result: CommandResult): Link {
-  if (result.kind !== 'link') throw new Error(`the answer is ${result.kind}, not a link`);
+  if (result.kind !== 'link') throw new Error(`the result is ${result.kind}, not a link`);
   return result.link;
 }

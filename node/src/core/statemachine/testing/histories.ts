@@ -112,7 +112,7 @@ const mutation = fc.oneof(
 );
 
 /** A mutation with a unique idempotency key. As in the services, the fingerprint is derived from the request. */
-const asked = fc.tuple(mutation, fc.uuid()).map(([body, id]): HistoryCommand => {
+const keyedMutation = fc.tuple(mutation, fc.uuid()).map(([body, id]): HistoryCommand => {
   const fingerprint = Uint8Array.from({ length: 8 }, () => 0);
   for (const [i, unit] of [...JSON.stringify(body)].entries()) {
     fingerprint[i % 8] = ((fingerprint[i % 8] ?? 0) * 31 + unit.charCodeAt(0)) & 0xff;
@@ -130,7 +130,7 @@ const collection: fc.Arbitrary<HistoryCommand> = fc.record({
 
 /** A retry repeats an earlier command. Some retries reuse the idempotency key with a different fingerprint. */
 const action = fc.oneof(
-  { weight: 6, arbitrary: asked },
+  { weight: 6, arbitrary: keyedMutation },
   { weight: 1, arbitrary: collection },
   { weight: 2, arbitrary: fc.record({ retryOf: fc.nat(), changed: fc.boolean() }) },
 );
@@ -140,7 +140,7 @@ export const mergeChoice: fc.Arbitrary<MergeChoice> = fc.record({
   runs: fc.integer({ min: 1, max: 4 }),
   outputRows: fc.integer({ min: 1, max: 6 }),
   entries: fc.integer({ min: 0, max: 2 }),
-  abandon: fc.integer({ min: 0, max: 5 }).map((dice) => dice === 0),
+  abandon: fc.integer({ min: 0, max: 5 }).map((roll) => roll === 0),
 });
 
 /** A value of n means that one step in n seals, retires or merges. 0 means never. */
@@ -154,24 +154,24 @@ function historyOf(
   odds: Odds,
   lengths: { readonly minLength?: number; readonly maxLength: number },
 ): fc.Arbitrary<readonly Step[]> {
-  const dice = (oneIn: number) => fc.nat({ max: Math.max(0, oneIn - 1) }).map((rolled) => oneIn > 0 && rolled === 0);
+  const roll = (oneIn: number) => fc.nat({ max: Math.max(0, oneIn - 1) }).map((rolled) => oneIn > 0 && rolled === 0);
   const step = fc.record({
     elapsedMs: fc.constantFrom(0, 1, 50, 100),
-    seal: dice(odds.seal),
-    retire: dice(odds.retire),
-    merge: fc.tuple(dice(odds.merge), mergeChoice).map(([merges, choice]) => (merges ? choice : undefined)),
+    seal: roll(odds.seal),
+    retire: roll(odds.retire),
+    merge: fc.tuple(roll(odds.merge), mergeChoice).map(([merges, choice]) => (merges ? choice : undefined)),
     actions: fc.array(action, { minLength: 1, maxLength: 5 }),
   });
   return fc.array(step, lengths).map((steps) => {
-    const asks: HistoryCommand[] = [];
+    const requests: HistoryCommand[] = [];
     return steps.map(({ actions, ...rest }) => ({
       ...rest,
       commands: actions.flatMap((next): HistoryCommand[] => {
         if ('type' in next) {
-          if (next.type !== 'collectExpired') asks.push(next);
+          if (next.type !== 'collectExpired') requests.push(next);
           return [next];
         }
-        const again = asks[next.retryOf % Math.max(1, asks.length)];
+        const again = requests[next.retryOf % Math.max(1, requests.length)];
         return again === undefined || !('dedup' in again) ? [] : [next.changed ? changed(again) : again];
       }),
     }));

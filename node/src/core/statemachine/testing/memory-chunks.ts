@@ -39,7 +39,7 @@ export class MemoryChunks {
     return undefined;
   }
 
-  answer(runs: readonly ChunkRun[], need: ColdNeed): ColdFound {
+  response(runs: readonly ChunkRun[], need: ColdNeed): ColdFound {
     if (need.kind === 'row') return { kind: 'row', value: this.row(runs, need.namespace, need.suffix) };
     if (need.kind === 'free')
       return { kind: 'free', isFree: this.row(runs, need.namespace, need.suffix) === undefined };

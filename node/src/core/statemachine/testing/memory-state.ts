@@ -40,15 +40,15 @@ export class MemoryState implements StateReader {
 
   put(key: Uint8Array, value: Uint8Array): void {
     const place = this.#place(key);
-    const there = this.#rows[place];
-    const replaced = there !== undefined && equalBytes(there.key, key) ? 1 : 0;
+    const existing = this.#rows[place];
+    const replaced = existing !== undefined && equalBytes(existing.key, key) ? 1 : 0;
     this.#rows.splice(place, replaced, { key, value });
   }
 
   delete(key: Uint8Array): void {
     const place = this.#place(key);
-    const there = this.#rows[place];
-    if (there !== undefined && equalBytes(there.key, key)) this.#rows.splice(place, 1);
+    const existing = this.#rows[place];
+    if (existing !== undefined && equalBytes(existing.key, key)) this.#rows.splice(place, 1);
   }
 
   deleteRange(range: StateRange): void {

@@ -26,7 +26,7 @@ type Mutation = Extract<HistoryCommand, { readonly dedup: unknown }>;
 export class Model {
   readonly links = new Map<string, ModelLink>();
   readonly keys = new Map<string, ModelKey>();
-  readonly #answers = new Map<string, { readonly fingerprint: string; readonly result: CommandResult }>();
+  readonly #results = new Map<string, { readonly fingerprint: string; readonly result: CommandResult }>();
   revision = 0;
   timeMs = 0;
 
@@ -44,12 +44,12 @@ export class Model {
     }
     const name = toHex(command.dedup.key);
     const fingerprint = toHex(command.dedup.fingerprint);
-    const answer = this.#answers.get(name);
-    if (answer !== undefined) {
-      return answer.fingerprint === fingerprint ? answer.result : { kind: 'idempotencyMismatch' };
+    const response = this.#results.get(name);
+    if (response !== undefined) {
+      return response.fingerprint === fingerprint ? response.result : { kind: 'idempotencyMismatch' };
     }
     const result = this.#mutate(command);
-    if (result.kind !== 'redraw') this.#answers.set(name, { fingerprint, result });
+    if (result.kind !== 'redraw') this.#results.set(name, { fingerprint, result });
     return result;
   }
 
@@ -110,9 +110,9 @@ export class Model {
 
   #create(command: CreateLink): CommandResult {
     const code = command.code ?? '';
-    const there = this.link(code);
-    const dead = typeof there === 'string';
-    if (there !== undefined && !(dead && command.reuseDeadCodes)) {
+    const existing = this.link(code);
+    const dead = typeof existing === 'string';
+    if (existing !== undefined && !(dead && command.reuseDeadCodes)) {
       return command.generated ? { kind: 'redraw' } : { kind: 'taken', dead };
     }
     return { kind: 'link', link: this.#put(code, command) };
@@ -126,7 +126,7 @@ export class Model {
       const { url, creatorId, expiresAtMs } = links.next();
       const code = fromUtf8(codes.subarray(row * codeLength, (row + 1) * codeLength));
       const dedup = linkDedups?.[row];
-      if (dedup !== undefined && this.#answers.has(toHex(dedup.key))) {
+      if (dedup !== undefined && this.#results.has(toHex(dedup.key))) {
         notCreated.push({ row, reason: 'keyUsed' });
       } else if (code.startsWith('\0')) {
         notCreated.push({ row, reason: 'exhausted' });
@@ -135,7 +135,7 @@ export class Model {
       } else {
         const link = this.#put(code, { url: fromUtf8(url), creatorId: fromUtf8(creatorId), expiresAtMs });
         const result = { kind: 'link', link } as const;
-        if (dedup !== undefined) this.#answers.set(toHex(dedup.key), { fingerprint: toHex(dedup.fingerprint), result });
+        if (dedup !== undefined) this.#results.set(toHex(dedup.key), { fingerprint: toHex(dedup.fingerprint), result });
       }
     }
     return {

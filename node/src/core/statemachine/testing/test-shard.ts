@@ -79,10 +79,10 @@ export class TestShard {
       if (missing.length === 0) return result;
       cold?.add(
         missing,
-        missing.map((need) => this.cold.answer(this.runs(), need)),
+        missing.map((need) => this.cold.response(this.runs(), need)),
       );
     }
-    throw new Error('the read does not come to an end');
+    throw new Error('the read does not terminate');
   }
 
   /** Returns the chunk set as readers see it. */
@@ -96,7 +96,7 @@ export class TestShard {
     if (chunkSetVersion === 0) return command;
     // Redraws are disabled, so a generated code that exists in a chunk is applied as taken.
     const check = planColdCheck([command], { reader: this.memory, scope: this.scope, generations }, false);
-    const found = check.needs.map((need) => this.cold.answer(this.runs(), need));
+    const found = check.needs.map((need) => this.cold.response(this.runs(), need));
     return defined(check.complete(found, chunkSetVersion)[0], 'checked command') as Checked;
   }
 

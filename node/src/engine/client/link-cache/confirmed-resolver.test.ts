@@ -22,58 +22,58 @@ function found(code: string): LinkResolution {
 }
 
 /** A fake shard whose read results come from the given callback. Each read blocks until the test releases it. */
-function shardOf(answer: (code: string) => ReadResult | Error | 'outdated') {
+function shardOf(response: (code: string) => ReadResult | Error | 'outdated') {
   const cache = new LinkCache(new LinkVersions(), 1_000_000);
-  const asked: string[] = [];
+  const requests: string[] = [];
   const opened = new Map<string, () => void>();
   const read = async (operations: readonly ReadOp[]): Promise<readonly ReadResult[] | undefined> => {
     const codes = operations.map((operation) => (operation.type === 'link' ? operation.code : ''));
-    asked.push(codes.join(''));
+    requests.push(codes.join(''));
     await new Promise<void>((resolve) => opened.set(codes.join(''), resolve));
-    const answers = codes.map(answer);
-    for (const one of answers) if (one instanceof Error) throw one;
-    return answers.includes('outdated') ? undefined : (answers as ReadResult[]);
+    const responses = codes.map(response);
+    for (const one of responses) if (one instanceof Error) throw one;
+    return responses.includes('outdated') ? undefined : (responses as ReadResult[]);
   };
   const reads: ShardReads = {
     withView: async (_view, operations) => read(operations),
     withNewView: async (operations) => {
-      asked.push('anew');
+      requests.push('anew');
       return operations.map((operation) => linkOf(operation.type === 'link' ? operation.code : ''));
     },
   };
   const open = (codes: string): void => opened.get(codes)?.();
-  return { cache, reads, asked, open };
+  return { cache, reads, requests, open };
 }
 
 it('without chunks, all uncached codes are resolved in one read', async () => {
-  const { cache, reads, asked, open } = shardOf(linkOf);
+  const { cache, reads, requests, open } = shardOf(linkOf);
   cache.put('b', cache.stamp(shard, 'b'), { slot: 3, resolution: found('b') });
   const resolved = new ConfirmedResolver(cache, reads, shard, ['a', 'b', 'c']).resolve(hot);
   open('ac');
   expect(await resolved).toEqual([found('a'), found('b'), found('c')]);
   expect(await new ConfirmedResolver(cache, reads, shard, ['c', 'a']).resolve(hot)).toEqual([found('c'), found('a')]);
-  expect(asked).toEqual(['ac']);
+  expect(requests).toEqual(['ac']);
 });
 
 it('with chunks, codes are resolved independently', async () => {
-  const { cache, reads, asked, open } = shardOf(linkOf);
+  const { cache, reads, requests, open } = shardOf(linkOf);
   cache.put('b', cache.stamp(shard, 'b'), { slot: 3, resolution: found('b') });
   const [a, b, c] = (await new ConfirmedResolver(cache, reads, shard, ['a', 'b', 'c']).resolve(cold)) ?? [];
   expect(b).toEqual(found('b'));
   open('c');
   expect(await c).toEqual(found('c'));
-  expect(asked).toEqual(['a', 'c']);
+  expect(requests).toEqual(['a', 'c']);
   open('a');
   expect(await a).toEqual(found('a'));
   expect(cache.find('a', cold)).toEqual(found('a'));
 });
 
 it('a code is reread through a new view, uncached, if the chunk set changes during the read', async () => {
-  const { cache, reads, asked, open } = shardOf(() => 'outdated');
+  const { cache, reads, requests, open } = shardOf(() => 'outdated');
   const [a] = (await new ConfirmedResolver(cache, reads, shard, ['a']).resolve(cold)) ?? [];
   open('a');
   expect(await a).toEqual(found('a'));
-  expect(asked).toEqual(['a', 'anew']);
+  expect(requests).toEqual(['a', 'anew']);
   expect(cache.find('a', cold)).toBeUndefined();
 });
 
@@ -86,7 +86,7 @@ it('without chunks, an outdated view fails the whole batch', async () => {
 
 it('unavailable chunks leave only their own codes unresolved', async () => {
   const { cache, reads, open } = shardOf((code) =>
-    code === 'a' ? new ServiceError('unavailable', 'the store is away') : linkOf(code),
+    code === 'a' ? new ServiceError('unavailable', 'the store is unavailable') : linkOf(code),
   );
   const [a, b] = (await new ConfirmedResolver(cache, reads, shard, ['a', 'b']).resolve(cold)) ?? [];
   open('a');

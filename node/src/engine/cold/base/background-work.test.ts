@@ -46,7 +46,7 @@ it('retries failed work ahead of work that is queued later', async () => {
   start('old', 1);
   start('second', 2);
   start('third', 3);
-  await end(new Error('the store is away'));
+  await end(new Error('the store is unavailable'));
   start('old', 1);
   start('fourth', 4);
   for (let i = 0; i < 3; i++) await end();
@@ -59,7 +59,7 @@ it('repeatedly failing work does not starve newer work', async () => {
     start('old', 1);
     start('also old', 2);
     start('new', 3);
-    await end(new Error('the store is away'));
+    await end(new Error('the store is unavailable'));
   }
   expect(begun.slice(0, 3)).toEqual(['old', 'also old', 'new']);
 });

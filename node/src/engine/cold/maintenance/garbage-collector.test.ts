@@ -42,13 +42,13 @@ function isClean(chunks: ChunkCluster, generations: number): boolean {
 
 /** CL-I13: an object that a record refers to is never deleted. */
 function checkReferenced(chunks: ChunkCluster): void {
-  const there = new Set(namesIn(chunks));
-  const missing = [...referencedNames(recordsOf(chunks))].filter((name) => !there.has(name));
+  const existing = new Set(namesIn(chunks));
+  const missing = [...referencedNames(recordsOf(chunks))].filter((name) => !existing.has(name));
   expect(missing).toEqual([]);
 }
 
-describe('objects that nothing refers to any more', () => {
-  it('are deleted once they are old enough, and only they', { tags: ['slow'] }, async () => {
+describe('unreferenced objects', () => {
+  it('are deleted once they are old enough, and other objects are kept', { tags: ['slow'] }, async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector });
     await load(chunks, 0, 120);
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
@@ -69,12 +69,12 @@ describe('objects that nothing refers to any more', () => {
     }
   });
 
-  it('wait for the manifest that does without them', { tags: ['slow'] }, async () => {
-    let isRefused = true;
+  it('are kept until a manifest without them is published', { tags: ['slow'] }, async () => {
+    let isRejected = true;
     const faults = {
       next: (operation: string, name: string) => {
         const isManifest = operation === 'put' && name.includes('/manifests/00000001/');
-        return { delayMs: 0, fault: isManifest && isRefused ? ('torn' as const) : undefined };
+        return { delayMs: 0, fault: isManifest && isRejected ? ('torn' as const) : undefined };
       },
     };
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, faults });
@@ -83,7 +83,7 @@ describe('objects that nothing refers to any more', () => {
     const { garbage } = recordsOf(chunks);
     for (let round = 0; round < 100; round++) await chunks.round();
     expect(namesIn(chunks)).toEqual(expect.arrayContaining(garbage.map(({ name }) => name)));
-    isRefused = false;
+    isRejected = false;
     await chunks.until('nothing left to do', () => isClean(chunks, 4), 600);
   });
 
@@ -96,15 +96,15 @@ describe('objects that nothing refers to any more', () => {
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
     await chunks.round();
     expect(overdue).toHaveBeenLastCalledWith(0);
-    const refusals = chunks.nodes.map(({ driver }) => vi.spyOn(driver.collector, 'collect').mockResolvedValue([]));
+    const rejections = chunks.nodes.map(({ driver }) => vi.spyOn(driver.collector, 'collect').mockResolvedValue([]));
     chunks.cluster.nowMs += minAgeMs + 60_000;
     await chunks.until('overdue garbage', () => (overdue.mock.lastCall?.[0] ?? 0) >= 60_000);
     expect(overdue.mock.lastCall?.[0]).toBeLessThan(minAgeMs);
-    for (const refusal of refusals) refusal.mockRestore();
+    for (const rejection of rejections) rejection.mockRestore();
     await chunks.until('its deletion', () => overdue.mock.lastCall?.[0] === 0);
   });
 
-  it('stay where they are once another cluster was made from them', async () => {
+  it('are kept once another cluster has been rebuilt from them', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector });
     await load(chunks, 0, 120);
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
@@ -116,12 +116,12 @@ describe('objects that nothing refers to any more', () => {
   });
 
   it(
-    'go through a store that times out, conflicts, tears, loses answers and lists what is over',
+    'are collected despite timeouts, conflicts, torn transfers, lost responses and stale listings',
     { tags: ['slow'] },
     async () => {
       const faults = new SeededFaults(new SimRandom(5), {
         probability: 1 / 12,
-        faults: ['timeoutAfter', 'lostAnswer', 'torn', 'throttled', 'conflict', 'staleList'],
+        faults: ['timeoutAfter', 'lostResponse', 'torn', 'throttled', 'conflict', 'staleList'],
         maxDelayMs: 0,
       });
       const chunks = await ChunkCluster.start({ nodes: 3, merges, faults, collector });
@@ -139,29 +139,33 @@ describe('objects that nothing refers to any more', () => {
   );
 });
 
-it('nothing is lost when answers are: what was taken twice is not given up', { tags: ['slow'] }, async () => {
-  const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesAnswers: true });
-  await load(chunks, 0, 120);
-  await chunks.until(
-    'nothing left to do',
-    () => {
-      checkReferenced(chunks);
-      return isClean(chunks, 4);
-    },
-    600,
-  );
-  const events = chunks.nodes.flatMap((node) => node.events);
-  expect(events.filter((event) => event === 'mergeAbandoned' || event === 'corrupt')).toEqual([]);
-  for (let i = 0; i < 120; i++)
-    expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
-});
+it(
+  'lost responses lose no data, because an object that was recorded twice is not abandoned',
+  { tags: ['slow'] },
+  async () => {
+    const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesResponses: true });
+    await load(chunks, 0, 120);
+    await chunks.until(
+      'nothing left to do',
+      () => {
+        checkReferenced(chunks);
+        return isClean(chunks, 4);
+      },
+      600,
+    );
+    const events = chunks.nodes.flatMap((node) => node.events);
+    expect(events.filter((event) => event === 'mergeAbandoned' || event === 'corrupt')).toEqual([]);
+    for (let i = 0; i < 120; i++)
+      expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
+  },
+);
 
-it('outputs of a merge that were recorded without an answer wait like all garbage (CL-I13)', async () => {
+it('outputs of a merge that were recorded without a response get the usual grace period (CL-I13)', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, merges });
   chunks.isHeld = (command) => {
     if (command.type !== 'merged') return false;
     chunks.isHeld = () => false;
-    // The shard takes the command, and the node that merges is told of a failure.
+    // The shard applies the command, but the merging node receives a failure.
     for (const { context } of chunks.nodes) void context.shards.write(1, [command], { timeoutMs: 5000 });
     return true;
   };
@@ -175,8 +179,8 @@ it('outputs of a merge that were recorded without an answer wait like all garbag
   expect(namesIn(chunks)).toEqual(expect.arrayContaining(garbage));
 });
 
-describe('objects that were never on record', () => {
-  it('are deleted when no entry can name them any more and they are old, and uploads left behind are aborted', async () => {
+describe('orphaned objects', () => {
+  it('are deleted when they are old and no entry can reference them, and leftover uploads are aborted', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, collector });
     await load(chunks, 0, 40);
     await chunks.until('a chunk', () => recordsOf(chunks).chunks.length > 0);

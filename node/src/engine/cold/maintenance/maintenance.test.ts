@@ -30,7 +30,7 @@ async function clusterWithChunks(options: Partial<ChunkClusterOptions> = {}): Pr
 
 const nodeOf = (chunks: ChunkCluster, place = 0): ChunkNode => chunks.nodes[place] ?? expect.fail('no such node');
 
-/** Runs a job on one node to its end, while the drivers of all nodes go on. */
+/** Runs a job on one node to its end, while the drivers of all nodes keep running. */
 async function run(chunks: ChunkCluster, request: MaintenanceRequest, place = 0): Promise<MaintenanceReport> {
   const { maintenance } = nodeOf(chunks, place);
   const started = await maintenance.start(request);
@@ -68,7 +68,7 @@ function flip(chunks: ChunkCluster, name: string): void {
   chunks.bucket.put(name, bytes, chunks.cluster.nowMs);
 }
 
-it('changes nothing in a store that was not checked yet, and says so', async () => {
+it('changes nothing in a store that has not been checked yet, and reports why', async () => {
   const chunks = await clusterWithChunks();
   nodeOf(chunks).mayWrite = false;
   for (const request of [
@@ -87,7 +87,7 @@ it('changes nothing in a store that was not checked yet, and says so', async () 
 });
 
 describe('a scrub', () => {
-  it('reads every object, and finds nothing where nothing is wrong', async () => {
+  it('reads every object, and reports nothing for a healthy store', async () => {
     const chunks = await clusterWithChunks();
     const report = await run(chunks, { kind: 'scrub', repair: false });
     const { chunks: set } = recordsOf(chunks);
@@ -101,12 +101,12 @@ describe('a scrub', () => {
     expect(job?.progress).toEqual({ shards: 1, shardsDone: 1, bytes, bytesDone: bytes });
   });
 
-  it('tells what is missing, wrong, and too much', { tags: ['slow'] }, async () => {
+  it('reports missing, corrupt and unexpected objects', { tags: ['slow'] }, async () => {
     const chunks = await clusterWithChunks({ collector: { orphanMinAgeMs: 1 } });
     const [first, second] = recordsOf(chunks).chunks.map(({ object }) => object.name);
     chunks.bucket.delete(first ?? '');
     flip(chunks, second ?? expect.fail('one chunk only'));
-    for (const node of chunks.nodes) node.isAway = true;
+    for (const node of chunks.nodes) node.isUnavailable = true;
     const clusterId = chunks.cluster.engines[0]?.volume.map?.clusterId ?? '';
     const extra = chunkName(clusterId, 1, { generation: 1, index: 999_999, term: 1 }, '0'.repeat(16));
     chunks.bucket.put(extra, Uint8Array.of(1), 0);
@@ -118,7 +118,7 @@ describe('a scrub', () => {
   });
 
   it.each(['missing', 'corrupt'] as const)(
-    'makes a %s object anew from the copies on nodes',
+    'recreates a %s object from the copies on nodes',
     { tags: ['slow'] },
     async (problem) => {
       for (const place of [0, 1, 2]) {
@@ -153,12 +153,12 @@ describe('a scrub', () => {
     const { objects } = nodeOf(chunks).context;
     const getRange = objects.getRange.bind(objects);
     const isChunk = Promise.withResolvers<void>();
-    vi.spyOn(objects, 'getRange').mockImplementation(async (asked, ...rest) => {
-      if (asked === name) {
+    vi.spyOn(objects, 'getRange').mockImplementation(async (objectName, ...rest) => {
+      if (objectName === name) {
         chunks.isHeld = () => false;
         await isChunk.promise;
       }
-      return getRange(asked, ...rest);
+      return getRange(objectName, ...rest);
     });
     await nodeOf(chunks).maintenance.start({ kind: 'scrub', repair: true });
     await chunks.until('a chunk', () => recordsOf(chunks).chunks.some(({ object }) => object.name === name));
@@ -169,26 +169,26 @@ describe('a scrub', () => {
     expect(await scrub(chunks, false)).toEqual([]);
   });
 
-  it('says so when there is no right copy left', async () => {
+  it('reports when no intact copy is left', async () => {
     const chunks = await clusterWithChunks();
     const name = firstChunk(chunks);
-    for (const node of chunks.nodes) node.isAway = true;
+    for (const node of chunks.nodes) node.isUnavailable = true;
     for (const node of chunks.nodes) await node.files.remove(name);
     chunks.bucket.delete(name);
     expect(await scrub(chunks, true)).toMatchObject([{ name, problem: 'missing', repair: 'lost' }]);
     expect(recordsOf(chunks).chunks.map(({ object }) => object.name)).toContain(name);
   });
 
-  it('cannot say anything of objects that cannot be read', async () => {
-    let isAway = false;
+  it('gives no verdict on unreadable objects', async () => {
+    let isUnavailable = false;
     const faults = {
       next: (operation: string) => ({
         delayMs: 0,
-        fault: isAway && operation === 'getRange' ? ('torn' as const) : undefined,
+        fault: isUnavailable && operation === 'getRange' ? ('torn' as const) : undefined,
       }),
     };
     const chunks = await clusterWithChunks({ faults });
-    isAway = true;
+    isUnavailable = true;
     const findings = await scrub(chunks, true);
     expect(new Set(findings.map(({ problem, repair }) => `${problem} ${String(repair)}`))).toEqual(
       new Set(['unreadable undefined']),
@@ -198,7 +198,7 @@ describe('a scrub', () => {
 });
 
 describe('a collection on request', () => {
-  it('says what it would delete and why the rest stays, and then does it, on any node', async () => {
+  it('reports what it would delete and why the rest is kept, and then deletes it, on any node', async () => {
     const collector = { minAgeMs: 500_000, orphanMinAgeMs: 1_000_000 };
     const chunks = await clusterWithChunks({ merges: { maxCandidates: 2, targetBytes: 1200 }, collector });
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0 && recordsOf(chunks).merge === undefined);
@@ -206,7 +206,7 @@ describe('a collection on request', () => {
     const young = await run(chunks, { kind: 'gc', dryRun: false }, 1);
     const objects = garbage.map(({ name, sizeBytes }) => ({ name, sizeBytes, standing: 'garbage', wait: 'age' }));
     expect(young).toMatchObject({ kind: 'gc', shards: [{ shard: 1, objects }] });
-    for (const node of chunks.nodes) node.isAway = true;
+    for (const node of chunks.nodes) node.isUnavailable = true;
     chunks.cluster.nowMs += 600_000;
     await chunks.round();
     await write(chunks.cluster, engineAt(chunks.cluster, 0), create('later', 'https://later/'));

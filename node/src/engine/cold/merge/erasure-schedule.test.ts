@@ -63,16 +63,16 @@ async function scheduleOf(
 }
 
 it('a failed search is reported as overdue messages until a search succeeds', async () => {
-  let isAway = true;
+  let isUnavailable = true;
   const faults: ObjectFaults = {
-    next: (operation) => ({ delayMs: 0, fault: isAway && operation === 'list' ? 'torn' : undefined }),
+    next: (operation) => ({ delayMs: 0, fault: isUnavailable && operation === 'list' ? 'torn' : undefined }),
   };
   const { seen, search } = await scheduleOf([chunk('1')], { faults });
   await search();
   expect(seen.ageMs).toBeGreaterThanOrEqual(settings.rewriteAfterMs);
   await search();
   expect(seen.ageMs).toBeGreaterThanOrEqual(settings.rewriteAfterMs + settings.searchEveryMs);
-  isAway = false;
+  isUnavailable = false;
   await search();
   expect(seen.ageMs).toBe(0);
 });

@@ -73,7 +73,7 @@ const mentions = (objects: ReadonlyMap<string, string>, text: string): string[] 
   [...objects].filter(([, content]) => content.includes(text)).map(([name]) => name);
 
 /** Also seals generations by age, and prevents nodes from being marked DOWN when the clock jumps. */
-const patient = {
+const longTimeout = {
   config: { ring: { suspectAfterMs: 1e12, downAfterMs: 2e12, outAfterMs: 3e12, brakePercent: 34 } },
   work: {
     policy: { sealAfterBytes: 1500, sealAfterMs: 10 * minuteMs, format: { ...chunkFormat, sampleBytes: 1000 } },
@@ -96,7 +96,7 @@ it(
       nodes: 3,
       collector: { minAgeMs: minuteMs },
       erasures: { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs },
-      ...patient,
+      ...longTimeout,
     });
     const text = (stream: string, i: number): string => `${stream}-message-${i}-end`;
     for (let i = 1; i <= 40; i += 4) {
@@ -111,21 +111,21 @@ it(
     await change(chunks, 'limited', { action: 'keep', retention: { ...keepAll, messages: 3 } });
     await change(chunks, 'deleted', { action: 'delete' });
     const numbers = Array.from({ length: 40 }, (_, i) => i + 1);
-    const gone = [
+    const deleted = [
       ...numbers.slice(0, 30).map((i) => text('cut', i)),
       text('holes', 6),
       ...numbers.slice(0, 37).map((i) => text('limited', i)),
       ...numbers.map((i) => text('deleted', i)),
     ];
     const all = ['cut', 'holes', 'limited', 'whole', 'deleted'].flatMap((name) => numbers.map((i) => text(name, i)));
-    const kept = all.filter((one) => !gone.includes(one));
+    const kept = all.filter((one) => !deleted.includes(one));
     for (let round = 0; round < 20; round++) await chunks.round();
     const before = await contents(chunks);
     expect(all.filter((one) => mentions(before, one).length === 0)).toEqual([]);
 
     await idle(chunks, 48 * 60);
     const after = await contents(chunks);
-    expect(gone.flatMap((one) => mentions(after, one))).toEqual([]);
+    expect(deleted.flatMap((one) => mentions(after, one))).toEqual([]);
     expect(kept.filter((one) => mentions(after, one).length === 0)).toEqual([]);
     const streams = await Promise.all(
       ['cut', 'holes', 'limited', 'whole', 'deleted'].map((name) => textsOf(chunks, name)),
@@ -138,7 +138,7 @@ it(
 
 it('a purged link, its history and its events are erased from every object in time, but not other links', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
-  const work = { ...patient.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
+  const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const config = { eventsKeepMs: 10_000 * minuteMs };
   const cluster = await ReshardingCluster.start({ collector: { minAgeMs: minuteMs }, erasures, work, config });
   const { chunks, dependencies } = cluster;
@@ -160,7 +160,7 @@ it('a purged link, its history and its events are erased from every object in ti
 
 it('expired events are erased from every object, even if no merge is due', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
-  const work = { ...patient.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
+  const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const config = { eventsKeepMs: 120 * minuteMs };
   const cluster = await ReshardingCluster.start({ collector: { minAgeMs: minuteMs }, erasures, work, config });
   const { chunks } = cluster;
@@ -175,7 +175,7 @@ it('expired events are erased from every object, even if no merge is due', async
 
 it('messages that expire while their shard is idle are erased from every object in time', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
-  const work = { ...patient.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
+  const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
   await chunks.until('the level of streams', () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel);
   await append(chunks, 'aged', 'to-go');
@@ -190,7 +190,7 @@ it('messages that expire while their shard is idle are erased from every object 
 
 it('erasure waits until the disk has space for the merge', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
-  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, ...patient });
+  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, ...longTimeout });
   for (let i = 0; i < 20; i++) {
     await append(chunks, 'events', `to-go-${i}-${'x'.repeat(100)}`);
     await chunks.round();
@@ -211,7 +211,7 @@ it('erasure waits until the disk has space for the merge', async () => {
 it('a shard that is short of disk space erases deleted messages even from young chunks', async () => {
   const dayMs = 24 * 60 * minuteMs;
   const erasures = { rewriteAfterMs: 300 * dayMs, searchEveryMs: 100 * dayMs };
-  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, ...patient });
+  const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, ...longTimeout });
   for (let i = 0; i < 20; i++) {
     await append(chunks, 'events', `to-go-${i}-${'x'.repeat(100)}`);
     await chunks.round();
@@ -231,9 +231,9 @@ it('a shard that is short of disk space erases deleted messages even from young 
  */
 async function erasingWithinThreeHours(): Promise<ChunkCluster> {
   // Checkpoints are needed for the whole idempotency window, because they contain its records.
-  const config = { ...patient.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
+  const config = { ...longTimeout.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
   const checkpointAges = checkpointAgesWithin(110 * minuteMs, 60 * minuteMs);
-  return ChunkCluster.start({ nodes: 1, config, work: { ...patient.work, checkpointAges } });
+  return ChunkCluster.start({ nodes: 1, config, work: { ...longTimeout.work, checkpointAges } });
 }
 
 it('a message deleted while hot is erased from old checkpoints in time, even on an idle shard', async () => {
@@ -258,7 +258,7 @@ it('a deleted message stays for the retention window, and is gone from all objec
     nodes: 1,
     collector: { minAgeMs: window.graceMs },
     erasures: { rewriteAfterMs: restMs / 2, searchEveryMs: restMs / 5 },
-    work: { ...patient.work, window, checkpointAges: checkpointAgesWithin(restMs, window.graceMs) },
+    work: { ...longTimeout.work, window, checkpointAges: checkpointAgesWithin(restMs, window.graceMs) },
   });
   await append(chunks, 'short', 'one-to-go', 'one-to-stay');
   await checkpointed(chunks);
@@ -288,7 +288,7 @@ it('a message is erased from a checkpoint taken just after a seal, even on an id
 });
 
 it('an erased message is removed from checkpoints even if shard time is ahead of the clock', async () => {
-  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, config: patient.config });
+  const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, config: longTimeout.config });
   const { cluster } = chunks;
   cluster.aheadMsByNode.set(0, 365 * 24 * 60 * minuteMs);
   await cluster.run(10);

@@ -15,8 +15,8 @@ import { engineAt, write } from '../../testing/engine-client.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { TestStream } from '../testing/test-stream.ts';
 
-const askedGenerations = process.env['STREAM_GENERATIONS'];
-const generations = Number(askedGenerations ?? 60);
+const requestedGenerations = process.env['STREAM_GENERATIONS'];
+const generations = Number(requestedGenerations ?? 60);
 const generationMs = 3_600_000;
 const [batchMessages, generationMessages, messageBytes] = [10, 50, 200];
 const keptGenerations = 20;
@@ -128,7 +128,7 @@ it.each<{ names: readonly Name[] }>([
           await expectKept(chunks, name, last);
     }
     const figures = { worstRatio, rowRewrites: merged.rows / sealed.rows, byteRewrites: merged.bytes / sealed.bytes };
-    if (askedGenerations !== undefined) process.stdout.write(`${names.join(', ')}: ${JSON.stringify(figures)}\n`);
+    if (requestedGenerations !== undefined) process.stdout.write(`${names.join(', ')}: ${JSON.stringify(figures)}\n`);
     expect(chunks.nodes[0]?.failures).toEqual([]);
     expect(worstRatio).toBeLessThan(2);
     // The estimate in ADR 0020 for three runs when no rows are deleted.

@@ -90,7 +90,7 @@ describe('chunks', () => {
   it('are merged despite timeouts, conflicts, torn writes and lost responses', async () => {
     const faults = new SeededFaults(new SimRandom(11), {
       probability: 1 / 12,
-      faults: ['timeoutAfter', 'lostAnswer', 'torn', 'throttled', 'conflict', 'existsAfterOwn'],
+      faults: ['timeoutAfter', 'lostResponse', 'torn', 'throttled', 'conflict', 'existsAfterOwn'],
       maxDelayMs: 0,
     });
     const chunks = await ChunkCluster.start({ nodes: 3, merges, faults });
@@ -129,7 +129,7 @@ describe('chunks', () => {
       await load(chunks, 0, 120);
       await chunks.until('a merge', () => recordsOf(chunks).merge !== undefined);
       const merger = chunks.nodes.find(({ engine }) => engine.nodeId === recordsOf(chunks).merge?.node);
-      for (const node of chunks.nodes) node.isAway = node !== merger;
+      for (const node of chunks.nodes) node.isUnavailable = node !== merger;
       const place = chunks.nodes.findIndex((node) => node === merger);
       await chunks.until('outputs', () => recordsOf(chunks, place).merge?.result !== undefined);
       for (let round = 0; round < 50; round++) await chunks.round();
@@ -137,7 +137,7 @@ describe('chunks', () => {
       expect(merge?.result?.outputs.every(({ holders }) => holders.length < 2)).toBe(true);
       expect(count(chunks, 'mergeVerified')).toBe(0);
       await readAll(chunks, 120);
-      for (const node of chunks.nodes) node.isAway = false;
+      for (const node of chunks.nodes) node.isUnavailable = false;
       await settle(chunks, 4);
       await readAll(chunks, 120);
     },

@@ -89,7 +89,7 @@ const body = utf8('mine');
 const other = utf8('not mine');
 
 describe('a put', () => {
-  it.each<ObjectFault>(['timeoutBefore', 'timeoutAfter', 'torn', 'lostAnswer', 'throttled', 'conflict'])(
+  it.each<ObjectFault>(['timeoutBefore', 'timeoutAfter', 'torn', 'lostResponse', 'throttled', 'conflict'])(
     'that hits %s is retried and returns created',
     async (fault) => {
       const setting = new Setting();
@@ -105,7 +105,7 @@ describe('a put', () => {
     expect(setting.calls).toEqual(['put', 'head', 'get']);
   });
 
-  it.each<ObjectFault | undefined>([undefined, 'timeoutBefore', 'lostAnswer', 'conflict'])(
+  it.each<ObjectFault | undefined>([undefined, 'timeoutBefore', 'lostResponse', 'conflict'])(
     "returns exists for another writer's object, with the fault %s",
     async (fault) => {
       for (const theirs of [other, utf8('mind')]) {
@@ -120,8 +120,8 @@ describe('a put', () => {
   it('fails as unavailable if it cannot read the existing object', async () => {
     const setting = new Setting();
     setting.bucket.put('a', utf8('mind'), 0);
-    const away = Array.from({ length: 20 }, (): ObjectFault => 'torn');
-    const outcome = await setting.settle(setting.scripted(undefined, ...away).put('a', body, call));
+    const outage = Array.from({ length: 20 }, (): ObjectFault => 'torn');
+    const outcome = await setting.settle(setting.scripted(undefined, ...outage).put('a', body, call));
     expect(outcome).toMatchObject({ kind: 'unavailable' });
   });
 });
@@ -137,7 +137,7 @@ describe('an upload', () => {
     return begun;
   }
 
-  it.each<ObjectFault>(['timeoutAfter', 'lostAnswer', 'existsAfterOwn', 'timeoutBefore', 'conflict'])(
+  it.each<ObjectFault>(['timeoutAfter', 'lostResponse', 'existsAfterOwn', 'timeoutBefore', 'conflict'])(
     'whose completion hits %s returns created',
     async (fault) => {
       const setting = new Setting();
@@ -149,7 +149,7 @@ describe('an upload', () => {
 
   it.each([other, utf8('mind'), utf8('find')])("returns exists for another writer's object (%s)", async (theirs) => {
     const setting = new Setting();
-    const begun = await upload(setting, ['lostAnswer'], theirs);
+    const begun = await upload(setting, ['lostResponse'], theirs);
     expect(await setting.settle(begun.complete(call))).toBe('exists');
     expect(setting.bucket.get('a')).toEqual(theirs);
   });
@@ -176,7 +176,7 @@ describe('an upload', () => {
 
   it('retries a part until it is stored', async () => {
     const setting = new Setting();
-    const store = setting.scripted('lostAnswer', 'torn', 'timeoutAfter', 'throttled');
+    const store = setting.scripted('lostResponse', 'torn', 'timeoutAfter', 'throttled');
     const begun = await setting.settle(store.startUpload('a', { ...call, partBytes: 10 }));
     if (begun instanceof ObjectStoreError) throw begun;
     expect(await setting.settle(begun.writePart(1, body, call))).toBeUndefined();
@@ -264,12 +264,12 @@ describe('attempts', () => {
 describe('under random faults', () => {
   const rates: FaultRates = {
     probability: 0.4,
-    faults: ['timeoutBefore', 'timeoutAfter', 'torn', 'lostAnswer', 'throttled', 'conflict', 'existsAfterOwn'],
+    faults: ['timeoutBefore', 'timeoutAfter', 'torn', 'lostResponse', 'throttled', 'conflict', 'existsAfterOwn'],
     maxDelayMs: 20_000,
   };
 
   it('at most one writer of a name wins, and every reported outcome is correct', async () => {
-    const heard = { created: 0, exists: 0, failed: 0 };
+    const counts = { created: 0, exists: 0, failed: 0 };
     for (let seed = 1; seed <= 150; seed++) {
       const setting = new Setting(seed);
       const faults = new SeededFaults(setting.world.random('faults'), rates);
@@ -289,14 +289,14 @@ describe('under random faults', () => {
       outcomes.forEach((outcome: unknown, i) => {
         if (outcome === 'created') expect(found).toEqual(bodies[i]);
         if (outcome === 'exists') expect(found).not.toEqual(bodies[i]);
-        if (outcome === 'created') heard.created++;
-        else if (outcome === 'exists') heard.exists++;
-        else heard.failed++;
+        if (outcome === 'created') counts.created++;
+        else if (outcome === 'exists') counts.exists++;
+        else counts.failed++;
       });
     }
     // The faults must produce enough of each outcome.
-    expect(heard.created).toBeGreaterThan(50);
-    expect(heard.exists).toBeGreaterThan(50);
-    expect(heard.failed).toBeGreaterThan(5);
+    expect(counts.created).toBeGreaterThan(50);
+    expect(counts.exists).toBeGreaterThan(50);
+    expect(counts.failed).toBeGreaterThan(5);
   });
 });

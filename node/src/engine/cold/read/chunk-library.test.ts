@@ -38,10 +38,10 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     return getRange(object, range, options);
   };
   const copies = new MemoryChunkFiles();
-  const asked: string[] = [];
+  const requests: string[] = [];
   const peers: ChunkPeers = {
     read: async (node, { name: of, offset, length }: ChunkCopyRange) => {
-      asked.push(node);
+      requests.push(node);
       if (node.startsWith('gone')) return undefined;
       return node.startsWith('slow') ? 'late' : copies.read(of, offset, length);
     },
@@ -79,7 +79,7 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     for (let i = 0; i < 5; i++) await nextTurn();
     return { value, tiers: reads.map(({ tier }) => tier), gets: [...gets] };
   };
-  return { library, lookUp, files, copies, cacheFiles, bucket, reported, asked, damagedCount: () => damaged };
+  return { library, lookUp, files, copies, cacheFiles, bucket, reported, requests, damagedCount: () => damaged };
 }
 
 const rowOf = (place: number): ReturnType<typeof linkRow> => linkRow(links[place] ?? expect.fail('no such link'));
@@ -138,17 +138,17 @@ it('skips holders that have left the cluster', async () => {
 });
 
 it('waits for two holders at most, so that time is left for the object store', async () => {
-  const { lookUp, asked } = newLibrary({ holders: ['slow1', 'gone', 'slow2', 'slow3'] });
+  const { lookUp, requests } = newLibrary({ holders: ['slow1', 'gone', 'slow2', 'slow3'] });
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['store', 'store'] });
   // Two for the tail, and two for the block.
-  expect(asked.filter((node) => node.startsWith('slow'))).toHaveLength(4);
+  expect(requests.filter((node) => node.startsWith('slow'))).toHaveLength(4);
 });
 
 it('spreads the reads of a chunk over its holders', async () => {
-  const { lookUp, copies, asked } = newLibrary({ holders: ['a', 'self', 'b', 'c'], diskCacheBytes: 0 });
+  const { lookUp, copies, requests } = newLibrary({ holders: ['a', 'self', 'b', 'c'], diskCacheBytes: 0 });
   copies.files.set(name, built.bytes);
   for (let i = 0; i < 60; i++) await lookUp(rowOf(Math.floor((i * links.length) / 60)).key);
-  const shares = ['a', 'b', 'c'].map((node) => asked.filter((one) => one === node).length / asked.length);
+  const shares = ['a', 'b', 'c'].map((node) => requests.filter((one) => one === node).length / requests.length);
   expect(Math.min(...shares)).toBeGreaterThan(0.1);
 });
 

@@ -44,7 +44,7 @@ export interface ChunkNode {
   readonly events: ChunkEvent[];
   readonly failures: string[];
   readonly tiers: ReadTier[];
-  isAway: boolean;
+  isUnavailable: boolean;
   mayWrite: boolean;
 }
 
@@ -59,7 +59,7 @@ export interface ChunkClusterOptions extends TestVolumes {
   /** Without settings, deleted messages trigger no merges. */
   readonly erasures?: Partial<ErasureSettings> | undefined;
   /** Sends every proposal twice and drops the first response. */
-  readonly losesAnswers?: boolean | undefined;
+  readonly losesResponses?: boolean | undefined;
   readonly faults?: ObjectFaults | undefined;
   readonly config?: Partial<EngineConfig> | undefined;
   /** Settings that replace those of the options above. */
@@ -149,7 +149,7 @@ export class ChunkCluster {
   }
 
   async round(): Promise<void> {
-    const rounds = this.nodes.filter((node) => !node.isAway).map((node) => ({ over: false, node }));
+    const rounds = this.nodes.filter((node) => !node.isUnavailable).map((node) => ({ over: false, node }));
     for (const one of rounds) {
       void one.node.driver.round().then(
         () => (one.over = true),
@@ -180,11 +180,11 @@ export class ChunkCluster {
   /** Rejects the commands that `isHeld` selects. */
   #unlessHeld(engine: EngineApi): EngineApi {
     return changedEngine(engine, {
-      submit: (request, answer) => {
+      submit: (request, response) => {
         const isHeld =
           request.kind === 'write' && decodeList(request.payload, decodeCommand).some((one) => this.isHeld(one));
-        if (isHeld) answer('refused', utf8('held by the test'));
-        else engine.submit(request, answer);
+        if (isHeld) response('refused', utf8('held by the test'));
+        else engine.submit(request, response);
       },
     });
   }
@@ -238,7 +238,7 @@ export class ChunkCluster {
     const cold = new ColdService({ reader, library, timers, onMissing: (name) => failures.push(name), onFatal });
     const ports: ChunkWorkPorts = {
       self: engine.nodeId,
-      engine: this.#unlessHeld(options.losesAnswers === true ? twice(engine) : engine),
+      engine: this.#unlessHeld(options.losesResponses === true ? twice(engine) : engine),
       reader,
       objects,
       files,
@@ -288,7 +288,7 @@ export class ChunkCluster {
       events,
       failures,
       tiers,
-      isAway: false,
+      isUnavailable: false,
       mayWrite: true,
     };
     return node;
@@ -297,7 +297,7 @@ export class ChunkCluster {
 
 function twice(engine: EngineApi): EngineApi {
   return changedEngine(engine, {
-    submit: (request, answer) =>
-      engine.submit(request, request.kind === 'write' ? () => engine.submit(request, answer) : answer),
+    submit: (request, response) =>
+      engine.submit(request, request.kind === 'write' ? () => engine.submit(request, response) : response),
   });
 }

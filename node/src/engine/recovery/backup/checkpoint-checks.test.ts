@@ -97,7 +97,7 @@ it('a part that is repeatedly unreadable is replaced, but not reported as corrup
   const { objects } = node.context;
   const getRange = objects.getRange.bind(objects);
   vi.spyOn(objects, 'getRange').mockImplementation(async (name, ...rest) => {
-    if (name === part) throw new ObjectStoreError('unavailable', 'refused by the test');
+    if (name === part) throw new ObjectStoreError('unavailable', 'injected failure');
     return getRange(name, ...rest);
   });
   await idleFor(chunks, 90);

@@ -25,13 +25,13 @@ async function unneeded(chunks: ChunkCluster): Promise<string[]> {
 }
 
 /** Makes the next put of a checkpoint document fail without storing it. */
-function refuseNextDocument({ nodes }: ChunkCluster): void {
+function rejectNextDocument({ nodes }: ChunkCluster): void {
   const { objects } = defined(nodes[0], 'node').context;
   const put = objects.put.bind(objects);
   const spy = vi.spyOn(objects, 'put').mockImplementation(async (name, ...rest) => {
     if (!name.includes('/checkpoints/')) return put(name, ...rest);
     spy.mockRestore();
-    throw new ObjectStoreError('unavailable', 'refused by the test');
+    throw new ObjectStoreError('unavailable', 'injected failure');
   });
 }
 
@@ -78,7 +78,7 @@ it('a checkpoint that is stored on the second attempt does not list itself as ga
   await write(chunks.cluster, engineAt(chunks.cluster, 0), create('a', 'https://example.com/'));
   // Waits until the shard is idle, so that both attempts have the same index.
   await chunks.cluster.run(100);
-  refuseNextDocument(chunks);
+  rejectNextDocument(chunks);
   await checkpointed(chunks);
   await idleFor(chunks, 120);
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });

@@ -46,10 +46,10 @@ it('a queued checkpoint is skipped once another node leads', async () => {
   const deposed = defined(chunks.nodes[first], 'leader');
   const { objects } = deposed.context;
   const list = objects.list.bind(objects);
-  const answer = Promise.withResolvers<void>();
+  const response = Promise.withResolvers<void>();
   // The search for orphans blocks the queue.
   const listed = vi.spyOn(objects, 'list').mockImplementation(async (...query) => {
-    await answer.promise;
+    await response.promise;
     return list(...query);
   });
   cluster.nowMs += 6 * 60_000;
@@ -63,11 +63,11 @@ it('a queued checkpoint is skipped once another node leads', async () => {
     ),
   );
   await chunks.until('another leader', () => ![first, -1].includes(leader()));
-  for (const node of chunks.nodes) node.isAway = node !== deposed;
+  for (const node of chunks.nodes) node.isUnavailable = node !== deposed;
   await addLink(chunks, 'b');
   await rounds(chunks, 3);
   const before = chunks.objects('/checkpoint');
-  answer.resolve();
+  response.resolve();
   await rounds(chunks, 10);
   expect(chunks.objects('/checkpoint')).toEqual(before);
 });
@@ -91,7 +91,7 @@ it('a leader verifies a checkpoint that already exists under the name it writes'
 });
 
 describe('with a full object store, the cluster', () => {
-  function refusePuts({ context }: ChunkNode) {
+  function rejectPuts({ context }: ChunkNode) {
     return vi.spyOn(context.objects, 'put').mockRejectedValue(new ObjectStoreError('unavailable', 'quota exceeded'));
   }
 
@@ -105,7 +105,7 @@ describe('with a full object store, the cluster', () => {
     await chunks.until('a merge', () => watched(chunks).records.garbage.length > 0);
     const { garbage } = await checkpointWith(chunks, 'c');
     const names = [...garbage, ...watched(chunks).records.garbage].map(({ name }) => name);
-    refusePuts(leader === 'a new' ? chunks.restarted(0) : defined(chunks.nodes[0], 'node'));
+    rejectPuts(leader === 'a new' ? chunks.restarted(0) : defined(chunks.nodes[0], 'node'));
     await addLink(chunks, 'd');
     await idleFor(chunks, 90);
     expect(names.filter((name) => chunks.bucket.get(name) !== undefined)).toEqual([]);
@@ -121,13 +121,13 @@ describe('with a full object store, the cluster', () => {
     for (const code of ['a', 'b']) await checkpointWith(chunks, code);
     const { parts } = await checkpointWith(chunks, 'c');
     chunks.bucket.delete(defined(parts.at(-1), 'part').object.name);
-    refusePuts(defined(chunks.nodes[0], 'node'));
+    rejectPuts(defined(chunks.nodes[0], 'node'));
     await idleFor(chunks, 90);
     if (test.leader === 'a new') {
       // Shard time advances, so the garbage is due before the new leader has checked anything.
       await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'forget', objects: [] });
       if (!test.isIdle) await addLink(chunks, 'd');
-      refusePuts(chunks.restarted(0));
+      rejectPuts(chunks.restarted(0));
       await idleFor(chunks, 1, 0.25);
       await idleFor(chunks, 90);
     }
@@ -141,7 +141,7 @@ describe('with a full object store, the cluster', () => {
     await checkpointWith(chunks, 'b');
     chunks.bucket.delete(defined(chunks.objects('/manifests/00000001/').at(-1), 'manifest'));
     const before = chunks.objects('/checkpoint');
-    refusePuts(defined(chunks.nodes[0], 'node'));
+    rejectPuts(defined(chunks.nodes[0], 'node'));
     await idleFor(chunks, 90);
     expect(chunks.objects('/checkpoint')).toEqual(before);
   });
@@ -150,7 +150,7 @@ describe('with a full object store, the cluster', () => {
     const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(chunks, 'a');
     const before = (await newestCheckpoint(chunks)).garbage.length;
-    const puts = refusePuts(defined(chunks.nodes[0], 'node'));
+    const puts = rejectPuts(defined(chunks.nodes[0], 'node'));
     await addLink(chunks, 'b');
     while (puts.mock.calls.filter(([name]) => name.includes('/checkpoint-rows/')).length < 150) {
       chunks.cluster.nowMs += 1000;

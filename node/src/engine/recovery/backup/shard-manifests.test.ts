@@ -51,7 +51,7 @@ describe.each(['changed', 'missing'] as const)('a manifest that is %s', (kind) =
 it('a damaged manifest does not count as published while it cannot be replaced', async () => {
   const { chunks, name } = await withManifest('changed');
   const { context, driver } = defined(chunks.nodes[0], 'node');
-  vi.spyOn(context.objects, 'delete').mockRejectedValue(new ObjectStoreError('unavailable', 'refused by the test'));
+  vi.spyOn(context.objects, 'delete').mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
   await idleFor(chunks, 50);
   expect(driver.backups.publishedVersion(1)).toBe(-1);
   // A node that is not the leader queries the object store.
@@ -73,9 +73,9 @@ it.each([
   const { context, driver } = chunks.restarted(0);
   const get = context.objects.get.bind(context.objects);
   const flips: (number | undefined)[] = [...reads];
-  vi.spyOn(context.objects, 'get').mockImplementation(async (asked, options) => {
-    const bytes = await get(asked, options);
-    if (asked !== name || flips.length === 0) return bytes;
+  vi.spyOn(context.objects, 'get').mockImplementation(async (objectName, options) => {
+    const bytes = await get(objectName, options);
+    if (objectName !== name || flips.length === 0) return bytes;
     const flip = flips.shift();
     return flip === undefined ? undefined : bytes?.map((byte, i) => (i === flip ? byte ^ 1 : byte));
   });

@@ -34,8 +34,8 @@ it('a transaction finds cold rows, and the next checkpoint contains all its chan
   const before = old.objects('/checkpoints/').length;
 
   const url = updateLink('hello', { url: 'https://new/', ifRevision: 1 });
-  const refused = await change(old, url, kvPut('hello', 'half', { ifRevision: 0 }));
-  expect(refused).toMatchObject({ kind: 'atomicChangeRefused', part: 1, reason: { actual: 2 } });
+  const rejected = await change(old, url, kvPut('hello', 'half', { ifRevision: 0 }));
+  expect(rejected).toMatchObject({ kind: 'atomicChangeRefused', part: 1, reason: { actual: 2 } });
   const done = await change(
     old,
     url,

@@ -24,7 +24,7 @@ const codes = Array.from({ length: 12 }, (_, i) => `c${i}`);
 const keys = Array.from({ length: 6 }, (_, i) => utf8(`k${i}`));
 const kinds: readonly ObjectFault[] = [
   'timeoutAfter',
-  'lostAnswer',
+  'lostResponse',
   'torn',
   'throttled',
   'conflict',
@@ -107,8 +107,8 @@ class History {
         return { command: { type: 'updateLink', dedup, code, ...change }, name: code, after: url };
       }
       case 3: {
-        const gone = this.#random.int(4) === 0;
-        if (!gone) return { command: { type: 'kvPut', ...kv, value: utf8(url) }, name: `k${place}`, after: url };
+        const isDeleted = this.#random.int(4) === 0;
+        if (!isDeleted) return { command: { type: 'kvPut', ...kv, value: utf8(url) }, name: `k${place}`, after: url };
         return { command: { type: 'deleteLink', dedup, code, ifRevision: undefined }, name: code, after: 'gone' };
       }
       case 4:

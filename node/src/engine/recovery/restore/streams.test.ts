@@ -38,13 +38,13 @@ it('a stream reads the same across chunks, checkpoints and hot rows, and reuses 
   await add('late2', 'late3');
   // Appended and deleted between two checkpoints.
   await stream.change({ action: 'erase', number: 41, batch: 41 });
-  const gone = new Set(['2', '41']);
-  const kept = (from: number): string[] => texts.slice(from).filter((text) => !gone.has(text.split(' ')[0] ?? ''));
+  const removed = new Set(['2', '41']);
+  const kept = (from: number): string[] => texts.slice(from).filter((text) => !removed.has(text.split(' ')[0] ?? ''));
   expect(await stream.textsFrom(0)).toEqual(kept(0));
   expect(await stream.textsFrom(38)).toEqual(kept(37));
   await stream.change({ action: 'erase', number: 4, batch: 3 });
   await stream.change({ action: 'trim', number: 3, batch: 0 });
-  gone.add('4');
+  removed.add('4');
   const left = kept(2);
   expect(await stream.textsFrom(0)).toEqual(left);
   await old.until('a checkpoint', () => old.objects('/checkpoints/').length > inChunks);

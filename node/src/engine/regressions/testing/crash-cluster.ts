@@ -157,15 +157,15 @@ export class CrashCluster {
   holds(i: number, code: string): boolean {
     const payload = encodeList([{ type: 'link', code } as const], encodeReadOp);
     const outcome = this.replica(i).machine.read(payload, 0);
-    if (outcome.kind !== 'answer') throw new Error('the link lies in a chunk');
+    if (outcome.kind !== 'answer') throw new Error('the link is stored in a chunk');
     return decodeList(outcome.payload, decodeReadResult)[0]?.kind === 'link';
   }
 
   async reads(i: number, code: string): Promise<boolean> {
     let found: boolean | undefined;
     const payload = concatBytes(Uint8Array.of(0), encodeList([{ type: 'link', code } as const], encodeReadOp));
-    this.engine(i).submit({ kind: 'read', shard, payload, timeoutMs: 20_000 }, (status, answer) => {
-      found = status === 'ok' && decodeList(answer, decodeReadResult)[0]?.kind === 'link';
+    this.engine(i).submit({ kind: 'read', shard, payload, timeoutMs: 20_000 }, (status, response) => {
+      found = status === 'ok' && decodeList(response, decodeReadResult)[0]?.kind === 'link';
     });
     await this.until(`the read of ${code}`, () => found !== undefined);
     return found === true;
@@ -199,9 +199,9 @@ export class CrashCluster {
 
   #submit(i: number, kind: 'write' | 'read', payload: Uint8Array): Pending {
     const pending: Pending = { status: undefined, text: '' };
-    this.engine(i).submit({ kind, shard, payload, timeoutMs: 20_000 }, (status, answer) => {
+    this.engine(i).submit({ kind, shard, payload, timeoutMs: 20_000 }, (status, response) => {
       pending.status = status;
-      if (status !== 'ok') pending.text = fromUtf8(answer);
+      if (status !== 'ok') pending.text = fromUtf8(response);
     });
     return pending;
   }

@@ -18,7 +18,7 @@ export class HeldSnapshots {
   /** Parts that have arrived. */
   parts = 0;
   /** The errors with which receivers rejected a stream or a part. */
-  readonly refusals: string[] = [];
+  readonly rejections: string[] = [];
   readonly #streams: Stream[] = [];
 
   constructor(cluster: TestCluster) {
@@ -44,7 +44,7 @@ export class HeldSnapshots {
         source.close('finished');
       } catch (error) {
         sink.abort();
-        this.#refused(source, error);
+        this.#recordRejection(source, error);
       }
     }
   }
@@ -56,12 +56,12 @@ export class HeldSnapshots {
       this.#streams.push({ source, sink });
       this.opened++;
     } catch (error) {
-      this.#refused(source, error);
+      this.#recordRejection(source, error);
     }
   }
 
-  #refused(source: SnapshotSource, error: unknown): void {
-    this.refusals.push(String(error));
+  #recordRejection(source: SnapshotSource, error: unknown): void {
+    this.rejections.push(String(error));
     source.close('failed');
   }
 }

@@ -94,13 +94,13 @@ export class ReshardingCluster {
   }
 
   async untilEnded(): Promise<void> {
-    await this.chunks.untilAtRest('the end of the succession', () => this.map.succession === undefined);
+    await this.chunks.untilAtRest('the end of resharding', () => this.map.succession === undefined);
   }
 
   async complete(plan: ReshardingPlan): Promise<void> {
     const id = await this.begin(plan);
     await this.untilEnded();
-    assert(this.ids.includes(id), 'the succession was abandoned');
+    assert(this.ids.includes(id), 'resharding was abandoned');
   }
 
   /** Moves the rows of all shards into chunks. */

@@ -53,13 +53,13 @@ export const asApp = withToken(apiToken);
 export const asAdmin = withToken(adminToken);
 
 /** The responses of a stream so far, and a promise for its end. */
-export interface Heard<O> {
+export interface CollectedResponses<O> {
   readonly replies: O[];
   /** Resolves to undefined if the stream ends without an error. */
   readonly ended: Promise<GrpcError | undefined>;
 }
 
-export function hear<I, O>(call: ClientDuplexStream<I, O>): Heard<O> {
+export function collectResponses<I, O>(call: ClientDuplexStream<I, O>): CollectedResponses<O> {
   const replies: O[] = [];
   call.on('data', (reply: O) => replies.push(reply));
   const ended = new Promise<GrpcError | undefined>((resolve) => {

@@ -37,16 +37,16 @@ async function start() {
     expect(errors).toEqual([]);
   });
   const urlOf = (path: string): string => `http://127.0.0.1:${port}/api/v1/rooms/${path}&access_token=${pageToken}`;
-  const ask = async (path: string, body?: string | Uint8Array<ArrayBuffer>) => {
+  const request = async (path: string, body?: string | Uint8Array<ArrayBuffer>) => {
     const response = await fetch(urlOf(path), body === undefined ? {} : { method: 'POST', body });
     return { status: response.status, body: await response.json() };
   };
   const open = async (query: string, headers = {}) => EventReader.open(urlOf(`events?${query}`), headers);
-  return { rooms, routes, setGrants, ask, open };
+  return { rooms, routes, setGrants, request, open };
 }
 
 it('delivers text unchanged and other bytes in Base64, and announces members', async () => {
-  const { ask, open } = await start();
+  const { request, open } = await start();
   using reader = await open('pattern=chat.*');
   expect(await reader.next()).toMatchObject({ type: 'subscribed', data: { isComplete: true } });
   const room = 'chat.é/#';
@@ -54,9 +54,9 @@ it('delivers text unchanged and other bytes in Base64, and announces members', a
   {
     using member = await open(`${query}&member=ann`);
     await member.next();
-    expect((await ask(`members?${query}`)).body).toEqual({ members: ['ann'], subscribers: 1, isComplete: true });
-    expect((await ask(`messages?${query}`, 'a\n\nevent: left')).body).toEqual({ subscribers: 2 });
-    await ask(`messages?${query}`, Uint8Array.of(255));
+    expect((await request(`members?${query}`)).body).toEqual({ members: ['ann'], subscribers: 1, isComplete: true });
+    expect((await request(`messages?${query}`, 'a\n\nevent: left')).body).toEqual({ subscribers: 2 });
+    await request(`messages?${query}`, Uint8Array.of(255));
   }
   expect([await reader.next(), await reader.next(), await reader.next(), await reader.next()]).toMatchObject([
     { type: 'joined', data: { room, member: 'ann' } },
@@ -86,16 +86,19 @@ it.each([
   ['messages?room=chat.100%', 'x', 400, 'percent'],
   ['messages?room=chat.large', 'x'.repeat(roomLimits.messageMaxBytes + 1), 413, 'at most 1048576 bytes'],
 ])('rejects %s', async (path, body, status, detail) => {
-  const { ask } = await start();
-  expect(await ask(path, body)).toMatchObject({ status, body: { detail: expect.stringContaining(detail) as string } });
+  const { request } = await start();
+  expect(await request(path, body)).toMatchObject({
+    status,
+    body: { detail: expect.stringContaining(detail) as string },
+  });
 });
 
 it('rejects subscribers beyond the limit, in a form that an EventSource retries', async () => {
-  const { ask, open } = await start();
+  const { request, open } = await start();
   using first = await open('room=chat.a');
   using second = await open('room=chat.a');
   await Promise.all([first.next(), second.next()]);
-  expect((await ask('events?room=chat.a')).status).toBe(503);
+  expect((await request('events?room=chat.a')).status).toBe(503);
   using browser = await open('room=chat.a', { accept: 'text/event-stream' });
   expect(await browser.next()).toBeUndefined();
   expect([browser.response.statusCode, browser.text]).toEqual([200, expect.stringContaining('retry: ')]);

@@ -7,15 +7,15 @@ import { serveStreams } from './testing/stream-server.ts';
 it('a writer that trickles bytes times out, however small the body is', async () => {
   const time = new FakeTime();
   await using fixture = await serveStreams({}, time);
-  let answer = '';
+  let result = '';
   const call = request(`${fixture.url}/a`, { method: 'PUT' }, (response) => {
-    response.on('data', (piece) => (answer += String(piece)));
+    response.on('data', (piece) => (result += String(piece)));
   });
   call.on('error', () => {});
   const drip = async (): Promise<string> => {
     await new Promise((resolve) => call.write('x', resolve));
     await time.pass(2000);
-    return answer;
+    return result;
   };
   await expect.poll(drip, { interval: 1, timeout: 20_000 }).toContain('too slow');
 });

@@ -10,7 +10,7 @@ import { serveStreams } from './testing/stream-server.ts';
 import type { StreamFixture } from './testing/stream-server.ts';
 
 const mib = 2 ** 20;
-const patiently = { timeout: 20_000 };
+const longWait = { timeout: 20_000 };
 const binary = { 'content-type': 'application/octet-stream' };
 let fixture: StreamFixture;
 
@@ -23,76 +23,76 @@ afterEach(async () => {
 });
 
 async function bytesOf(name: string): Promise<Buffer> {
-  return Buffer.from(await (await fixture.ask('GET', name)).arrayBuffer());
+  return Buffer.from(await (await fixture.request('GET', name)).arrayBuffer());
 }
 
 /** Sends the request headers. The caller writes the body. */
-function open(headers: Readonly<Record<string, string>>): { call: ClientRequest; answer: Promise<IncomingMessage> } {
-  const { promise: answer, resolve, reject } = Promise.withResolvers<IncomingMessage>();
+function open(headers: Readonly<Record<string, string>>): { call: ClientRequest; response: Promise<IncomingMessage> } {
+  const { promise: response, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const call = request(`${fixture.url}/a`, { method: 'POST', headers: { ...binary, ...headers } }, resolve);
   call.on('error', reject);
   call.flushHeaders();
-  return { call, answer };
+  return { call, response };
 }
 
 it('a large body becomes one message, with or without Content-Length', async () => {
   const [known, chunked] = [randomBytes(3 * mib), randomBytes(2 * mib + 1)];
-  await fixture.ask('PUT', 'a', { headers: binary });
-  const first = await fixture.ask('POST', 'a', { headers: binary, body: known });
+  await fixture.request('PUT', 'a', { headers: binary });
+  const first = await fixture.request('POST', 'a', { headers: binary, body: known });
   expect(first.status).toBe(204);
-  const { call, answer } = open({ 'transfer-encoding': 'chunked' });
+  const { call, response } = open({ 'transfer-encoding': 'chunked' });
   call.end(chunked);
-  expect((await answer).statusCode).toBe(204);
-  const answered = await fixture.ask('GET', 'a');
-  expect(answered.headers.get('content-length')).toBe(String(3 * mib));
-  expect(answered.headers.get('stream-next-offset')).toBe(first.headers.get('stream-next-offset'));
-  expect(Buffer.from(await answered.arrayBuffer()).equals(known)).toBe(true);
+  expect((await response).statusCode).toBe(204);
+  const fetched = await fixture.request('GET', 'a');
+  expect(fetched.headers.get('content-length')).toBe(String(3 * mib));
+  expect(fetched.headers.get('stream-next-offset')).toBe(first.headers.get('stream-next-offset'));
+  expect(Buffer.from(await fetched.arrayBuffer()).equals(known)).toBe(true);
   const second = await bytesOf(`a?offset=${first.headers.get('stream-next-offset')}`);
   expect(second.equals(chunked)).toBe(true);
 });
 
 it('a stream may begin with a large message', async () => {
   const body = randomBytes(2 * mib);
-  expect((await fixture.ask('PUT', 'a', { headers: binary, body })).status).toBe(201);
-  expect((await fixture.ask('PUT', 'a', { headers: binary, body })).status).toBe(200);
+  expect((await fixture.request('PUT', 'a', { headers: binary, body })).status).toBe(201);
+  expect((await fixture.request('PUT', 'a', { headers: binary, body })).status).toBe(200);
   expect((await bytesOf('a')).equals(body)).toBe(true);
-  await fixture.ask('POST', 'a', { headers: { 'stream-closed': 'true' } });
-  expect((await fixture.ask('PUT', 'a', { headers: binary, body })).status).toBe(409);
+  await fixture.request('POST', 'a', { headers: { 'stream-closed': 'true' } });
+  expect((await fixture.request('PUT', 'a', { headers: binary, body })).status).toBe(409);
 });
 
 it('a body with an excessive Content-Length is rejected before it is sent', async () => {
-  await fixture.ask('PUT', 'a', { headers: binary });
-  const { call, answer } = open({ 'content-length': String(9 * mib) });
-  expect((await answer).statusCode).toBe(413);
+  await fixture.request('PUT', 'a', { headers: binary });
+  const { call, response } = open({ 'content-length': String(9 * mib) });
+  expect((await response).statusCode).toBe(413);
   call.destroy();
 });
 
 it('a chunked body is rejected once it exceeds the limit', async () => {
-  await fixture.ask('PUT', 'a', { headers: binary });
-  const { call, answer } = open({ 'transfer-encoding': 'chunked' });
+  await fixture.request('PUT', 'a', { headers: binary });
+  const { call, response } = open({ 'transfer-encoding': 'chunked' });
   call.end(Buffer.alloc(9 * mib));
-  expect((await answer).statusCode).toBe(413);
+  expect((await response).statusCode).toBe(413);
   expect(await bytesOf('a')).toHaveLength(0);
 });
 
 it('an upload leaves no data behind if its token is revoked or the node stops', async () => {
-  await fixture.ask('PUT', 'a', { headers: binary });
+  await fixture.request('PUT', 'a', { headers: binary });
   const body = Buffer.alloc(2 * mib);
   fixture.forbid();
-  expect((await fixture.ask('POST', 'a', { headers: binary, body })).status).toBe(403);
+  expect((await fixture.request('POST', 'a', { headers: binary, body })).status).toBe(403);
   fixture.route.drain();
-  expect((await fixture.ask('POST', 'a', { headers: binary, body })).status).toBe(503);
-  await expect.poll(() => fixture.shards.storedBytes, patiently).toBeLessThan(20_000);
+  expect((await fixture.request('POST', 'a', { headers: binary, body })).status).toBe(503);
+  await expect.poll(() => fixture.shards.storedBytes, longWait).toBeLessThan(20_000);
 });
 
 it('a client that disconnects mid-upload leaves no data behind', async () => {
-  await fixture.ask('PUT', 'a', { headers: binary });
-  const { call, answer } = open({ 'content-length': String(4 * mib) });
-  answer.catch(() => undefined);
+  await fixture.request('PUT', 'a', { headers: binary });
+  const { call, response } = open({ 'content-length': String(4 * mib) });
+  response.catch(() => undefined);
   call.write(Buffer.alloc(3 * mib));
-  await expect.poll(() => fixture.shards.storedBytes, patiently).toBeGreaterThan(2 * mib);
+  await expect.poll(() => fixture.shards.storedBytes, longWait).toBeGreaterThan(2 * mib);
   call.destroy();
-  await expect.poll(() => fixture.shards.storedBytes, patiently).toBeLessThan(20_000);
+  await expect.poll(() => fixture.shards.storedBytes, longWait).toBeLessThan(20_000);
   expect(await bytesOf('a')).toHaveLength(0);
 });
 
@@ -100,9 +100,9 @@ it.each([
   ['text/plain', Buffer.from(`ä\r\n  b\r${'€ 1\n'.repeat(mib / 4)}\r\n c`)],
   ['application/octet-stream', randomBytes(mib + 100_000)],
 ])('SSE clients receive a large message as one event: %s', async (contentType, body) => {
-  await fixture.ask('PUT', 'a', { headers: { 'content-type': contentType }, body: 'small' });
-  await fixture.ask('POST', 'a', { headers: { 'content-type': contentType, 'stream-closed': 'true' }, body });
-  const events = await (await fixture.ask('GET', 'a?offset=-1&live=sse')).text();
+  await fixture.request('PUT', 'a', { headers: { 'content-type': contentType }, body: 'small' });
+  await fixture.request('POST', 'a', { headers: { 'content-type': contentType, 'stream-closed': 'true' }, body });
+  const events = await (await fixture.request('GET', 'a?offset=-1&live=sse')).text();
   expect(events.match(/^event: \w+$/gm)).toEqual(['event: data', 'event: control']);
   const [data = ''] = events.slice(events.indexOf('event: data')).split('\n\n');
   const lines = data.split('\n').flatMap((line) => (line.startsWith('data: ') ? [line.slice(6)] : []));
@@ -118,12 +118,12 @@ it.each([
  * Stores a large message, and arranges for `happen` to run while its second page of parts is read. Returns a function
  * that counts the pages read so far.
  */
-async function whileItIsRead(happen: () => unknown): Promise<() => number> {
-  await fixture.ask('PUT', 'a', { headers: { ...binary, 'stream-closed': 'true' }, body: Buffer.alloc(8 * mib) });
+async function whileItIsRead(action: () => unknown): Promise<() => number> {
+  await fixture.request('PUT', 'a', { headers: { ...binary, 'stream-closed': 'true' }, body: Buffer.alloc(8 * mib) });
   const read = fixture.shards.read.bind(fixture.shards);
   let pages = 0;
   vi.spyOn(fixture.shards, 'read').mockImplementation(async (shard, reads, options) => {
-    if (reads.some((one) => one.type === 'stream' && isPartsName(one.name)) && ++pages === 2) await happen();
+    if (reads.some((one) => one.type === 'stream' && isPartsName(one.name)) && ++pages === 2) await action();
     return read(shard, reads, options);
   });
   return () => pages;
@@ -144,7 +144,7 @@ it.each(largeReads)('a read of a large message stops when the client disconnects
     await once(defined(handle.mock.lastCall, 'request')[0].response, 'close');
   });
   const handle = vi.spyOn(fixture.route, 'handle');
-  const body = fixture.ask('GET', path, { signal: client.signal }).then(async (answer) => answer.arrayBuffer());
+  const body = fixture.request('GET', path, { signal: client.signal }).then(async (response) => response.arrayBuffer());
   await expect(body).rejects.toThrow('aborted');
   await handle.mock.results[0]?.value;
   expect(pages()).toBe(2);

@@ -16,7 +16,7 @@ let fixture: StreamFixture;
 
 beforeEach(async () => {
   fixture = await serveStreams();
-  await fixture.ask('PUT', 'a', { headers: text, body: 'one' });
+  await fixture.request('PUT', 'a', { headers: text, body: 'one' });
 });
 
 afterEach(async () => {
@@ -42,8 +42,8 @@ function eventsIn(received: string): readonly [type: string, data: string, id: s
 }
 
 it('SSE delivers existing and new messages, and ends when the stream is closed', async () => {
-  const response = await fixture.ask('GET', 'a?offset=-1&live=sse');
-  await fixture.ask('POST', 'a', { headers: { ...text, ...closing }, body: ' two\r\n\r\nevent: control' });
+  const response = await fixture.request('GET', 'a?offset=-1&live=sse');
+  await fixture.request('POST', 'a', { headers: { ...text, ...closing }, body: ' two\r\n\r\nevent: control' });
   const events = eventsIn(await response.text());
   const data = events.flatMap(([type, content]) => (type === 'data' ? [content] : []));
   expect(data.join('|')).toMatch(/^one\|? two\n\nevent: control$/);
@@ -53,10 +53,10 @@ it('SSE delivers existing and new messages, and ends when the stream is closed',
 });
 
 it('a browser that reconnects resumes after the last event', async () => {
-  const first = await readUntil(await fixture.ask('GET', 'a?offset=-1&live=sse'), 'upToDate');
+  const first = await readUntil(await fixture.request('GET', 'a?offset=-1&live=sse'), 'upToDate');
   const id = eventsIn(first).at(-1)?.[2] ?? '';
-  await fixture.ask('POST', 'a', { headers: { ...text, ...closing }, body: 'two' });
-  const again = await fixture.ask('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } });
+  await fixture.request('POST', 'a', { headers: { ...text, ...closing }, body: 'two' });
+  const again = await fixture.request('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } });
   expect(eventsIn(await again.text()).map(([, data]) => data)[0]).toBe('two');
 });
 
@@ -64,15 +64,15 @@ it(
   'live reads end when the stream is deleted, permission is revoked, or the node stops',
   { tags: ['slow'] },
   async () => {
-    const deleted = await fixture.ask('GET', 'a?offset=-1&live=sse');
-    await fixture.ask('DELETE', 'a');
+    const deleted = await fixture.request('GET', 'a?offset=-1&live=sse');
+    await fixture.request('DELETE', 'a');
     expect(await deleted.text()).toContain('one');
-    await fixture.ask('PUT', 'a', { headers: text });
-    const forbidden = await fixture.ask('GET', 'a?offset=now&live=sse');
+    await fixture.request('PUT', 'a', { headers: text });
+    const forbidden = await fixture.request('GET', 'a?offset=now&live=sse');
     fixture.forbid();
-    await fixture.ask('POST', 'a', { headers: text, body: 'secret' });
+    await fixture.request('POST', 'a', { headers: text, body: 'secret' });
     expect(await forbidden.text()).not.toContain('secret');
-    const poll = fixture.ask('GET', 'a?offset=now&live=long-poll');
+    const poll = fixture.request('GET', 'a?offset=now&live=long-poll');
     fixture.route.drain();
     expect((await poll).status).toBe(204);
     expect(fixture.tails.size).toBe(0);
@@ -80,22 +80,23 @@ it(
 );
 
 it('a long-poll responds when a message arrives, or with 204 on timeout', async () => {
-  const poll = fixture.ask('GET', 'a?offset=now&live=long-poll');
+  const poll = fixture.request('GET', 'a?offset=now&live=long-poll');
   // The poll may not have reached the server yet, so keep appending until it sees a message.
   let isDone = false;
   const done = poll.then(() => (isDone = true));
-  while (!isDone) await fixture.ask('POST', 'a', { headers: text, body: 'new' });
+  while (!isDone) await fixture.request('POST', 'a', { headers: text, body: 'new' });
   await done;
   expect(await (await poll).text()).toMatch(/^(new)+$/);
   await using quick = await serveStreams({ pollMs: 1 });
-  await quick.ask('PUT', 'a', { headers: text });
-  const { status, headers } = await quick.ask('GET', 'a?offset=-1&live=long-poll');
+  await quick.request('PUT', 'a', { headers: text });
+  const { status, headers } = await quick.request('GET', 'a?offset=-1&live=long-poll');
   expect([status, headers.get('stream-up-to-date')]).toEqual([204, 'true']);
 });
 
 it('a client that stops reading causes no further reads', async () => {
-  await fixture.ask('PUT', 'big', { headers: text });
-  for (let i = 0; i < 4; i++) await fixture.ask('POST', 'big', { headers: text, body: new Uint8Array(1024 * 1024) });
+  await fixture.request('PUT', 'big', { headers: text });
+  for (let i = 0; i < 4; i++)
+    await fixture.request('POST', 'big', { headers: text, body: new Uint8Array(1024 * 1024) });
   const taken: (() => void)[] = [];
   const socket = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => void taken.push(done) }) as Socket;
   const message = Object.assign(new IncomingMessage(socket), { method: 'GET', complete: true });
@@ -132,13 +133,15 @@ it('asks an EventSource to reconnect while a stream is unavailable, and returns 
     fixture.shards.failures.set(id, new ServiceError('unavailable', 'no leader'));
   const read = 'a?offset=-1&live=sse';
   const accept = { accept: 'text/event-stream' };
-  const answer = await fixture.ask('GET', read, { headers: accept });
-  expect([answer.status, answer.headers.get('content-type')]).toEqual([200, 'text/event-stream']);
-  expect(await answer.text()).toMatch(/^: no leader\nretry: \d+\n\n$/);
-  expect((await fixture.ask('GET', read)).status).toBe(503);
-  expect((await fixture.ask('GET', read, { headers: { ...accept, authorization: 'Bearer x' } })).status).toBe(200);
-  expect((await fixture.ask('GET', 'a?offset=-1&live=long-poll')).status).toBe(503);
-  expect((await fixture.ask('POST', 'a?live=sse', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(503);
+  const response = await fixture.request('GET', read, { headers: accept });
+  expect([response.status, response.headers.get('content-type')]).toEqual([200, 'text/event-stream']);
+  expect(await response.text()).toMatch(/^: no leader\nretry: \d+\n\n$/);
+  expect((await fixture.request('GET', read)).status).toBe(503);
+  expect((await fixture.request('GET', read, { headers: { ...accept, authorization: 'Bearer x' } })).status).toBe(200);
+  expect((await fixture.request('GET', 'a?offset=-1&live=long-poll')).status).toBe(503);
+  expect((await fixture.request('POST', 'a?live=sse', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(
+    503,
+  );
 });
 
 function textIn(received: string): string {
@@ -149,23 +152,25 @@ function textIn(received: string): string {
 
 it('returns 503 for new event requests during a graceful shutdown', async () => {
   fixture.route.drain();
-  expect((await fixture.ask('GET', 'a?offset=-1&live=sse')).status).toBe(503);
+  expect((await fixture.request('GET', 'a?offset=-1&live=sse')).status).toBe(503);
 });
 
 it('stops an EventSource or polyfill that reconnects at the end of a closed stream', async () => {
-  const id = (await fixture.ask('POST', 'a', { headers: closing })).headers.get('stream-next-offset') ?? '';
-  expect((await fixture.ask('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } })).status).toBe(204);
-  expect((await fixture.ask('GET', `a?offset=-1&live=sse&lastEventId=${id}`)).status).toBe(204);
-  expect(await (await fixture.ask('GET', `a?offset=${id}&live=sse`)).text()).toContain('streamClosed');
+  const id = (await fixture.request('POST', 'a', { headers: closing })).headers.get('stream-next-offset') ?? '';
+  expect((await fixture.request('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } })).status).toBe(204);
+  expect((await fixture.request('GET', `a?offset=-1&live=sse&lastEventId=${id}`)).status).toBe(204);
+  expect(await (await fixture.request('GET', `a?offset=${id}&live=sse`)).text()).toContain('streamClosed');
 });
 
 it.each([true, false])('keeps text intact that is appended byte by byte (reconnecting: %s)', async (reconnects) => {
   const open = async (offset: string) =>
-    (await fixture.ask('GET', `a?offset=${offset}&live=sse`)).body?.pipeThrough(new TextDecoderStream()).getReader();
+    (await fixture.request('GET', `a?offset=${offset}&live=sse`)).body
+      ?.pipeThrough(new TextDecoderStream())
+      .getReader();
   let reader = await open('now');
   let received = '';
   for (const byte of Buffer.from('a€😀\r\nü\n\nb')) {
-    const { headers } = await fixture.ask('POST', 'a', { headers: text, body: Uint8Array.of(byte) });
+    const { headers } = await fixture.request('POST', 'a', { headers: text, body: Uint8Array.of(byte) });
     const offset = headers.get('stream-next-offset') ?? '';
     while (!received.endsWith(`}\nid: ${offset}\n\n`))
       received += (await reader?.read())?.value ?? expect.unreachable();
@@ -176,8 +181,8 @@ it.each([true, false])('keeps text intact that is appended byte by byte (reconne
 
 it('decodes events with the charset of the stream', async () => {
   const headers = { 'content-type': 'text/plain; charset=iso-8859-1', ...closing };
-  await fixture.ask('PUT', 'latin', { headers, body: Buffer.from('Müller', 'latin1') });
-  expect(textIn(await (await fixture.ask('GET', 'latin?offset=-1&live=sse')).text())).toBe('Müller');
+  await fixture.request('PUT', 'latin', { headers, body: Buffer.from('Müller', 'latin1') });
+  expect(textIn(await (await fixture.request('GET', 'latin?offset=-1&live=sse')).text())).toBe('Müller');
 });
 
 it('disables proxy buffering and sends heartbeats on an idle connection', async () => {
@@ -187,9 +192,9 @@ it('disables proxy buffering and sends heartbeats on an idle connection', async 
     return ms === 15_000 ? () => {} : systemTimers.after(ms, run);
   };
   await using idle = await serveStreams({}, { ...systemClock, after });
-  await idle.ask('PUT', 'a', { headers: text });
+  await idle.request('PUT', 'a', { headers: text });
   due.length = 0;
-  const response = await idle.ask('GET', 'a?offset=now&live=sse');
+  const response = await idle.request('GET', 'a?offset=now&live=sse');
   expect(response.headers.get('x-accel-buffering')).toBe('no');
   // The first timer of the request is the heartbeat, which schedules the next one.
   due[0]?.();

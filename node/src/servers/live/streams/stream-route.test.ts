@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { serveStreams } from './testing/stream-server.ts';
-import type { Ask, StreamFixture } from './testing/stream-server.ts';
+import type { RequestOptions, StreamFixture } from './testing/stream-server.ts';
 
 const text = { 'content-type': 'text/plain' };
 let fixture: StreamFixture;
@@ -14,44 +14,44 @@ afterEach(async () => {
   await fixture[Symbol.asyncDispose]();
 });
 
-async function statusOf(method: string, name: string, init?: Ask): Promise<number> {
-  return (await fixture.ask(method, name, init)).status;
+async function statusOf(method: string, name: string, init?: RequestOptions): Promise<number> {
+  return (await fixture.request(method, name, init)).status;
 }
 
 it('a stream has the rest of the path as its name', async () => {
-  const created = await fixture.ask('PUT', 'a/b%20c/', { headers: text, body: 'x' });
+  const created = await fixture.request('PUT', 'a/b%20c/', { headers: text, body: 'x' });
   expect(created.status).toBe(201);
   expect(created.headers.get('location')).toMatch(/^http:.*\/streams\/a\/b%20c\/$/);
-  expect(await (await fixture.ask('GET', 'a/b c/')).text()).toBe('x');
+  expect(await (await fixture.request('GET', 'a/b c/')).text()).toBe('x');
   expect(await statusOf('GET', 'a/b%20c')).toBe(404);
   expect(await statusOf('GET', '%ff')).toBe(400);
   expect(await statusOf('PUT', '$reserved', { headers: text })).toBe(400);
 });
 
 it('content types match with or without the default charset', async () => {
-  await fixture.ask('PUT', 'a', { headers: { 'content-type': 'Text/Plain; charset=UTF-8' } });
+  await fixture.request('PUT', 'a', { headers: { 'content-type': 'Text/Plain; charset=UTF-8' } });
   expect(await statusOf('POST', 'a', { headers: text, body: 'x' })).toBe(204);
   expect(await statusOf('POST', 'a', { headers: { 'content-type': 'text/html' }, body: 'x' })).toBe(409);
-  expect((await fixture.ask('HEAD', 'a')).headers.get('content-type')).toBe('text/plain');
+  expect((await fixture.request('HEAD', 'a')).headers.get('content-type')).toBe('text/plain');
 });
 
 it('creation is idempotent while the stream matches the request', async () => {
-  await fixture.ask('PUT', 'a', { headers: text });
+  await fixture.request('PUT', 'a', { headers: text });
   expect(await statusOf('PUT', 'a', { headers: text })).toBe(200);
-  await fixture.ask('POST', 'a', { headers: { 'stream-closed': 'true' } });
+  await fixture.request('POST', 'a', { headers: { 'stream-closed': 'true' } });
   expect(await statusOf('PUT', 'a', { headers: text })).toBe(409);
   expect(await statusOf('PUT', 'a', { headers: { ...text, 'stream-closed': 'true' } })).toBe(200);
 });
 
 it('an append to a closed stream reports the closure before any other error', async () => {
-  await fixture.ask('PUT', 'a', { headers: { ...text, 'stream-closed': 'true' } });
-  const refused = await fixture.ask('POST', 'a', { headers: { 'content-type': 'image/png' }, body: 'x' });
-  expect(refused.status).toBe(409);
-  expect(refused.headers.get('stream-closed')).toBe('true');
+  await fixture.request('PUT', 'a', { headers: { ...text, 'stream-closed': 'true' } });
+  const rejected = await fixture.request('POST', 'a', { headers: { 'content-type': 'image/png' }, body: 'x' });
+  expect(rejected.status).toBe(409);
+  expect(rejected.headers.get('stream-closed')).toBe('true');
 });
 
 it('an oversized body is rejected with 413', async () => {
-  await fixture.ask('PUT', 'a', { headers: text });
+  await fixture.request('PUT', 'a', { headers: text });
   const json = { 'content-type': 'application/json' };
   const body = new Uint8Array(8 * 1024 * 1024 + 1).fill(0x31);
   expect(await statusOf('POST', 'a', { headers: text, body })).toBe(413);
@@ -59,58 +59,58 @@ it('an oversized body is rejected with 413', async () => {
 });
 
 it('rejects forks and subscriptions with 501 and an explanation', async () => {
-  const fork = await fixture.ask('PUT', 'b', { headers: { ...text, 'stream-forked-from': '/streams/a' } });
+  const fork = await fixture.request('PUT', 'b', { headers: { ...text, 'stream-forked-from': '/streams/a' } });
   expect([fork.status, await fork.text()]).toEqual([501, expect.stringContaining('forks are not supported')]);
   expect(await statusOf('PUT', '__ds/subscriptions/x')).toBe(501);
 });
 
 it('an offset before the first retained message returns 410', async () => {
-  await fixture.ask('PUT', 'a', { headers: text, body: 'old' });
-  const second = await fixture.ask('POST', 'a', { headers: text, body: 'new' });
+  await fixture.request('PUT', 'a', { headers: text, body: 'old' });
+  const second = await fixture.request('POST', 'a', { headers: text, body: 'new' });
   await fixture.streams.change('a', { action: 'trim', number: 2 }, { timeoutMs: 1000 });
   const first = '0000000000000001_00000000';
   expect(
     await statusOf('GET', `a?offset=${first.slice(0, 16)}${second.headers.get('stream-next-offset')?.slice(16)}`),
   ).toBe(410);
-  expect(await (await fixture.ask('GET', 'a')).text()).toBe('new');
+  expect(await (await fixture.request('GET', 'a')).text()).toBe('new');
 });
 
 it('an offset from a lost cluster, beyond its backup, returns 410', async () => {
-  await fixture.ask('PUT', 'a', { headers: text, body: 'new' });
-  const answer = await fixture.ask('GET', 'a?offset=0000000000000003_0badcafe');
-  expect([answer.status, await answer.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
+  await fixture.request('PUT', 'a', { headers: text, body: 'new' });
+  const response = await fixture.request('GET', 'a?offset=0000000000000003_0badcafe');
+  expect([response.status, await response.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
 });
 
 it('an offset at the end of a backup stays valid after a trim up to the next message', async () => {
-  const made = await fixture.ask('PUT', 'a', { headers: text, body: 'old' });
+  const made = await fixture.request('PUT', 'a', { headers: text, body: 'old' });
   fixture.shards.clusterId = 'rebuilt';
-  await fixture.ask('POST', 'a', { headers: text, body: 'new' });
+  await fixture.request('POST', 'a', { headers: text, body: 'new' });
   await fixture.streams.change('a', { action: 'trim', number: 2 + 2 ** 40 }, { timeoutMs: 1000 });
-  const answer = await fixture.ask('GET', `a?offset=${made.headers.get('stream-next-offset')}`);
-  expect([answer.status, await answer.text()]).toEqual([200, 'new']);
+  const response = await fixture.request('GET', `a?offset=${made.headers.get('stream-next-offset')}`);
+  expect([response.status, await response.text()]).toEqual([200, 'new']);
 });
 
 it('the ETag changes whenever the response changes', async () => {
   const seen = new Set<string | null>();
-  const look = async (): Promise<void> => {
-    const { headers } = await fixture.ask('GET', 'a');
+  const poll = async (): Promise<void> => {
+    const { headers } = await fixture.request('GET', 'a');
     const etag = headers.get('etag') ?? '';
     expect(await statusOf('GET', 'a', { headers: { 'if-none-match': `"x", W/${etag}` } })).toBe(304);
     seen.add(etag);
   };
-  await fixture.ask('PUT', 'a', { headers: text, body: '1' });
-  await look();
-  await fixture.ask('POST', 'a', { headers: text, body: '2' });
-  await look();
+  await fixture.request('PUT', 'a', { headers: text, body: '1' });
+  await poll();
+  await fixture.request('POST', 'a', { headers: text, body: '2' });
+  await poll();
   await fixture.streams.change('a', { action: 'erase', number: 1 }, { timeoutMs: 1000 });
-  await look();
-  await fixture.ask('POST', 'a', { headers: { 'stream-closed': 'true' } });
-  await look();
+  await poll();
+  await fixture.request('POST', 'a', { headers: { 'stream-closed': 'true' } });
+  await poll();
   expect(seen.size).toBe(4);
 });
 
 it('reads extend the TTL of a stream, with few writes', async () => {
-  await fixture.ask('PUT', 'a', { headers: { ...text, 'stream-ttl': '100' } });
+  await fixture.request('PUT', 'a', { headers: { ...text, 'stream-ttl': '100' } });
   const writes = (): number => fixture.shards.calls.filter(({ type }) => type === 'write').length;
   const before = writes();
   for (let second = 0; second < 300; second++) {
@@ -125,34 +125,36 @@ it('reads extend the TTL of a stream, with few writes', async () => {
 
 it('the append permission is not enough to close a stream', async () => {
   const closed = { 'stream-closed': 'true' };
-  await fixture.ask('PUT', 'a', { headers: text });
-  await fixture.ask('POST', 'a', { headers: { ...text, 'stream-closed': 'false' }, body: 'x' });
-  await fixture.ask('POST', 'a', { headers: closed });
-  await fixture.ask('PUT', 'b', { headers: { ...text, ...closed } });
-  expect(fixture.demanded.map(({ action }) => action)).toEqual(['append', 'append', 'write', 'write']);
+  await fixture.request('PUT', 'a', { headers: text });
+  await fixture.request('POST', 'a', { headers: { ...text, 'stream-closed': 'false' }, body: 'x' });
+  await fixture.request('POST', 'a', { headers: closed });
+  await fixture.request('PUT', 'b', { headers: { ...text, ...closed } });
+  expect(fixture.required.map(({ action }) => action)).toEqual(['append', 'append', 'write', 'write']);
 });
 
 it('a body that arrives after its token was revoked is not written', async () => {
-  await fixture.ask('PUT', 'a', { headers: text });
+  await fixture.request('PUT', 'a', { headers: text });
   fixture.forbid();
   expect(await statusOf('POST', 'a', { headers: text, body: 'late' })).toBe(403);
   expect(await statusOf('PUT', 'b', { headers: text, body: 'late' })).toBe(403);
-  expect(await (await fixture.ask('GET', 'a')).text()).toBe('');
+  expect(await (await fixture.request('GET', 'a')).text()).toBe('');
 });
 
 it('a full last page gets a new ETag when more messages are appended', async () => {
   const headers = { 'content-type': 'application/json' };
-  await fixture.ask('PUT', 'a', { headers, body: JSON.stringify(Array.from({ length: 25_000 }, () => 1)) });
-  const before = await fixture.ask('GET', 'a');
+  await fixture.request('PUT', 'a', { headers, body: JSON.stringify(Array.from({ length: 25_000 }, () => 1)) });
+  const before = await fixture.request('GET', 'a');
   expect(before.headers.get('stream-up-to-date')).toBe('true');
-  await fixture.ask('POST', 'a', { headers, body: '2' });
-  const after = await fixture.ask('GET', 'a', { headers: { 'if-none-match': before.headers.get('etag') ?? '' } });
+  await fixture.request('POST', 'a', { headers, body: '2' });
+  const after = await fixture.request('GET', 'a', { headers: { 'if-none-match': before.headers.get('etag') ?? '' } });
   expect([after.status, after.headers.get('stream-up-to-date')]).toEqual([200, null]);
-  expect(await (await fixture.ask('GET', `a?offset=${after.headers.get('stream-next-offset')}`)).json()).toEqual([2]);
+  expect(await (await fixture.request('GET', `a?offset=${after.headers.get('stream-next-offset')}`)).json()).toEqual([
+    2,
+  ]);
 });
 
 it('a name whose message numbers are exhausted accepts no append and no new stream', async () => {
-  await fixture.ask('PUT', 'a', { headers: text });
+  await fixture.request('PUT', 'a', { headers: text });
   fixture.shards.clusterId = 'rebuilt';
   fixture.shards.rebuilt = { origin: 'first', count: 8192 };
   expect(await statusOf('POST', 'a', { headers: text, body: 'x' })).toBe(409);

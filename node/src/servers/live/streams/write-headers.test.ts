@@ -11,14 +11,14 @@ beforeEach(async () => {
 afterEach(async () => fixture[Symbol.asyncDispose]());
 
 async function write(method: string, headers: Record<string, string>, body = 'x'): Promise<Response> {
-  return fixture.ask(method, 'a', { headers: { 'content-type': 'text/plain', ...headers }, body });
+  return fixture.request(method, 'a', { headers: { 'content-type': 'text/plain', ...headers }, body });
 }
 
 it.each([1, 1_100_000])('appends %i bytes once per Idempotency-Key', async (length) => {
   const key = { 'idempotency-key': 'k' };
   for (let i = 0; i < 2; i++) expect((await write('POST', key, 'x'.repeat(length))).status).toBe(204);
   expect((await write('POST', key, 'y'.repeat(length))).status).toBe(400);
-  expect((await fixture.ask('HEAD', 'a')).headers.get('stream-next-offset')).toMatch(/^0*2\D/);
+  expect((await fixture.request('HEAD', 'a')).headers.get('stream-next-offset')).toMatch(/^0*2\D/);
 });
 
 it.each([
@@ -35,14 +35,14 @@ it.each([
     status,
     detail: expect.stringContaining(name),
   });
-  expect(await (await fixture.ask('GET', 'a')).text()).toBe('');
+  expect(await (await fixture.request('GET', 'a')).text()).toBe('');
 });
 
 it('accepts conditions that hold', async () => {
   expect((await write('POST', { 'if-match': '*', 'stream-ttl': '600' })).status).toBe(204);
-  expect((await fixture.ask('PUT', 'b', { headers: { 'if-none-match': '*' } })).status).toBe(201);
-  const headers = { 'if-match': `W/${(await fixture.ask('GET', 'a')).headers.get('etag')}` };
-  expect((await fixture.ask('GET', 'a', { headers })).status).toBe(200);
+  expect((await fixture.request('PUT', 'b', { headers: { 'if-none-match': '*' } })).status).toBe(201);
+  const headers = { 'if-match': `W/${(await fixture.request('GET', 'a')).headers.get('etag')}` };
+  expect((await fixture.request('GET', 'a', { headers })).status).toBe(200);
   await write('POST', {});
-  expect((await fixture.ask('GET', 'a', { headers })).status).toBe(412);
+  expect((await fixture.request('GET', 'a', { headers })).status).toBe(412);
 });

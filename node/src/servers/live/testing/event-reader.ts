@@ -52,7 +52,7 @@ export class EventReader implements Disposable {
     const events: ReceivedEvent[] = [];
     while (events.at(-1)?.type !== 'mark') {
       const event = await this.next();
-      if (event === undefined) throw new Error(`the answer ended: ${this.text}`);
+      if (event === undefined) throw new Error(`the response ended: ${this.text}`);
       events.push(event);
     }
     return events;

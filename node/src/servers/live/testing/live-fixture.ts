@@ -58,7 +58,7 @@ export async function startLive(options: LiveFixtureOptions = {}) {
     url,
     /** Returns a signed token for these grants. */
     issue: (grants: readonly string[], expiresAtMs: number) => signed.keys.sign({ ...forApp, grants, expiresAtMs }),
-    ask: async (query: string, init: RequestInit = {}) =>
+    request: async (query: string, init: RequestInit = {}) =>
       fetch(`${url}?${query}`, { ...init, headers: { ...asApp, ...init.headers } }),
     watch: async (query: string, headers: Readonly<Record<string, string>> = {}) =>
       EventReader.open(`${url}?${query}`, { ...asApp, ...headers }),

@@ -56,13 +56,13 @@ class StuckClient {
   async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;
     this.#socket.resume();
-    const isTold = (): boolean => {
-      const toldAt = this.#text.indexOf(`"id":"${key}"`);
-      return toldAt >= 0 && this.#text.includes('event: mark', toldAt);
+    const isNotified = (): boolean => {
+      const receivedAt = this.#text.indexOf(`"id":"${key}"`);
+      return receivedAt >= 0 && this.#text.includes('event: mark', receivedAt);
     };
-    await vi.waitUntil(isTold, { timeout: 60_000, interval: 200 });
-    const told = [...this.#text.matchAll(/"id":"(\w+)","value":"(\w)/g)];
-    return new Map(told.map(([, id = '', letter = '']) => [id, letter]));
+    await vi.waitUntil(isNotified, { timeout: 60_000, interval: 200 });
+    const received = [...this.#text.matchAll(/"id":"(\w+)","value":"(\w)/g)];
+    return new Map(received.map(([, id = '', letter = '']) => [id, letter]));
   }
 
   close(): void {
@@ -102,11 +102,11 @@ async function startStuck(count: number) {
 
 it('a client that stops reading holds only one event in memory, under 256 KiB', { tags: ['slow'] }, async () => {
   const { live, stuck } = await startStuck(clients);
-  const withThem = await leastUsedBytes();
+  const withStuckClients = await leastUsedBytes();
   for (const client of stuck) client.close();
   await vi.waitUntil(() => live.watches.count === 0, { timeout: 20_000 });
   const without = await leastUsedBytes();
-  expect((withThem - without) / clients).toBeLessThan(256 * 1024);
+  expect((withStuckClients - without) / clients).toBeLessThan(256 * 1024);
   await live.server.close();
 });
 

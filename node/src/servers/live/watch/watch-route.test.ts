@@ -83,10 +83,10 @@ it('a watch can select links by creator and streams by name pattern', async () =
   };
   await live.streams.append('news.x', { messages: [{ headers: [], value: utf8('1') }], create }, now);
   using reader = await live.watch('creatorId=ann+b&stream=news.*');
-  const told = (await reader.untilMark()).map(({ data }) => data);
-  expect(told).toContainEqual(expect.objectContaining({ kind: 'link', id: 'a' }));
+  const received = (await reader.untilMark()).map(({ data }) => data);
+  expect(received).toContainEqual(expect.objectContaining({ kind: 'link', id: 'a' }));
   const value = { firstNumber: expect.any(Number), nextNumber: expect.any(Number), isClosed: false, expiresAt };
-  expect(told).toContainEqual({ kind: 'stream', id: 'news.x', value, revision: expect.any(Number) });
+  expect(received).toContainEqual({ kind: 'stream', id: 'news.x', value, revision: expect.any(Number) });
 });
 
 describe('the ID of an event', () => {
@@ -111,9 +111,9 @@ describe('the ID of an event', () => {
     // A key may be deleted while the client is disconnected, and a new listing would not report that.
     await live.kv.delete(utf8('a'), now);
     using third = await live.watch('prefix=', { 'last-event-id': a?.lastEventId ?? '' });
-    const [reset, ...told] = await third.untilMark();
+    const [reset, ...received] = await third.untilMark();
     expect(reset?.type).toBe('reset');
-    expect(told).toMatchObject(
+    expect(received).toMatchObject(
       expect.arrayContaining(
         ['b', 'j', 'k'].map((id) => expect.objectContaining({ data: expect.objectContaining({ id }) })),
       ),
@@ -144,7 +144,7 @@ describe('a non-retryable error', () => {
     ['key=%f', 400, /invalid percent escape/],
     ['code=%ff', 400, /must be percent-encoded UTF-8/],
   ])('for %j returns %d', async (query, status, detail) => {
-    const response = await live.ask(query);
+    const response = await live.request(query);
     expect(response.status).toBe(status);
     expect(response.headers.get('content-type')).toBe('application/problem+json');
     expect(await response.json()).toMatchObject({ status, detail: expect.stringMatching(detail), retryable: false });
@@ -152,18 +152,18 @@ describe('a non-retryable error', () => {
 });
 
 describe('a transient error ends the event stream with a retry hint', () => {
-  const isForNow = async (): Promise<void> => {
-    const response = await live.ask('key=k');
+  const expectTransient = async (): Promise<void> => {
+    const response = await live.request('key=k');
     expect([response.status, response.headers.get('content-type')]).toEqual([200, 'text/event-stream']);
     expect(await response.text()).toMatch(/^: .+\nretry: \d+\n\n$/);
   };
 
   it('before the cluster has formed, and when there are too many watches', async () => {
     live.shards.formed = false;
-    await isForNow();
+    await expectTransient();
     await restart({ maxWatches: 1 });
     using _ = await live.watch('key=k');
-    await isForNow();
+    await expectTransient();
     expect(live.metrics.report()).toContainEqual(
       expect.objectContaining({ name: 'shortlink_node_watches_dropped_total' }),
     );
@@ -175,7 +175,7 @@ describe('a transient error ends the event stream with a retry hint', () => {
     live.route.drain();
     expect(await reader.next()).toBeUndefined();
     expect(reader.text).toMatch(/: the node is shutting down\nretry: \d+\n\n$/);
-    await isForNow();
+    await expectTransient();
     expect(live.watches.count).toBe(0);
     await live.server.drain(0);
   });
@@ -197,7 +197,7 @@ it('revoking a token closes the watch, and the client gets 401 when it reconnect
   tokens = [];
   await put('k', '1');
   while ((await reader.next()) !== undefined);
-  expect((await live.ask('key=k')).status).toBe(401);
+  expect((await live.request('key=k')).status).toBe(401);
 });
 
 it('revoking a permission closes only the watch that needs it', { tags: ['slow'] }, async () => {
@@ -238,23 +238,23 @@ it('the token may be passed in the query, as an EventSource must do', async () =
 
 it('from=now starts with a bookmark, and reconnecting to the same URL misses nothing', async () => {
   const query = 'prefix=k&from=now';
-  const toldTo = async (reader: EventReader) => (await reader.untilMark()).map(({ type, data }) => [type, data]);
+  const receivedBy = async (reader: EventReader) => (await reader.untilMark()).map(({ type, data }) => [type, data]);
   await put('k1', 'before');
   using first = await live.watch(query);
-  expect(await toldTo(first)).toEqual([['mark', {}]]);
+  expect(await receivedBy(first)).toEqual([['mark', {}]]);
   const { lastEventId } = first;
   await put('k2', 'after');
   const news = [
     ['change', { kind: 'key', id: 'k2', value: 'after', revision: expect.any(Number) }],
     ['mark', {}],
   ];
-  expect(await toldTo(first)).toEqual(news);
+  expect(await receivedBy(first)).toEqual(news);
   using second = await live.watch(query, { 'last-event-id': lastEventId });
-  expect(await toldTo(second)).toEqual(news);
+  expect(await receivedBy(second)).toEqual(news);
 });
 
 it('accepts a literal asterisk in a stream name, and warns in a comment', async () => {
-  const { status, body } = await live.ask('stream=news/*');
+  const { status, body } = await live.request('stream=news/*');
   expect(status).toBe(200);
   let text = '';
   for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])

@@ -60,9 +60,9 @@ describe('SCAN', () => {
   };
 
   it('returns every lasting key while others are deleted and the owner changes', () => {
-    const lasting = Array.from({ length: 50 }, (_, i) => `lasting ${i}`);
+    const permanent = Array.from({ length: 50 }, (_, i) => `lasting ${i}`);
     let store = new CacheStore(2 ** 20);
-    for (const one of lasting.flatMap((name) => [name, `passing ${name}`])) store.set(one, '', Infinity);
+    for (const one of permanent.flatMap((name) => [name, `passing ${name}`])) store.set(one, '', Infinity);
     const seen = new Set<string>();
     for (let page = 0, cursor = ''; cursor !== '0'; page++) {
       if (page === 3) {
@@ -75,6 +75,6 @@ describe('SCAN', () => {
       for (const one of keys) if (one.startsWith('passing')) store.delete(one);
       cursor = next;
     }
-    expect(lasting.filter((one) => !seen.has(one))).toEqual([]);
+    expect(permanent.filter((one) => !seen.has(one))).toEqual([]);
   });
 });

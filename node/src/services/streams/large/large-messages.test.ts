@@ -20,7 +20,7 @@ import type { Pieces } from './split-parts.ts';
 const options = { timeoutMs: 5000 };
 const query = { timeoutMs: 5000, consistency: 'linearizable' } as const;
 const mib = 2 ** 20;
-const patiently = { timeout: 20_000 };
+const longWait = { timeout: 20_000 };
 const day = 86_400_000;
 const maxMessageBytes = 4 * mib;
 const create = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
@@ -52,8 +52,8 @@ async function* pieces(bytes: number, byte = 7): Pieces {
   for (let sent = 0; sent < bytes; sent += 100_000) yield new Uint8Array(Math.min(100_000, bytes - sent)).fill(byte);
 }
 
-async function appendTo(name: string, value: Pieces, asked: Omit<Append, 'messages'> = {}) {
-  return large.append(name, asked, { headers: [['kind', 'film']], pieces: value }, options);
+async function appendTo(name: string, value: Pieces, request: Omit<Append, 'messages'> = {}) {
+  return large.append(name, request, { headers: [['kind', 'film']], pieces: value }, options);
 }
 
 async function valuesOf(name: string, from = 0): Promise<readonly Uint8Array[]> {
@@ -92,7 +92,7 @@ it('a large message is invisible until complete, and its parts stream stays hidd
     yield* pieces(10);
   }
   const work = appendTo('a', slow());
-  await expect.poll(() => shards.storedBytes, patiently).toBeGreaterThan(mib);
+  await expect.poll(() => shards.storedBytes, longWait).toBeGreaterThan(mib);
   expect(await valuesOf('a')).toEqual([]);
   const hidden = partsName('a', '0'.repeat(32));
   await expect(streams.read(hidden, 0, query)).rejects.toMatchObject({ kind: 'invalid' });
@@ -113,7 +113,7 @@ it('an interrupted upload leaves no data', async () => {
   }
   await expect(appendTo('a', dying())).rejects.toThrow('the connection broke');
   expect(await valuesOf('a')).toEqual([]);
-  await expect.poll(() => shards.storedBytes, patiently).toBeLessThan(smallBytes);
+  await expect.poll(() => shards.storedBytes, longWait).toBeLessThan(smallBytes);
 });
 
 it('frees the parts uploaded by a crashed node after an hour', async () => {
@@ -125,7 +125,7 @@ it('frees the parts uploaded by a crashed node after an hour', async () => {
     })(),
     // The stalled upload times out after this test has ended.
   ).catch(() => undefined);
-  await expect.poll(() => shards.storedBytes, patiently).toBeGreaterThan(1.9 * mib);
+  await expect.poll(() => shards.storedBytes, longWait).toBeGreaterThan(1.9 * mib);
   shards.nowMs += 1000 * (uncommittedTtlSeconds - 1);
   await janitor.round();
   expect(shards.storedBytes).toBeGreaterThan(1.9 * mib);
@@ -143,7 +143,7 @@ it('writes nothing below the feature level that supports streams', async () => {
 
 it('rejects an oversized message and frees its parts', async () => {
   await expect(appendTo('a', pieces(maxMessageBytes + 1))).rejects.toMatchObject({ kind: 'tooLarge' });
-  await expect.poll(() => shards.storedBytes, patiently).toBeLessThan(smallBytes);
+  await expect.poll(() => shards.storedBytes, longWait).toBeLessThan(smallBytes);
   expect(await appendTo('a', pieces(maxMessageBytes))).toMatchObject({ verdict: 'done' });
 });
 
@@ -159,7 +159,7 @@ it('deduplicates a large message by producer and by idempotency key', async () =
   const producer = { id: 'p', epoch: 0, sequence: 0 };
   expect(await appendTo('a', pieces(mib), { producer })).toMatchObject({ verdict: 'done', first: 1 });
   expect(await appendTo('a', pieces(mib), { producer })).toMatchObject({ verdict: 'repeated', first: 1 });
-  await expect.poll(() => shards.storedBytes, patiently).toBeLessThan(mib + smallBytes);
+  await expect.poll(() => shards.storedBytes, longWait).toBeLessThan(mib + smallBytes);
   const keyed = { ...options, idempotencyKey: 'k' };
   const again = async (bytes: number) => large.append('a', {}, { headers: [], pieces: pieces(bytes) }, keyed);
   expect(await again(mib)).toMatchObject({ first: 2 });
@@ -172,9 +172,9 @@ it.each([
   ['has created its stream', 'new', { create }, false],
   ['has closed its stream', 'a', { closes: true }, false],
   ['was for a stream that is deleted', 'a', {}, true],
-])('a retry of an append that %s returns the first response', async (_, name, asked, isDeleted) => {
+])('a retry of an append that %s returns the first response', async (_, name, request, isDeleted) => {
   const keyed = { ...options, idempotencyKey: 'k' };
-  const send = async () => large.append(name, asked, { headers: [], pieces: pieces(mib) }, keyed);
+  const send = async () => large.append(name, request, { headers: [], pieces: pieces(mib) }, keyed);
   const first = await send();
   expect(first).toMatchObject({ verdict: 'done', first: 1 });
   if (isDeleted) await streams.change(name, { action: 'delete' }, options);
@@ -184,12 +184,12 @@ it.each([
 it.each([
   ['with', { create }, options],
   ['without', {}, { ...options, idempotencyKey: 'k' }],
-])('is not appended to a concurrently created JSON stream, %s the create option', async (_, asked, how) => {
+])('is not appended to a concurrently created JSON stream, %s the create option', async (_, request, how) => {
   async function* overtaken(): Pieces {
     yield* pieces(mib);
     await streams.append('new', { create: { ...create, contentType: 'application/json' }, messages: [] }, options);
   }
-  const result = await large.append('new', asked, { headers: [], pieces: overtaken() }, how);
+  const result = await large.append('new', request, { headers: [], pieces: overtaken() }, how);
   expect(result).toMatchObject({ verdict: 'contentType' });
   expect(await valuesOf('new')).toEqual([]);
 });
@@ -199,7 +199,7 @@ it('append conditions also apply to large messages', async () => {
   expect(await appendTo('a', pieces(mib), { expected: 1, closes: true })).toMatchObject({ verdict: 'done' });
   expect(await appendTo('a', pieces(mib))).toMatchObject({ verdict: 'closed' });
   expect(await appendTo('missing', pieces(mib))).toMatchObject({ verdict: 'notFound' });
-  await expect.poll(() => shards.storedBytes, patiently).toBeLessThan(mib + smallBytes);
+  await expect.poll(() => shards.storedBytes, longWait).toBeLessThan(mib + smallBytes);
 });
 
 it.each([
@@ -261,10 +261,10 @@ it('the janitor continues past an unreadable page of hidden streams', async () =
 
 it("only the leader's janitor scans a shard", async () => {
   await appendTo('a', pieces(mib));
-  const answer = await shards.admin({ type: 'status' }, options);
-  assert(answer.type === 'status', 'a question for the status is answered with it');
-  const replicas = answer.status.replicas.map((replica) => ({ ...replica, role: 'follower' as const }));
-  shards.adminResponse = { type: 'status', status: { ...answer.status, replicas } };
+  const response = await shards.admin({ type: 'status' }, options);
+  assert(response.type === 'status', 'a status request returns it');
+  const replicas = response.status.replicas.map((replica) => ({ ...replica, role: 'follower' as const }));
+  shards.adminResponse = { type: 'status', status: { ...response.status, replicas } };
   shards.calls.length = 0;
   await janitor.round();
   expect(shards.calls).toEqual([]);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { withMinimumRate } from './minimum-rate.ts';
 import type { Pieces } from './split-parts.ts';
 
-/** A clock that only moves when somebody waits. */
+/** A clock that only moves when a caller waits. */
 class Time {
   nowMs = 0;
   #due: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -60,6 +60,6 @@ it('gives up a writer who sends a little now and then, and no one who sends 256 
 
 it('does not blame the writer for a slow cluster', async () => {
   const time = new Time();
-  const takeLong = (): void => void (time.nowMs += 50_000);
-  expect(await countOf(withMinimumRate(writer(time, 64 * 1024, 1000), time), takeLong)).toBe(100);
+  const advanceTime = (): void => void (time.nowMs += 50_000);
+  expect(await countOf(withMinimumRate(writer(time, 64 * 1024, 1000), time), advanceTime)).toBe(100);
 });

@@ -40,17 +40,17 @@ it('a value stays in pieces exactly when it is longer than the limit', async () 
 });
 
 it('closes the source when the consumer stops early', async () => {
-  let isLetGo = false;
+  let isReleased = false;
   async function* endless(): Pieces {
     try {
       for (;;) yield new Uint8Array(8);
     } finally {
-      isLetGo = true;
+      isReleased = true;
     }
   }
   const found = await wholeOrPieces(endless(), 10);
   for await (const piece of found as Pieces) if (piece.length > 0) break;
-  expect(isLetGo).toBe(true);
+  expect(isReleased).toBe(true);
 });
 
 it('accepts any number of pieces, including empty ones, without retaining them', async () => {

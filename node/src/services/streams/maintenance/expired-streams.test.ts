@@ -10,7 +10,7 @@ import { collectExpiredStreams } from './expired-streams.ts';
 import { StreamJanitor } from './stream-janitor.ts';
 
 const options = { timeoutMs: 1, consistency: 'linearizable' } as const;
-const lasting = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
+const permanent = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
 const messages = [{ headers: [], value: Uint8Array.of(1) }];
 
 function newWorld() {
@@ -26,7 +26,7 @@ function newWorld() {
     shards,
     tools,
     append: async (name: string, settings: Partial<StreamSettings> = {}) =>
-      streams.append(name, { create: { ...lasting, ...settings }, messages }, options),
+      streams.append(name, { create: { ...permanent, ...settings }, messages }, options),
     list: async (prefix = '') => (await streams.list({ prefix }, options)).names,
     watchedAfterRound: async () => {
       await janitor.round();
@@ -36,7 +36,7 @@ function newWorld() {
   };
 }
 
-it('a stream that has ended leaves lists at once, and watches when it is collected; its numbers go on', async () => {
+it('an expired stream disappears from lists immediately and from watches when it is collected, and its numbering continues', async () => {
   const { shards, append, list, watchedAfterRound } = newWorld();
   await append('a', { ttlSeconds: 5 });
   await append('b', { expiresAtMs: shards.nowMs + 5000 });
@@ -49,20 +49,20 @@ it('a stream that has ended leaves lists at once, and watches when it is collect
   expect(await append('a')).toMatchObject({ first: 2 });
 });
 
-it('a stream that was prolonged, or made anew, stays until its own end', async () => {
+it('an extended or recreated stream is kept until its own expiry', async () => {
   const { shards, append, list, watchedAfterRound } = newWorld();
-  await append('anew', { ttlSeconds: 1 });
+  await append('recreated', { ttlSeconds: 1 });
   await append('used', { ttlSeconds: 5 });
   shards.nowMs += 4000;
-  for (const name of ['anew', 'used']) await append(name);
+  for (const name of ['recreated', 'used']) await append(name);
   shards.nowMs += 4000;
-  expect(await list()).toEqual(['anew', 'used']);
-  expect(await watchedAfterRound()).toEqual(['stream anew', 'stream used']);
+  expect(await list()).toEqual(['recreated', 'used']);
+  expect(await watchedAfterRound()).toEqual(['stream recreated', 'stream used']);
   shards.nowMs += 1000;
-  expect(await watchedAfterRound()).toEqual(['stream anew']);
+  expect(await watchedAfterRound()).toEqual(['stream recreated']);
 });
 
-it('a search collects all that have ended, and the next one is one read however many streams are left', async () => {
+it('a sweep collects all expired streams, and the next one takes one read regardless of the number of streams', async () => {
   const { shards, tools, append } = newWorld();
   for (let i = 0; i < 750; i++) await append(`s${i}`, { ttlSeconds: [1, 1000, undefined][i % 3] });
   shards.nowMs += 1000;

@@ -46,7 +46,7 @@ export class WatchingClient {
     this.#isReading = false;
   }
 
-  goOn(): void {
+  resume(): void {
     this.#isReading = true;
     this.#resume();
   }

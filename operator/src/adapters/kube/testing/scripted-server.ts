@@ -20,7 +20,7 @@ export interface Received {
   readonly body: string;
 }
 
-export type Answer = (request: Received, response: ServerResponse) => void | Promise<void>;
+export type Responder = (request: Received, response: ServerResponse) => void | Promise<void>;
 
 export interface ScriptedServer {
   readonly url: string;
@@ -32,7 +32,7 @@ export interface ScriptedServer {
 }
 
 /** Starts an HTTP server that responds with the given handler, and provides clients for it. */
-export async function startServer(answer: Answer): Promise<ScriptedServer> {
+export async function startServer(result: Responder): Promise<ScriptedServer> {
   const received: Received[] = [];
   const metrics = new RecordingMetrics();
   const opened: KubeConnection[] = [];
@@ -43,7 +43,7 @@ export async function startServer(answer: Answer): Promise<ScriptedServer> {
     const url = new URL(request.url ?? '', 'http://server');
     const one = { method, url, headers, headersDistinct, body: Buffer.concat(chunks).toString('utf8') };
     received.push(one);
-    await answer(one, response);
+    await result(one, response);
   };
   const server = createServer((request, response) => void serve(request, response));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -4,7 +4,7 @@ import { expect, vi } from 'vitest';
 import { startGrpc } from '../../../../../node/src/servers/grpc/testing/grpc-fixture.ts';
 import { adminToken } from '../../../../../node/src/servers/testing/api-fixture.ts';
 import { authorized } from '../../../../testing/authorized.ts';
-import { Hands } from '../../../../testing/controllers/hands.ts';
+import { CoreClient } from '../../../../testing/controllers/core-client.ts';
 import { clusterKind, shortLinkKind } from '../../../../testing/kinds/custom-kinds.ts';
 import { namespacesOf } from '../../../../testing/kinds/infrastructure.ts';
 import { KubeDouble } from '../../../../testing/kube-double.ts';
@@ -32,8 +32,8 @@ export async function startLinkRig() {
   const node = await startGrpc();
   const double = new KubeDouble({ kinds: [clusterKind, shortLinkKind] });
   const kubectl = new KubectlForLinks(double);
-  const asked = new Set<string>();
-  const api = authorized(double.connect(), { permissions: clusterPermissions, asked, all: double.connect() });
+  const requested = new Set<string>();
+  const api = authorized(double.connect(), { permissions: clusterPermissions, requested, all: double.connect() });
   const [metrics, logger] = [new RecordingMetrics(), new RecordingLogger()];
   const parts = { api, indexLabels: [clusterLabel], clock: double.clock, random: new SeededRandom(1), metrics, logger };
   const shared = [clusters, pods].map((resource) => new Informer({ ...parts, resource, scope: {} }));
@@ -72,24 +72,24 @@ export async function startLinkRig() {
     await node.close();
     expect(logger.lines.filter((line) => /^error|reconciliation failed/.test(line))).toEqual([]);
   };
-  return { node, double, kubectl, asked, discovery, faults, settle, [Symbol.asyncDispose]: close };
+  return { node, double, kubectl, requested, discovery, faults, settle, [Symbol.asyncDispose]: close };
 }
 
 class KubectlForLinks {
   readonly #double: KubeDouble;
-  readonly #hands: Hands;
+  readonly #client: CoreClient;
 
   constructor(double: KubeDouble) {
     this.#double = double;
-    this.#hands = new Hands(double.core, 'test');
+    this.#client = new CoreClient(double.core, 'test');
     for (const name of ['platform', 'web', 'other'])
-      this.#hands.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+      this.#client.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
     for (const i of [0, 1, 2]) {
       const metadata = { namespace: 'platform', name: `links-${i}`, labels: selector('links') };
       const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'node', image: 'node' }] } };
-      this.#hands.create(pods, pod);
+      this.#client.create(pods, pod);
       const status = { phase: 'Running', podIP: `10.0.0.${i}`, conditions: [{ type: 'Ready', status: 'True' }] };
-      this.#hands.updateStatus(pods, this.#hands.get(pods, metadata) ?? pod, status);
+      this.#client.updateStatus(pods, this.#client.get(pods, metadata) ?? pod, status);
     }
   }
 
@@ -98,7 +98,7 @@ class KubectlForLinks {
     const base = { storage: { size: '1Gi' }, links: { publicUrl: 'https://go.example.com/' } };
     const cluster = { ...head, spec: { ...base, linkResources: { namespaces: ['web'] }, ...spec } };
     const stored = await this.#double.connect().apply(clusters, cluster, { fieldManager: 'test', force: true }, never);
-    this.#hands.updateStatus(clusters, stored, { clusterID: 'one', level: { current: level } });
+    this.#client.updateStatus(clusters, stored, { clusterID: 'one', level: { current: level } });
   }
 
   async apply(name: string, spec: object = {}, namespace = 'web'): Promise<void> {
@@ -108,7 +108,7 @@ class KubectlForLinks {
   }
 
   get(name: string, namespace = 'web'): ShortLink | undefined {
-    return this.#hands.get<ShortLink>(shortLinks, { namespace, name });
+    return this.#client.get<ShortLink>(shortLinks, { namespace, name });
   }
 
   ready(name: string, namespace = 'web') {

@@ -46,8 +46,8 @@ it('the leader reads values in small groups to find out which keys are hot', () 
 it('a transaction does not keep the old values that it has read', () => {
   const shard = filled();
   const tx = new StateTx(shard.memory, shard.scope);
-  const refused = kvBatch(...names.map((name) => operation(name, undefined, 0)));
-  expect(applyEntry(shard.state, shard.entry(refused), tx)).toMatchObject([{ kind: 'kvBatchMismatch', actual: 1 }]);
+  const rejected = kvBatch(...names.map((name) => operation(name, undefined, 0)));
+  expect(applyEntry(shard.state, shard.entry(rejected), tx)).toMatchObject([{ kind: 'kvBatchMismatch', actual: 1 }]);
   const pairs = shard.memory.rows().filter(({ key }) => key[0] === namespaces.kv);
   expect(bytesOf(pairs.map(({ key }) => tx.get(key)))).toBeLessThan(valueBytes);
 });

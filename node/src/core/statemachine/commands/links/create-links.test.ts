@@ -151,7 +151,7 @@ describe('a retry of a batch create', () => {
     const shard = new TestShard();
     shard.apply(createLink('taken111'));
     const first = createLinks(['aaaa1111', 'taken111', undefined, 'bbbb2222']);
-    const answer = shard.apply(first);
+    const response = shard.apply(first);
     const { revision } = shard.state;
     shard.applyAll(deleteLink('aaaa1111'), kvPut('k', 'v'));
     shard.timeMs += testWindowMs;
@@ -159,8 +159,8 @@ describe('a retry of a batch create', () => {
       dedup: first.dedup,
       rows: first.rows,
     });
-    expect(shard.apply(again)).toEqual(answer);
-    expect(shard.applyAll(again, first)).toEqual([answer, answer]);
+    expect(shard.apply(again)).toEqual(response);
+    expect(shard.applyAll(again, first)).toEqual([response, response]);
     expect(shard.state.revision).toBe(revision + 2);
     for (const code of ['cccc3333', 'dddd4444', 'eeee5555', 'ffff6666'])
       expect(shard.read({ type: 'link', code })).toEqual({ kind: 'notFound' });

@@ -82,10 +82,10 @@ describe('a closed shard', () => {
       ['close', 4],
       ['reopen', 2],
     ] as const;
-    const standings = steps.map(([type, resharding]) => {
+    const statuses = steps.map(([type, resharding]) => {
       shard.apply({ type, resharding: resharding });
       return servingStateOf(shard.state);
     });
-    expect(standings).toEqual(['closed', 'open', 'open', 'closed', 'closed']);
+    expect(statuses).toEqual(['closed', 'open', 'open', 'closed', 'closed']);
   });
 });

@@ -15,7 +15,7 @@ import type { TestBackups } from '../../../cold/testing/backup-ports.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { engineAt } from '../../../testing/engine-client.ts';
-import { digestOf, during, film, servingThread } from '../../../testing/large-messages.ts';
+import { digestOf, during, video, servingThread } from '../../../testing/large-messages.ts';
 import { clusterWithBackups, firstNameIn, keysOf, namesIn, putKey, restoreInto } from '../testing/keys.ts';
 
 const dayMs = 86_400_000;
@@ -36,17 +36,17 @@ async function start(
     policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: 30 * dayMs, ...policy },
   };
   const chunks = await clusterWithBackups({ nodes: 1, checkpointEveryMs: 100 * dayMs, backups, ...options });
-  const ask = async <T>(use: (api: Backups) => Promise<T>): Promise<T> =>
+  const request = async <T>(use: (api: Backups) => Promise<T>): Promise<T> =>
     during(
       chunks,
       use(
         defined(
-          chunks.nodes.find(({ isAway }) => !isAway),
+          chunks.nodes.find(({ isUnavailable }) => !isUnavailable),
           'a node',
         ).backups,
       ),
     );
-  const status = async () => ask(async (api) => api.status(call));
+  const status = async () => request(async (api) => api.status(call));
   const ended = async (id: number): Promise<BackupJob> => {
     for (let round = 0; round < 500; round++) {
       const job = (await status()).jobs.find((one) => one.id === id);
@@ -55,9 +55,9 @@ async function start(
     return expect.fail(`job ${id} did not end`);
   };
   const submit = async (kind: BackupRequest['kind'], backup?: string) =>
-    ask(async (api) => api.submit({ kind, backup }, call));
+    request(async (api) => api.submit({ kind, backup }, call));
   const run = async (kind: BackupRequest['kind'], backup?: string) => ended((await submit(kind, backup)).id);
-  const names = async () => (await ask(async (api) => api.list(call))).backups.map(({ name }) => name);
+  const names = async () => (await request(async (api) => api.list(call))).backups.map(({ name }) => name);
   return { chunks, bucket, status, ended, submit, run, names };
 }
 
@@ -77,7 +77,7 @@ describe('a backup (M-I10)', () => {
     const { large } = servingThread(defined(chunks.cluster.engines[0], 'engine'), chunks.nodes[0]?.cold);
     const settings = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
     const size = 2 ** 20 + 2 ** 16;
-    await during(chunks, large.append('films', { create: settings }, { headers: [], pieces: film(size) }, call));
+    await during(chunks, large.append('films', { create: settings }, { headers: [], pieces: video(size) }, call));
     const revision = await putKey(chunks, 1, 'last');
     expect(await run('create', 'first')).toMatchObject({ state: 'done' });
     await putKey(chunks, 1, 'too late');
@@ -88,7 +88,7 @@ describe('a backup (M-I10)', () => {
     const reader = servingThread(defined(restored.cluster.engines[0], 'engine'), restored.nodes[0]?.cold);
     const found = defined((await during(restored, reader.streams.read('films', 0, query)))?.messages[0], 'message');
     expect(await during(restored, digestOf(reader.large.valueOf('films', found, query)))).toBe(
-      await digestOf(film(size)),
+      await digestOf(video(size)),
     );
     expect(await putKey(restored, 2, 'new')).toBeGreaterThan(revision + 30 * 86_400 * 2 ** 16);
     expect(namesIn(bucket)).toEqual(before);
@@ -167,7 +167,7 @@ describe('a backup (M-I10)', () => {
       chunks.nodes.find(({ engine }) => engine.host.replicasByShard.get(metaShardId)?.isLeader),
       'leader',
     );
-    leader.isAway = true;
+    leader.isUnavailable = true;
     leader.driver.stop();
     await chunks.cluster.stop(chunks.nodes.indexOf(leader));
     expect(await ended(id)).toMatchObject({ state: 'done', attempts: 2 });

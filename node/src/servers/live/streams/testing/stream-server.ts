@@ -24,16 +24,16 @@ export interface StreamFixture extends AsyncDisposable {
   /** Has no trailing slash. */
   readonly url: string;
   /** Sends a request for a stream. The name may be followed by a query string. */
-  readonly ask: (method: string, name: string, init?: Ask) => Promise<Response>;
+  readonly request: (method: string, name: string, init?: RequestOptions) => Promise<Response>;
   /** The permissions that requests have required so far. */
-  readonly demanded: Permission[];
+  readonly required: Permission[];
   /** The errors of appends that were not acknowledged. */
   readonly lostAppends: unknown[];
   /** Revokes all permissions. */
   readonly forbid: () => void;
 }
 
-export interface Ask {
+export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array<ArrayBuffer>;
   readonly signal?: AbortSignal;
@@ -54,7 +54,7 @@ export async function serveStreams(
   const lostAppends: unknown[] = [];
   const acks = { acks: new Acks(tools, streams), onLostAppend: (error: unknown) => void lostAppends.push(error) };
   const route = newStreamRoute({ ...tools, ...limits, ...acks, streams, largeMessages, tails, timeoutMs: 1000 });
-  const demanded: Permission[] = [];
+  const required: Permission[] = [];
   let isAllowed = true;
   const server = createServer((message, response) => {
     const [path = '', query = ''] = (message.url ?? '').split('?');
@@ -64,7 +64,7 @@ export async function serveStreams(
       path,
       query,
       demand: (...permissions) => {
-        demanded.push(...permissions);
+        required.push(...permissions);
         return { name: 'app' };
       },
       isAllowed: () => isAllowed,
@@ -78,9 +78,9 @@ export async function serveStreams(
     tails,
     route,
     url,
-    demanded,
+    required,
     lostAppends,
-    ask: async (method, name, init) => fetch(`${url}/${name}`, { method, ...init }),
+    request: async (method, name, init) => fetch(`${url}/${name}`, { method, ...init }),
     forbid: () => void (isAllowed = false),
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();

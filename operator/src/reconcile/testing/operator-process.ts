@@ -34,11 +34,11 @@ export type Installation = Pick<ReconcilerOptions, 'defaultImage' | 'defaultPull
 const usual: Installation = { defaultImage: 'shortlink/node:dev', defaultPullPolicy: undefined };
 
 /** One operator process, from start to exit. */
-export class OperatorLife {
+export class OperatorProcess {
   readonly gateway: Gateway;
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
   /** All requests to the API server, in the form of `askedText`. */
-  readonly asked = new Set<string>();
+  readonly requested = new Set<string>();
   readonly points: CrashPoints;
   readonly #reconcile: Reconcile;
   readonly #stopping = new AbortController();
@@ -50,7 +50,7 @@ export class OperatorLife {
     points.onCrash(() => this.end());
     const account = {
       permissions: [...clusterPermissions, ...machinePermissions],
-      asked: this.asked,
+      requested: this.requested,
       all: double.connect(),
     };
     const api = authorized(this.gateway, account);
@@ -88,8 +88,8 @@ export class OperatorLife {
           return nodes.report(address);
         },
       }),
-      publishEvent: (_cluster, step, failure) => void this.told.push(failure ?? step.reason),
-      publishResharding: ({ reason }) => void this.told.push(reason),
+      publishEvent: (_cluster, step, failure) => void this.reported.push(failure ?? step.reason),
+      publishResharding: ({ reason }) => void this.reported.push(reason),
       ...installation,
       clock,
       random,
@@ -128,6 +128,6 @@ function crashable(nodes: ClusterDouble, points: CrashPoints): ClusterApi {
     reshard: (address, request) => nodes.reshard(address, request),
     cancelResharding: (address) => nodes.cancelResharding(address),
     takeEpoch: (address) => points.around('takeEpoch', () => nodes.takeEpoch(address)),
-    command: (address, order, epoch) => points.around(order.kind, () => nodes.command(address, order, epoch)),
+    command: (address, command, epoch) => points.around(command.kind, () => nodes.command(address, command, epoch)),
   };
 }

@@ -3,9 +3,9 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { Network } from './network.ts';
 
-export interface Question {
+export interface NetworkCall {
   readonly address: string;
-  readonly question: Uint8Array;
+  readonly request: Uint8Array;
   readonly timeoutMs: number;
 }
 
@@ -13,34 +13,34 @@ export interface Question {
  * Simulates a call by address, which cluster formation uses to reach unknown nodes. Rejects if no response arrives in
  * time.
  */
-export async function askOverNetwork(
+export async function callOverNetwork(
   network: Network,
   from: Endpoint,
-  { address, question, timeoutMs }: Question,
+  { address, request, timeoutMs }: NetworkCall,
 ): Promise<Uint8Array> {
   const { world } = network;
   const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
   world.after(timeoutMs * 1000, () => reject(new ServiceError('unavailable', `${address} did not respond`)), from);
-  const travel = (a: string, b: string, arrive: () => void): void => {
+  const transmit = (a: string, b: string, arrive: () => void): void => {
     world.after(network.delayUs(a, b), () => {
       if (!network.isBlocked(a, b)) arrive();
     });
   };
-  travel(from.address, address, () => {
+  transmit(from.address, address, () => {
     const to = network.endpointAt(address);
     if (to === undefined) {
       if (from.isAlive)
         world.after(0, () => reject(new ServiceError('unavailable', `${address} refused the connection`)), from);
       return;
     }
-    const answered = (bytes: Uint8Array): void =>
-      travel(address, from.address, () => world.after(0, () => resolve(bytes), from));
+    const respond = (bytes: Uint8Array): void =>
+      transmit(address, from.address, () => world.after(0, () => resolve(bytes), from));
     const failed = (): void =>
-      travel(address, from.address, () =>
+      transmit(address, from.address, () =>
         world.after(0, () => reject(new ServiceError('unavailable', `${address} failed`)), from),
       );
-    world.note('ask', `${from.address}>${address}`);
-    world.after(0, () => void to.handler.onCall(question.slice()).then(answered, failed), to);
+    world.note('call', `${from.address}>${address}`);
+    world.after(0, () => void to.handler.onCall(request.slice()).then(respond, failed), to);
   });
   return promise;
 }

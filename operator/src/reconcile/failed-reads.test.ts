@@ -21,11 +21,11 @@ async function condition(type: string) {
   return status?.conditions?.find((one) => one.type === type);
 }
 
-const statusWrites = () => scene.life.gateway.writes.filter(({ subresource }) => subresource === 'status').length;
+const statusWrites = () => scene.operator.gateway.writes.filter(({ subresource }) => subresource === 'status').length;
 
 describe('a failed read that blocks planning', () => {
   it("is reported in a new cluster's status: Secrets", async () => {
-    scene.life.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
+    scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
     await scene.want({});
     await rounds(5);
     expect(await condition('Degraded')).toMatchObject({
@@ -39,7 +39,7 @@ describe('a failed read that blocks planning', () => {
     expect(scene.errors.at(-1)).toBeInstanceOf(KubeError);
     const made = await scene.kubectl.list(resources.statefulSet, { namespace: 'default' }, never);
     expect(made.items).toEqual([]);
-    scene.life.gateway.faults.clear();
+    scene.operator.gateway.faults.clear();
     await scene.settle();
     expect(await condition('Degraded')).toMatchObject({ status: 'False', reason: 'Whole' });
   });
@@ -66,8 +66,8 @@ describe('a failed read that blocks planning', () => {
 
   it('is the error thrown, even if the status write also fails', async () => {
     await scene.want({});
-    scene.life.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
-    scene.life.gateway.fail({ verb: 'apply', error: errors.internal(), times: Infinity });
+    scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
+    scene.operator.gateway.fail({ verb: 'apply', error: errors.internal(), times: Infinity });
     await rounds(3);
     expect(scene.errors.at(-1)).toMatchObject({ message: 'not allowed' });
   });

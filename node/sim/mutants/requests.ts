@@ -3,10 +3,10 @@
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard, popularLinks } from './base/profiles.ts';
 
-export const answerMutants: readonly Mutant[] = [
+export const requestMutants: readonly Mutant[] = [
   {
-    name: 'a new leader answers reads before its first commit',
-    knownFrom: 'etcd #7331: it did not know yet what the leader before it had committed',
+    name: 'a new leader serves reads before its first commit',
+    knownFrom: 'etcd #7331: it did not yet know what the previous leader had committed',
     breaks: 'linearizability',
     source: [
       {
@@ -19,7 +19,7 @@ export const answerMutants: readonly Mutant[] = [
     mutation: { profile: popularLinks({ isUpgraded: true, delayUs: { least: 20_000, most: 60_000 } }) },
   },
   {
-    name: 'a leader answers reads until it steps down',
+    name: 'a leader serves reads until it steps down',
     knownFrom: 'TiKV #964, SOFAJRaft #34: it may have a successor before it notices that it lost its followers',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/replica.ts', from: 'vouchedReads: true,', to: "readOnlyOption: 'leaseBased'," }],
@@ -27,7 +27,7 @@ export const answerMutants: readonly Mutant[] = [
   },
   {
     name: 'each process counts its forwarded requests from 1',
-    knownFrom: 'invariant H-I16: in release 0.1 a reply from before a restart could answer a request after it',
+    knownFrom: 'invariant H-I16: in release 0.1 a reply from before a restart could complete a request sent after it',
     breaks: 'linearizability',
     source: [
       { file: 'engine/host/forwarder.ts', from: 'random.int(2 ** 26) * 2 ** 26 + random.int(2 ** 26)', to: '1' },
@@ -48,8 +48,8 @@ export const answerMutants: readonly Mutant[] = [
     mutation: {},
   },
   {
-    name: 'a read without a leader waits for ever',
-    knownFrom: 'invariant H-I9: a request to a living node ends by its deadline',
+    name: 'a read without a leader waits forever',
+    knownFrom: 'invariant H-I9: a request to a running node completes by its deadline',
     breaks: 'deadlines',
     source: [
       {
@@ -61,9 +61,9 @@ export const answerMutants: readonly Mutant[] = [
     mutation: { profile: busyShard(['isolate']) },
   },
   {
-    name: 'a change of leader is the fault of the client',
-    knownFrom: 'invariant H-I9: where another try may help, the error says so',
-    breaks: 'answers',
+    name: 'a leader change is reported as a client error',
+    knownFrom: 'invariant H-I9: a transient failure is reported as retryable',
+    breaks: 'responses',
     source: [
       {
         file: 'engine/host/proposal-queue.ts',
@@ -71,13 +71,13 @@ export const answerMutants: readonly Mutant[] = [
         to: "request.respond('refused', errorPayload('the leader changed before the write was committed'));",
       },
     ],
-    mutation: { profile: busyShard(['cut off'], { faultEveryUs: 700_000 }) },
+    mutation: { profile: busyShard(['disconnect'], { faultEveryUs: 700_000 }) },
   },
   {
     name: 'a write is applied again when it is repeated',
-    knownFrom: 'invariant S-I5: a repeated request gets the first answer and has no second effect',
+    knownFrom: 'invariant S-I5: a repeated request gets the original response and has no second effect',
     breaks: 'linearizability',
-    orBreaks: ['revisions'],
+    alsoAccepts: ['revisions'],
     source: [
       {
         file: 'core/statemachine/apply.ts',
@@ -85,11 +85,11 @@ export const answerMutants: readonly Mutant[] = [
         to: "if (remembered !== undefined && command.type !== 'kvPut') return remembered;",
       },
     ],
-    mutation: { profile: busyShard(['cut off', 'crash']) },
+    mutation: { profile: busyShard(['disconnect', 'crash']) },
   },
   {
     name: 'a key has the revision of its shard',
-    knownFrom: 'the API: a key names the revision of its own last change, beside that of its shard',
+    knownFrom: 'the API: a key reports the revision of its own last change, separately from the shard revision',
     breaks: 'revisions',
     source: [
       {

@@ -91,7 +91,7 @@ test.each([
   expect(read.join()).toBe(all.join());
 
   const followed: number[] = [];
-  for await (const answer of client.follow(create(streamsProto.FollowRequestSchema, { stream: 's' }), asApp))
-    for (const { number } of (answer as streamsProto.FollowResponse).messages) followed.push(Number(number));
+  for await (const response of client.follow(create(streamsProto.FollowRequestSchema, { stream: 's' }), asApp))
+    for (const { number } of (response as streamsProto.FollowResponse).messages) followed.push(Number(number));
   expect(followed.join()).toBe(all.join());
 });

@@ -4,8 +4,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { OperationOutput } from '../world/history.ts';
 
 /** Maps a rejection to a history result, and rethrows all other errors. */
-export function refusalText(error: unknown): string {
-  const output = refusalOf(error);
+export function rejectionText(error: unknown): string {
+  const output = rejectionOf(error);
   if (output === undefined) throw error;
   return output.result;
 }
@@ -14,7 +14,7 @@ export function refusalText(error: unknown): string {
 export const retryableKinds: ReadonlySet<string> = new Set(['unavailable', 'overloaded', 'timeout']);
 
 /** Maps a rejection to a history result; returns undefined for all other errors. */
-export function refusalOf(error: unknown): OperationOutput | undefined {
+export function rejectionOf(error: unknown): OperationOutput | undefined {
   if (!(error instanceof ServiceError)) return undefined;
   if (error.kind === 'conflict' || error.kind === 'preconditionFailed') return { result: 'conflict' };
   if (error.kind === 'notFound') return { result: 'absent' };

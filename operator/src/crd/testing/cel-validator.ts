@@ -5,7 +5,7 @@ import { quantityBytes } from '../quantity.ts';
 import { isFields } from '../schema.ts';
 import type { DescribedSchema, Fields, Rule } from '../schema.ts';
 import { formatSchemaProblem, schemaProblems } from '../validate.ts';
-import type { Judge } from './rule-cases.ts';
+import type { RuleValidator } from './rule-cases.ts';
 
 /** A quantity in thousandths, so that `500m` of CPU compares as less than 1. */
 class Quantity {
@@ -35,7 +35,7 @@ const environment = celEnvironment();
  * Checks objects like the API server: fills in defaults, checks the structural schema, then evaluates each rule on its
  * value.
  */
-export function celJudge(schema: DescribedSchema): Judge {
+export function celValidator(schema: DescribedSchema): RuleValidator {
   return (before, after) => {
     const value = withDefaults(schema, after);
     const old = before === undefined ? undefined : withDefaults(schema, before);

@@ -39,7 +39,7 @@ async function fill(cluster: TestCluster): Promise<{ readonly created: number; r
     if (result.status === 503) return { created: i, refusal: result.body };
     expect(result.status).toBe(201);
   }
-  return expect.fail(`the cluster refused none of ${linksMax} links`);
+  return expect.fail(`the cluster rejected none of ${linksMax} links`);
 }
 
 async function expectAllThere(cluster: TestCluster, count: number): Promise<void> {

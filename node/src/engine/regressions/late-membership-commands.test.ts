@@ -16,32 +16,32 @@ async function threeVoters() {
     replica.machine.confState.voters.find((id) => id !== replica.lead),
     'follower',
   );
-  async function order(change: ConfChangeSingle, observed: ConfState | undefined): Promise<string | undefined> {
-    const answers: string[] = [];
+  async function sendChange(change: ConfChangeSingle, observed: ConfState | undefined): Promise<string | undefined> {
+    const responses: string[] = [];
     const payload = encodeGroupCommand({ type: 'confChange', changes: [change], observed });
     const request = { kind: 'control', shard: 1, payload, timeoutMs: 5_000, hops: 0 } as const;
-    engineAt(cluster, 0).router.route(request, (status) => answers.push(status));
-    await cluster.until('an answer', () => answers.length > 0);
-    return answers[0];
+    engineAt(cluster, 0).router.route(request, (status) => responses.push(status));
+    await cluster.until('a response', () => responses.length > 0);
+    return responses[0];
   }
-  return { cluster, replica, follower, order };
+  return { cluster, replica, follower, sendChange };
 }
 
 it.each(['addLearnerNode', 'removeNode'] as const)(
   '%s for an earlier configuration is rejected (P-I11)',
   async (type) => {
-    const { cluster, replica, follower, order } = await threeVoters();
+    const { cluster, replica, follower, sendChange } = await threeVoters();
     const now = replica.machine.confState;
     const earlier = { ...now, voters: [...now.voters, 99] };
-    expect(await order({ type, nodeId: follower }, earlier)).toBe('refused');
+    expect(await sendChange({ type, nodeId: follower }, earlier)).toBe('refused');
     await write(cluster, engineAt(cluster, 0), create('later', 'https://a.b/'));
     expect(replica.machine.confState).toEqual(now);
   },
 );
 
 it('a voter demoted by a late command from release 0.1 is promoted again', async () => {
-  const { cluster, replica, follower, order } = await threeVoters();
-  expect(await order({ type: 'addLearnerNode', nodeId: follower }, undefined)).toBe('ok');
+  const { cluster, replica, follower, sendChange } = await threeVoters();
+  expect(await sendChange({ type: 'addLearnerNode', nodeId: follower }, undefined)).toBe('ok');
   await cluster.until('a learner', () => replica.machine.confState.learners.includes(follower));
   await cluster.until('a voter', () => replica.machine.confState.voters.includes(follower));
   expect(replica.machine.confState.voters).toHaveLength(3);
@@ -54,13 +54,13 @@ it('a partitioned leader reports its state, but not with quorum confirmation (P-
     'leader',
   );
   async function observe(needsQuorum: boolean): Promise<string | undefined> {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const payload = encodeGroupCommand({ type: 'observe', needsQuorum });
     leader.router.route({ kind: 'control', shard: 1, payload, timeoutMs: 5_000, hops: 0 }, (status) =>
-      answers.push(status),
+      responses.push(status),
     );
-    await cluster.until('an answer', () => answers.length > 0);
-    return answers[0];
+    await cluster.until('a response', () => responses.length > 0);
+    return responses[0];
   }
   expect(await observe(true)).toBe('ok');
   cluster.network.cut(leader.nodeId);

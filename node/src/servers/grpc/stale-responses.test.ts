@@ -38,11 +38,11 @@ test('a stale notFound response includes its age', async () => {
 
 test('an error on a stream has the age in its message', async () => {
   const stream = serviceClient(LinksService, grpc.client).read(asApp);
-  const answer = new Promise<ReadResponse>((resolve) => stream.on('data', resolve));
+  const response = new Promise<ReadResponse>((resolve) => stream.on('data', resolve));
   const ended = new Promise((resolve) => stream.on('end', resolve));
   const value = create(GetLinkRequestSchema, { code: 'none', consistency: STALE });
   stream.write(create(ReadRequestSchema, { requestId: 1n, read: { case: 'get', value } }));
-  const { outcome } = await answer;
+  const { outcome } = await response;
   stream.end();
   await ended;
   const age = outcome.case === 'error' ? outcome.value.age : undefined;

@@ -5,22 +5,22 @@ import { KubeError } from '../../ports/kube-api.ts';
 import type { ApplyOptions, KubeApi, KubeObject } from '../../ports/kube-api.ts';
 import { caseProblem, readRuleCases } from './rule-cases.ts';
 import type { RuleCase } from './rule-cases.ts';
-import { serverJudge } from './server-judge.ts';
+import { serverValidator } from './server-validator.ts';
 
 const root = dirname(dirname(dirname(dirname(import.meta.dirname))));
 
 /** Records calls and fails dry runs with the given error, if any. */
 class ScriptedServer {
   readonly calls: string[] = [];
-  readonly #answer: KubeError | undefined;
+  readonly #response: KubeError | undefined;
 
-  constructor(answer: KubeError | undefined) {
-    this.#answer = answer;
+  constructor(response: KubeError | undefined) {
+    this.#response = response;
   }
 
   apply(_resource: unknown, object: KubeObject, { dryRun }: ApplyOptions): Promise<KubeObject> {
     this.calls.push(`${dryRun === true ? 'dry run' : 'apply'} ${object.metadata.namespace}/${object.metadata.name}`);
-    return dryRun === true && this.#answer !== undefined ? Promise.reject(this.#answer) : Promise.resolve(object);
+    return dryRun === true && this.#response !== undefined ? Promise.reject(this.#response) : Promise.resolve(object);
   }
 
   delete(_resource: unknown, { namespace, name }: { namespace?: string | undefined; name: string }): Promise<boolean> {
@@ -38,10 +38,10 @@ function firstCase(is: (one: RuleCase) => boolean): RuleCase {
 const created = firstCase((one) => !one.isAccepted && one.before === undefined);
 const changed = firstCase((one) => !one.isAccepted && one.before !== undefined);
 
-async function ask(one: RuleCase, answer?: KubeError): Promise<{ problem: string | undefined; calls: string[] }> {
-  const server = new ScriptedServer(answer);
-  const judge = serverJudge(server as Partial<KubeApi> as KubeApi, 'rules', new AbortController().signal);
-  return { problem: await caseProblem(one, judge), calls: server.calls };
+async function request(one: RuleCase, response?: KubeError): Promise<{ problem: string | undefined; calls: string[] }> {
+  const server = new ScriptedServer(response);
+  const validate = serverValidator(server as Partial<KubeApi> as KubeApi, 'rules', new AbortController().signal);
+  return { problem: await caseProblem(one, validate), calls: server.calls };
 }
 
 function invalid(message: string): KubeError {
@@ -53,24 +53,24 @@ function invalid(message: string): KubeError {
 
 describe('serverJudge', () => {
   test('checks a new object with only a dry run', async () => {
-    const { problem, calls } = await ask(created, invalid(created.message));
+    const { problem, calls } = await request(created, invalid(created.message));
     expect(problem).toBeUndefined();
     expect(calls).toEqual(['dry run rules/links']);
   });
 
   test('creates the old object before checking an update, and then deletes it', async () => {
-    const { problem, calls } = await ask(changed, invalid(changed.message));
+    const { problem, calls } = await request(changed, invalid(changed.message));
     expect(problem).toBeUndefined();
     expect(calls).toEqual(['apply rules/links', 'dry run rules/links', 'delete rules/links']);
   });
 
   test('detects acceptance and rejection for another reason', async () => {
-    expect((await ask(created)).problem).toContain('is accepted');
-    expect((await ask(created, invalid('something else'))).problem).toContain('another reason');
+    expect((await request(created)).problem).toContain('is accepted');
+    expect((await request(created, invalid('something else'))).problem).toContain('another reason');
   });
 
   test('rethrows errors other than validation failures', async () => {
     const forbidden = new KubeError('no', { status: 403, reason: 'Forbidden' });
-    await expect(ask(created, forbidden)).rejects.toThrow(forbidden);
+    await expect(request(created, forbidden)).rejects.toThrow(forbidden);
   });
 });

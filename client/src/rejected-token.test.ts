@@ -28,14 +28,14 @@ function start(statusFor: (token: string, node: string) => number, options: Part
     return new Response(body, { status: statusFor(token, origin) });
   });
   let issued = 0;
-  const ask = vi.fn<() => Promise<SignedToken>>(async () => ({
+  const getToken = vi.fn<() => Promise<SignedToken>>(async () => ({
     id: '',
     token: `${++issued}`,
     expiresAt: '',
     ttlSeconds: 900,
   }));
   const nodes = [first, second];
-  return { sent, ask, shortlink: connect({ nodes, live: nodes, token: renewedToken(ask), ...options }) };
+  return { sent, getToken, shortlink: connect({ nodes, live: nodes, token: renewedToken(getToken), ...options }) };
 }
 
 /** Returns `done`, the status of the error, or `waits`, after a minute of the fake time. */
@@ -50,32 +50,32 @@ async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 for (const [name, call] of Object.entries(calls)) {
-  it(`${name}: calls whose token is refused get one new token together`, async () => {
-    const { shortlink, ask } = start((token) => (token === '1' ? 401 : 200));
+  it(`${name}: calls whose token is rejected share one renewal`, async () => {
+    const { shortlink, getToken } = start((token) => (token === '1' ? 401 : 200));
     expect(await outcomeOf(Promise.all([call(shortlink), call(shortlink)]))).toBe('done');
-    expect(ask).toHaveBeenCalledTimes(2);
+    expect(getToken).toHaveBeenCalledTimes(2);
   });
 
-  it(`${name}: a node that knows no token yet is left`, async () => {
+  it(`${name}: fails over from a node that has not loaded its tokens yet`, async () => {
     const { shortlink } = start((_, node) => (node === first ? 401 : 200), { token: () => 'same' });
     expect(await outcomeOf(call(shortlink))).toBe('done');
   });
 
-  it(`${name}: ends when five new tokens are refused too`, async () => {
+  it(`${name}: fails after five renewed tokens are rejected`, async () => {
     const { shortlink, sent } = start(() => 401);
     expect(await outcomeOf(call(shortlink))).toBe(401);
     expect(sent).toEqual(['1', '2', '3', '4', '5', '6']);
   });
 
-  it(`${name}: ends when no token is given after the one that was refused`, async () => {
-    const { shortlink, ask } = start(() => {
-      ask.mockRejectedValue(new Error('signed out'));
+  it(`${name}: fails if a rejected token cannot be renewed`, async () => {
+    const { shortlink, getToken } = start(() => {
+      getToken.mockRejectedValue(new Error('signed out'));
       return 401;
     });
     expect(await outcomeOf(call(shortlink))).toBe(401);
   });
 
-  it(`${name}: ends at once without the right, or with a fixed token`, async () => {
+  it(`${name}: fails immediately without permission, or with a fixed token`, async () => {
     const forbidden = start(() => 403);
     expect([await outcomeOf(call(forbidden.shortlink)), forbidden.sent]).toEqual([403, ['1']]);
     const fixed = start(() => 401, { token: 'fixed' });
@@ -83,7 +83,7 @@ for (const [name, call] of Object.entries(calls)) {
   });
 }
 
-it('a watch counts refusals anew after each connection that told something', async () => {
+it('a watch resets its rejection count after each connection that delivered events', async () => {
   const { shortlink, sent } = start(() => (sent.length % 2 === 1 ? 401 : 200));
   const watching = shortlink.watch({ keys: ['a'] });
   for (let round = 0; round < 10; round++) expect(await outcomeOf(watching.next())).toBe('done');

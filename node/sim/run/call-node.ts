@@ -4,7 +4,7 @@ import type { Violations } from '../checkers/violations.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { World } from '../world/world.ts';
-import { retryableKinds } from './refusals.ts';
+import { retryableKinds } from './rejections.ts';
 
 /** What each simulated client needs in order to send requests. */
 export interface Connections {
@@ -14,14 +14,14 @@ export interface Connections {
 }
 
 /** The grace period for a response after the request's deadline. */
-const patienceUs = 2_000_000;
-const unanswered = Symbol('unanswered');
+const graceUs = 2_000_000;
+const timedOut = Symbol('unanswered');
 
 /**
  * Sends a request to a node. Returns undefined if the node crashes, hangs or is unavailable; other errors are
  * violations.
  */
-export async function askNode<T>(
+export async function callNode<T>(
   { gatewayOf, violations, world }: Connections,
   node: SimNode,
   work: (gateway: Gateway) => Promise<T>,
@@ -29,19 +29,20 @@ export async function askNode<T>(
   const gateway = gatewayOf(node);
   if (gateway === undefined) return undefined;
   const calledUs = world.nowUs;
-  const patience = world.sleep(gateway.timeoutMs * 1_000 + patienceUs).then(() => {
-    if (gatewayOf(node) === gateway && !gateway.wasPausedSince(calledUs)) return unanswered;
+  const deadline = world.sleep(gateway.timeoutMs * 1_000 + graceUs).then(() => {
+    if (gatewayOf(node) === gateway && !gateway.wasPausedSince(calledUs)) return timedOut;
     return undefined;
   });
   try {
-    const answer = gateway.arrival().then(async () => work(gateway));
-    const outcome = await Promise.race([answer, gateway.death, patience]);
-    if (outcome !== unanswered) return outcome;
-    violations.add('deadlines', `${node.name} has not answered within ${gateway.timeoutMs} ms and ${patienceUs} µs`);
+    const response = gateway.arrival().then(async () => work(gateway));
+    const outcome = await Promise.race([response, gateway.death, deadline]);
+    if (outcome !== timedOut) return outcome;
+    violations.add('deadlines', `${node.name} did not respond within ${gateway.timeoutMs} ms and ${graceUs} µs`);
     return undefined;
   } catch (error) {
     if (error instanceof ServiceError && error.kind !== 'internal' && retryableKinds.has(error.kind)) return undefined;
-    if (gatewayOf(node) === gateway) violations.add('answers', `a client got an unexpected failure: ${String(error)}`);
+    if (gatewayOf(node) === gateway)
+      violations.add('responses', `a client got an unexpected failure: ${String(error)}`);
     return undefined;
   }
 }

@@ -2,7 +2,7 @@
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeApi, KubeObject, Resource } from '../../ports/kube-api.ts';
 import type { Fields } from '../schema.ts';
-import type { Judge } from './rule-cases.ts';
+import type { RuleValidator } from './rule-cases.ts';
 
 export const clusterResource: Resource = {
   apiVersion: 'shortlink.dev/v1alpha1',
@@ -17,7 +17,7 @@ const fieldManager = 'shortlink-rule-cases';
  * Validates objects against a real API server, using dry runs in a namespace without clusters. To check an update it
  * briefly creates the old object, so no operator should be running.
  */
-export function serverJudge(api: KubeApi, namespace: string, signal: AbortSignal): Judge {
+export function serverValidator(api: KubeApi, namespace: string, signal: AbortSignal): RuleValidator {
   const apply = async (object: Fields, dryRun: boolean): Promise<void> => {
     const { metadata } = object;
     const placed = { ...object, metadata: { ...(metadata as Fields), namespace } } as Fields & KubeObject;
@@ -43,9 +43,9 @@ export function serverJudge(api: KubeApi, namespace: string, signal: AbortSignal
 }
 
 /** The server reports all problems in one sentence. */
-async function verdictsOf(ask: () => Promise<void>): Promise<readonly string[]> {
+async function verdictsOf(operation: () => Promise<void>): Promise<readonly string[]> {
   try {
-    await ask();
+    await operation();
     return [];
   } catch (error) {
     if (error instanceof KubeError && error.status === 422) return [error.message];

@@ -20,7 +20,7 @@ export const stages = ['active', 'sealed', 'exported', 'placed', 'retired', 'mer
 export type Stage = (typeof stages)[number];
 
 /** The commands that end each stage. Only the test seals generations. */
-const waysOut: Readonly<Record<Stage, readonly Command['type'][]>> = {
+const exitCommands: Readonly<Record<Stage, readonly Command['type'][]>> = {
   active: [],
   sealed: ['exported'],
   exported: ['place'],
@@ -49,7 +49,7 @@ const compactedLinks = 60;
 const settleRounds = 10;
 
 /** A cluster whose generations advance from stage to stage only when the test says so. */
-export class LifeCluster {
+export class LifecycleCluster {
   readonly chunks: ChunkCluster;
   readonly #absent = new Set<ChunkNode>();
   #links: number;
@@ -60,16 +60,16 @@ export class LifeCluster {
   }
 
   /** Starts three nodes on the disks and the bucket of earlier ones. */
-  static async open(left: Left, onStep: TestVolumes['onStep']): Promise<LifeCluster> {
+  static async open(left: Left, onStep: TestVolumes['onStep']): Promise<LifecycleCluster> {
     const { links, bucket } = left;
     const platters = left.platters.map((platter) => platter.fork());
     const options = { nodes: 3, bucket, platters, onStep, config: { compactEntries } };
-    return new LifeCluster(await ChunkCluster.start(options), links);
+    return new LifecycleCluster(await ChunkCluster.start(options), links);
   }
 
   /** Starts three nodes with as many chunks as possible without a merge. */
-  static async start(config: Partial<EngineConfig> = {}): Promise<LifeCluster> {
-    const life = new LifeCluster(
+  static async start(config: Partial<EngineConfig> = {}): Promise<LifecycleCluster> {
+    const lifecycle = new LifecycleCluster(
       await ChunkCluster.start({
         nodes: 3,
         sealAfterBytes: Number.MAX_SAFE_INTEGER,
@@ -78,12 +78,12 @@ export class LifeCluster {
       }),
     );
     for (let i = 0; i < older; i++) {
-      await life.load(linksOfGeneration);
-      await life.seal();
-      await life.settle();
+      await lifecycle.load(linksOfGeneration);
+      await lifecycle.seal();
+      await lifecycle.settle();
     }
-    await life.load(linksOfGeneration);
-    return life;
+    await lifecycle.load(linksOfGeneration);
+    return lifecycle;
   }
 
   get hasLeader(): boolean {
@@ -128,7 +128,7 @@ export class LifeCluster {
   /** Advances the newest generation to a stage and keeps it there. */
   async advance(to: Stage): Promise<void> {
     if (to === 'active') return;
-    this.chunks.isHeld = ({ type }) => waysOut[to].includes(type);
+    this.chunks.isHeld = ({ type }) => exitCommands[to].includes(type);
     if (this.stage() === 'active') await this.seal();
     await this.chunks.until(to, () => this.stage() === to);
     await this.rounds(settleRounds);
@@ -218,14 +218,14 @@ export class LifeCluster {
   /** Partitions the node from the network. If `works` is true, its drivers keep running. */
   leave(node: ChunkNode, works: boolean): void {
     this.chunks.cluster.network.cut(node.engine.nodeId);
-    node.isAway = !works;
+    node.isUnavailable = !works;
     this.#absent.add(node);
   }
 
-  /** Reconnects the node. Its drivers stay paused until the test clears `isAway`. */
-  comeBack(node: ChunkNode): void {
+  /** Reconnects the node. Its drivers stay paused until the test clears `isUnavailable`. */
+  rejoin(node: ChunkNode): void {
     this.chunks.cluster.network.heal(node.engine.nodeId);
-    node.isAway = true;
+    node.isUnavailable = true;
     this.#absent.delete(node);
   }
 

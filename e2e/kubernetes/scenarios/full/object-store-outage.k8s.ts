@@ -8,7 +8,7 @@ const outageMs = 60_000;
 
 scenario(
   'a cluster keeps serving during an object store outage, reports the outage, and completes the upload afterwards',
-  { limitMs: 600_000, needs: ['objectStoreAway'] },
+  { limitMs: 600_000, needs: ['objectStoreOutage'] },
   async (world) => {
     const { store, spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec });

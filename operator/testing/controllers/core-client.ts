@@ -28,7 +28,7 @@ interface EventObject extends KubeObject, Report {
 const events: ResourceOf<EventObject> = { apiVersion: 'v1', kind: 'Event', plural: 'events', namespaced: true };
 
 /** Writes objects for a controller, using the controller's name as the field manager. */
-export class Hands {
+export class CoreClient {
   readonly #core: Core;
   readonly #manager: string;
 

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import { describe, expect, it } from 'vitest';
+import type { EngineConfig } from '../contract/engine-config.ts';
+import type { ChunkNode } from './testing/chunk-cluster.ts';
+import { LifecycleCluster, stages } from './testing/lifecycle-stages.ts';
+import type { Stage } from './testing/lifecycle-stages.ts';
+
+/** Checks that the node has the same rows as its leader and no others, and finds every link, in RocksDB or in chunks. */
+async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
+  await lifecycle.caughtUp(node);
+  expect(lifecycle.rows(node)).toEqual(lifecycle.rows(lifecycle.leader));
+  expect(lifecycle.strays(node)).toEqual([]);
+  const [mine, leaders] = [node, lifecycle.leader].map((one) => lifecycle.replica(one)?.machine.status());
+  expect(mine).toEqual(leaders);
+  for (const one of lifecycle.chunks.nodes) one.tiers.length = 0;
+  expect(await lifecycle.misread(node)).toEqual([]);
+  const readers = lifecycle.chunks.nodes.filter(({ tiers }) => tiers.length > 0);
+  expect(readers, 'cold rows are read by the node itself').toEqual([node]);
+  expect(lifecycle.chunks.cluster.fatal).toEqual([]);
+}
+
+/** Checks that the generations in progress retire, and that the next one also retires, which needs the vote of this node. */
+async function expectDuties(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
+  const replica = lifecycle.replica(node)?.key.replicaId;
+  await lifecycle.chunks.until('its votes', () =>
+    lifecycle.records().generations.every(({ votes }) => votes.some((vote) => vote.replica === replica)),
+  );
+  lifecycle.release();
+  await lifecycle.settle();
+  const silent = lifecycle.replica(lifecycle.other(node))?.key.replicaId;
+  lifecycle.chunks.isHeld = (command) => command.type === 'digest' && command.replica === silent;
+  await lifecycle.load();
+  await lifecycle.seal();
+  await lifecycle.settle();
+  lifecycle.release();
+  const { chunks } = lifecycle.records();
+  const held = chunks.filter(({ holders }) => holders.includes(node.engine.nodeId)).map(({ object }) => object.name);
+  expect([...node.files.files.keys()].toSorted()).toEqual(held.toSorted());
+  await expectConverged(lifecycle, node);
+}
+
+interface Absence {
+  readonly across: string;
+  readonly from: Stage;
+  readonly to: Stage;
+  readonly leads?: boolean;
+  /** Whether the node's drivers keep running while it is partitioned. */
+  readonly works?: boolean;
+  readonly config?: Partial<EngineConfig>;
+}
+
+/** A node becomes OUT after a few seconds, so that the cluster continues without it. */
+const config = { ring: { suspectAfterMs: 1_000, downAfterMs: 2_000, outAfterMs: 3_000, brakePercent: 34 } };
+
+const absences: readonly Absence[] = [
+  { across: 'nothing but writes', from: 'active', to: 'active' },
+  { across: 'SEAL', from: 'active', to: 'sealed' },
+  { across: 'EXPORTED', from: 'sealed', to: 'exported' },
+  { across: 'PLACE', from: 'exported', to: 'placed' },
+  { across: 'RETIRE', from: 'placed', to: 'retired' },
+  { across: 'MERGE', from: 'retired', to: 'merging' },
+  { across: 'MERGED', from: 'merging', to: 'merged' },
+  { across: 'REPLACE', from: 'merged', to: 'replaced' },
+  { across: 'all of them', from: 'active', to: 'replaced', config },
+  { across: 'all of them, as their leader before,', from: 'active', to: 'replaced', leads: true, config },
+  { across: 'all of them, while it continued its own work,', from: 'sealed', to: 'replaced', works: true, config },
+  {
+    across: 'all of them, while it continued its work as their leader,',
+    from: 'sealed',
+    to: 'replaced',
+    leads: true,
+    works: true,
+    config,
+  },
+];
+
+describe('C9 and CL-I15: a replica that was unavailable', () => {
+  it.each(absences)('across $across catches up by snapshot and resumes its work', async (absence) => {
+    const lifecycle = await LifecycleCluster.start(absence.config);
+    await lifecycle.advance(absence.from);
+    const node = absence.leads === true ? lifecycle.leader : lifecycle.follower;
+    const { cluster } = lifecycle.chunks;
+    const before = lifecycle.replica(node)?.machine.slot;
+    lifecycle.leave(node, absence.works === true);
+    await cluster.until('a leader', () => lifecycle.hasLeader);
+    await lifecycle.advance(absence.to);
+    await lifecycle.compact();
+    lifecycle.rejoin(node);
+    await expectConverged(lifecycle, node);
+    expect(lifecycle.replica(node)?.machine.slot, 'by a snapshot').not.toBe(before);
+    node.isUnavailable = false;
+    await lifecycle.rounds(1);
+    expect(lifecycle.stage()).toBe(absence.to);
+    await expectDuties(lifecycle, node);
+  });
+});
+
+describe('C9 and CL-I15: a learner that joins', () => {
+  it.each(stages.map((stage) => ({ stage })))('at the stage "$stage" replaces a voter', async ({ stage }) => {
+    const lifecycle = await LifecycleCluster.start();
+    await lifecycle.advance(stage);
+    await lifecycle.compact();
+    const { cluster } = lifecycle.chunks;
+    const leaving = lifecycle.follower;
+    const node = lifecycle.chunks.join();
+    const { nodeId } = leaving.engine;
+    await cluster.until('it to be a member', () => node.engine.volume.map !== undefined);
+    const ordered = lifecycle.leader.engine.member.driver.propose({ type: 'setNodeState', nodeId, state: 'draining' });
+    await cluster.until('its replica', () => lifecycle.replica(node) !== undefined);
+    expect(await ordered).toMatchObject({ ok: true });
+    expect(lifecycle.replica(node)?.machine.appliedIndex).toBe(0);
+    await expectConverged(lifecycle, node);
+    await cluster.until('its vote', () => {
+      const { key, machine } = defined(lifecycle.replica(node), 'replica');
+      const { voters, votersOutgoing } = machine.confState;
+      return voters.includes(key.replicaId) && voters.length === 3 && votersOutgoing.length === 0;
+    });
+    await cluster.until('the other one to go', () => lifecycle.replica(leaving) === undefined);
+    lifecycle.leave(leaving, false);
+    await lifecycle.rounds(1);
+    expect(lifecycle.stage()).toBe(stage);
+    await expectDuties(lifecycle, node);
+  });
+});
