@@ -147,7 +147,7 @@ async function reportOf(
       return benchIdleStreams({ ...plan, streams: flags.streams }, processes);
     case 'soak': {
       const report = await benchSoak({ ...plan, minutes: flags.minutes, perSecond: flags.rate }, processes);
-      if (report.growth.some(({ hasGrown }) => hasGrown)) process.exitCode = exitGrowth;
+      if (Object.values(report.growth).some(({ hasGrown }) => hasGrown)) process.exitCode = exitGrowth;
       return report;
     }
   }

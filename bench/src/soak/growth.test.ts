@@ -2,11 +2,10 @@
 import { expect, test } from 'vitest';
 import { judgeGrowth } from './growth.ts';
 
-test('reports which kind of memory grew, and ignores small differences', () => {
-  const first = { liveHeapBytes: 200e6, nativeBytes: 150e6 };
-  const last = { liveHeapBytes: 210e6, nativeBytes: 170e6 };
-  expect(judgeGrowth(first, last).map(({ kind, hasGrown }) => [kind, hasGrown])).toEqual([
-    ['heap', false],
-    ['native', true],
-  ]);
+test('ignores the warm-up and small differences', () => {
+  expect(judgeGrowth([50, 150, 190, 210, 220, 200])).toEqual({ middleBytes: 200, lastBytes: 210, hasGrown: false });
+});
+
+test('reports steady growth', () => {
+  expect(judgeGrowth([100, 110, 120, 130, 140, 150]).hasGrown).toBe(true);
 });

@@ -1,39 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** Total memory of all nodes at one instant, in bytes, excluding the page cache. */
-export interface MemorySample {
-  readonly atMs: number;
-  /** JavaScript heaps, including garbage. */
-  readonly heapBytes: number;
-  /** Everything else: RocksDB, buffers, stacks, compiled code. */
-  readonly nativeBytes: number;
-}
-
-/** Memory use while the nodes are idle. */
-export interface MemoryAtRest extends Pick<MemorySample, 'nativeBytes'> {
-  /** Heap size after a full garbage collection. */
-  readonly liveHeapBytes: number;
-}
-
 export interface Growth {
-  readonly kind: 'heap' | 'native';
-  readonly firstBytes: number;
+  readonly middleBytes: number;
   readonly lastBytes: number;
   readonly hasGrown: boolean;
 }
 
-/** Compiled code and fragmentation can cause this much growth without a leak. */
+/** Compiled code and the phase of the memtables can cause this much growth without a leak. */
 const tolerance = 0.1;
 
 /**
- * Compares two idle measurements. Garbage is excluded, because a thread's heap can accumulate 128 MiB of it over hours.
+ * Compares the mean of the last third of the samples with the mean of the middle third. The first third is the warm-up,
+ * in which caches fill and code is compiled.
  */
-export function judgeGrowth(first: MemoryAtRest, last: MemoryAtRest): readonly Growth[] {
-  const growth = (kind: Growth['kind'], firstBytes: number, lastBytes: number): Growth => {
-    return { kind, firstBytes, lastBytes, hasGrown: lastBytes > firstBytes * (1 + tolerance) };
-  };
-  return [
-    growth('heap', first.liveHeapBytes, last.liveHeapBytes),
-    growth('native', first.nativeBytes, last.nativeBytes),
-  ];
+export function judgeGrowth(samples: readonly number[]): Growth {
+  const third = Math.max(1, Math.floor(samples.length / 3));
+  const mean = (bytes: readonly number[]): number => bytes.reduce((sum, one) => sum + one, 0) / bytes.length;
+  const middleBytes = mean(samples.slice(-2 * third, -third));
+  const lastBytes = mean(samples.slice(-third));
+  return { middleBytes, lastBytes, hasGrown: lastBytes > middleBytes * (1 + tolerance) };
 }

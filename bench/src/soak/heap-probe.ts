@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The `soak` workload preloads this module into every thread of a node. On SIGUSR2, each thread runs a full garbage
-// collection and writes its live heap size to a file.
+// collection, and writes its live heap size and the process's live malloc size to a file.
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { BroadcastChannel, isMainThread, threadId } from 'node:worker_threads';
 
-const folder = join(process.env['SHORTLINK_SOAK_HEAPS'] ?? '.', String(process.pid));
+const root = process.env['SHORTLINK_SOAK_HEAPS'] ?? '.';
+const directory = join(root, String(process.pid));
+const mallocBytes = createRequire(import.meta.url)(join(root, 'malloc-probe.node')) as () => number;
 const channel = new BroadcastChannel('collect the heap');
 let collections = 0;
 
@@ -21,13 +24,13 @@ function collect(): void {
 }
 
 /** Writes atomically, so that readers never see a partial file. */
-function write(liveBytes: number): void {
-  const unfinished = `${folder}.${threadId}`;
-  writeFileSync(unfinished, JSON.stringify({ collections, liveBytes }));
-  renameSync(unfinished, join(folder, String(threadId)));
+function write(heapBytes: number): void {
+  const unfinished = `${directory}.${threadId}`;
+  writeFileSync(unfinished, JSON.stringify({ collections, heapBytes, mallocBytes: mallocBytes() }));
+  renameSync(unfinished, join(directory, String(threadId)));
 }
 
-mkdirSync(folder, { recursive: true });
+mkdirSync(directory, { recursive: true });
 write(0);
 channel.addEventListener('message', collect);
 channel.unref();

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
 import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -11,10 +9,10 @@ import { renderTable } from '../report/text.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
-import { gauge } from '../shortlink/uploads.ts';
 import { judgeGrowth } from '../soak/growth.ts';
-import type { Growth, MemoryAtRest, MemorySample } from '../soak/growth.ts';
-import { LiveHeaps } from '../soak/live-heap.ts';
+import type { Growth } from '../soak/growth.ts';
+import { LiveMemory } from '../soak/live-memory.ts';
+import type { LiveBytes } from '../soak/live-memory.ts';
 import { MixedLoad } from '../soak/mixed-load.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -24,26 +22,28 @@ export interface SoakPlan extends BenchPlan {
   readonly perSecond: number;
 }
 
+/** Totals of all nodes. */
+interface MemorySample extends LiveBytes {
+  readonly minute: number;
+  /** Resident memory, excluding the page cache. */
+  readonly privateBytes: number;
+}
+
 export interface SoakReport {
   readonly machine: Machine;
   readonly minutes: number;
   readonly perSecond: number;
-  readonly answered: number;
+  readonly completed: number;
   /** Numbers of failed requests by message. */
   readonly failures: Readonly<Record<string, number>>;
   readonly samples: readonly MemorySample[];
-  readonly growth: readonly Growth[];
+  readonly growth: Readonly<Record<'heap' | 'malloc', Growth>>;
   readonly text: string;
 }
 
 const links = 2000;
 const seed = 9_000_000;
-const sampleMs = 10_000;
-const shownRows = 12;
-/** The fraction of the run in which caches fill and code is compiled. */
-const warmUp = 1 / 3;
-/** V8 and RocksDB release pages gradually. */
-const restMs = 45_000;
+const sampleCount = 18;
 /** Minimal caches, which fill during the warm-up. A cache that was still filling would look like a leak. */
 const smallCaches = [
   'rocksdb.cacheBytes=1048576',
@@ -53,110 +53,64 @@ const smallCaches = [
   'chunks.blockCacheBytes=1048576',
 ];
 
-/** Runs a fixed-rate mixed load against three nodes, and tracks their memory. */
+/** Runs a fixed-rate mixed load against three nodes, and pauses it periodically to measure their live allocations. */
 export async function benchSoak(plan: SoakPlan, processes: Processes): Promise<SoakReport> {
   const { minutes, perSecond } = plan;
   const machine = describeMachine(plan.folder);
-  const heaps = new LiveHeaps(join(plan.folder, 'heaps'));
+  const memory = new LiveMemory(join(plan.folder, 'heaps'));
   const cluster = await startCluster(processes, {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
-    settings: smallCaches,
-    env: heaps.env,
+    settings: ['clicks.enabled=true', ...smallCaches],
+    env: memory.env,
   });
   const { leader } = await rolesOf(cluster);
   const load = new MixedLoad(cluster, await seedLinks(leader, links, seed));
-  const watch = watchMemory(cluster, plan.progress);
   const failures = new Map<string, number>();
-  let answered = 0;
-  const loadAndRest = async (part: number): Promise<MemoryAtRest> => {
-    const from = answered;
+  const samples: MemorySample[] = [];
+  let completed = 0;
+  while (samples.length < sampleCount) {
+    const from = completed;
     const operate = async (number: number): Promise<void> => load.request(from + number);
-    const result = await runOpenLoop(operate, { perSecond, warmUpMs: 0, measureMs: part * minutes * 60_000 });
+    const result = await runOpenLoop(operate, { perSecond, warmUpMs: 0, measureMs: (minutes * 60_000) / sampleCount });
     for (const [message, count] of result.failures) failures.set(message, (failures.get(message) ?? 0) + count);
-    answered += result.operations;
-    const liveHeapBytes = await heaps.measure(cluster.pids());
-    await sleep(restMs);
-    const { nativeBytes } = await watch.sample();
-    return { liveHeapBytes, nativeBytes };
+    completed += result.operations;
+    const sample = {
+      minute: (minutes * (samples.length + 1)) / sampleCount,
+      ...(await memory.measure(cluster.pids())),
+      privateBytes: cluster.pids().reduce((sum, pid) => sum + (memoryOf(pid)?.ownBytes ?? 0), 0),
+    };
+    samples.push(sample);
+    plan.progress(rowOf(sample).join('  '));
+  }
+  const growth = {
+    heap: judgeGrowth(samples.map(({ heapBytes }) => heapBytes)),
+    malloc: judgeGrowth(samples.map(({ mallocBytes }) => mallocBytes)),
   };
-  const first = await loadAndRest(warmUp);
-  const last = await loadAndRest(1 - warmUp);
-  const measured = {
-    machine,
-    minutes,
-    perSecond,
-    answered,
-    failures: Object.fromEntries(failures),
-    samples: await watch.stop(),
-    growth: judgeGrowth(first, last),
-  };
+  const measured = { machine, minutes, perSecond, completed, failures: Object.fromEntries(failures), samples, growth };
   return { ...measured, text: render(measured) };
 }
 
-interface MemoryWatch {
-  readonly sample: () => Promise<MemorySample>;
-  /** @returns all samples */
-  readonly stop: () => Promise<readonly MemorySample[]>;
-}
+const mb = (bytes: number): string => (bytes / 1e6).toFixed(1);
 
-function watchMemory(cluster: TestCluster, progress: BenchPlan['progress']): MemoryWatch {
-  const samples: MemorySample[] = [];
-  const stopping = new AbortController();
-  const startMs = performance.now();
-  const sample = async (): Promise<MemorySample> => {
-    const memory = await memoryOfCluster(cluster);
-    const taken = { atMs: Math.round(performance.now() - startMs), ...memory };
-    samples.push(taken);
-    progress(rowOf(taken).join('  '));
-    return taken;
-  };
-  const run = async (): Promise<void> => {
-    while (!stopping.signal.aborted) {
-      await sample();
-      await sleep(sampleMs, undefined, { signal: stopping.signal }).catch(() => undefined);
-    }
-  };
-  const running = run();
-  return {
-    sample,
-    stop: async () => {
-      stopping.abort();
-      await running;
-      return samples;
-    },
-  };
-}
-
-async function memoryOfCluster(cluster: TestCluster): Promise<Omit<MemorySample, 'atMs'>> {
-  const heaps = await Promise.all(cluster.nodes.map(async (node) => gauge(node, 'shortlink_node_heap_bytes')));
-  const heapBytes = heaps.reduce((sum, bytes) => sum + bytes, 0);
-  const own = cluster.pids().map((pid) => memoryOf(pid)?.ownBytes ?? 0);
-  return { heapBytes, nativeBytes: own.reduce((sum, bytes) => sum + bytes, 0) - heapBytes };
-}
-
-const mb = (bytes: number): string => (bytes / 1e6).toFixed(0);
-
-function rowOf({ atMs, heapBytes, nativeBytes }: MemorySample): string[] {
-  return [(atMs / 60_000).toFixed(1), mb(heapBytes), mb(nativeBytes), mb(heapBytes + nativeBytes)];
+function rowOf({ minute, heapBytes, mallocBytes, privateBytes }: MemorySample): string[] {
+  return [minute.toFixed(1), mb(heapBytes), mb(mallocBytes), mb(privateBytes)];
 }
 
 function render(report: Omit<SoakReport, 'text'>): string {
-  const { machine, minutes, perSecond, answered, failures, samples, growth } = report;
-  const step = Math.max(1, Math.ceil(samples.length / shownRows));
-  const rows = samples.filter((_, i) => i % step === 0 || i === samples.length - 1).map(rowOf);
+  const { machine, minutes, perSecond, completed, failures, samples, growth } = report;
   const failed = Object.entries(failures).map(([message, count]) => `${count} × ${message}`);
-  const verdicts = growth.map(
-    ({ kind, firstBytes, lastBytes, hasGrown }) =>
-      `${kind === 'heap' ? 'live heap' : 'native'}: ${mb(firstBytes)} MB at rest after a third of the load, ${mb(lastBytes)} MB after all of it: ${hasGrown ? 'GROWING' : 'no growth'}`,
+  const verdicts = Object.entries(growth).map(
+    ([kind, { middleBytes, lastBytes, hasGrown }]) =>
+      `live ${kind}: ${mb(middleBytes)} MB in the middle third, ${mb(lastBytes)} MB in the last: ${hasGrown ? 'GROWING' : 'no growth'}`,
   );
   return [
     `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; initial load average ${machine.loadAverage.toFixed(1)}`,
-    `${perSecond} requests/s for ${minutes} min: half redirects, the rest reads, creates, updates and deletes; ${answered} completed`,
+    `${perSecond} requests/s for ${minutes} min: half redirects, the rest reads, creates, updates and deletes; ${completed} completed`,
     failed.length === 0 ? 'none failed' : `failed: ${failed.join('; ')}`,
     '',
-    renderTable(['minute', 'heaps MB', 'native MB', 'all three nodes MB'], rows),
+    renderTable(['minute', 'live heap MB', 'live malloc MB', 'private MB of all nodes'], samples.map(rowOf)),
     '',
     ...verdicts,
   ].join('\n');
