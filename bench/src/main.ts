@@ -5,7 +5,7 @@ import { describeMachine, isInMemory } from './machine/machine.ts';
 import { Processes } from './machine/processes.ts';
 import { parseCommandLine, usage } from './options.ts';
 import type { Invocation } from './options.ts';
-import { ratioOf, typicalRound } from './report/comparison.ts';
+import { cpuRatioOf, ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
 import { renderComparisons } from './report/text.ts';
 import { benchBackup } from './workloads/backup.ts';
@@ -15,6 +15,7 @@ import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCold } from './workloads/cold.ts';
 import { benchEventReads, benchEventWrites } from './workloads/events.ts';
+import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
 import { benchIdleStreams } from './workloads/idle-streams.ts';
 import { benchIdle } from './workloads/idle.ts';
@@ -64,6 +65,8 @@ function planOf({ flags }: Invocation, folder: string): BenchPlan {
     firstWarmUpMs: flags['first-warm-up'] * 1000,
     measureMs: flags.seconds * 1000,
     rounds: flags.rounds,
+    warmUpWrites: flags['warm-up-writes'],
+    isSelected: (row) => row.toLowerCase().includes(flags.rows.toLowerCase()),
     progress,
     note,
   };
@@ -133,6 +136,8 @@ async function reportOf(
       return benchClickCpu();
     case 'clicks':
       return benchClicks({ ...plan, links: flags.links }, processes);
+    case 'everyday':
+      return benchEveryday({ ...plan, links: flags.links }, processes);
     case 'idle':
       return benchIdle(plan, processes);
     case 'messages':
@@ -153,7 +158,7 @@ async function reportOf(
   }
 }
 
-/** Runs one comparison workload or, for `all`, both writes and redirects. */
+/** Runs one comparison workload or, for `all`, both redirects and writes. */
 async function compare(workload: Compared, plan: BenchPlan, processes: Processes): Promise<Report> {
   const { folder } = plan;
   const machine = describeMachine(folder);
@@ -164,8 +169,8 @@ async function compare(workload: Compared, plan: BenchPlan, processes: Processes
     return { ...plan, folder: own };
   };
   const comparisons = [
-    ...(workload === 'writes' || workload === 'all' ? await benchWrites(below('writes'), processes) : []),
     ...(workload === 'redirects' || workload === 'all' ? await benchRedirects(below('redirects'), processes) : []),
+    ...(workload === 'writes' || workload === 'all' ? await benchWrites(below('writes'), processes) : []),
     ...(workload === 'release' ? await benchRelease(below('release'), processes) : []),
     ...(workload === 'streams' ? await benchStreams(below('streams'), processes) : []),
   ];
@@ -188,7 +193,10 @@ async function run(invocation: Invocation): Promise<void> {
       ? await compare(workload, plan, processes)
       : await reportOf(workload, invocation, plan, processes);
     progress('');
-    if (report !== undefined) console.log(flags.output === 'json' ? JSON.stringify(report, undefined, 2) : report.text);
+    if (report === undefined) return;
+    const setups = [...processes.setups];
+    const text = [...setups, report.text].join('\n');
+    console.log(flags.output === 'json' ? JSON.stringify({ setups, ...report, text }, undefined, 2) : text);
   } finally {
     await processes.stopAll();
     if (!flags.keep) rmSync(folder, { recursive: true, force: true });
@@ -200,6 +208,7 @@ function withMedians(comparison: Comparison): object {
   return {
     ...comparison,
     ratio: ratioOf(comparison),
+    cpuRatio: cpuRatioOf(comparison),
     ours: { ...ours, median: typicalRound(ours.rounds) },
     peer: peer === undefined ? undefined : { ...peer, median: typicalRound(peer.rounds) },
   };

@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { defined } from '@shortlink/common/assert.ts';
-import { shortlink } from '../../../e2e/harness/program.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
@@ -42,7 +41,7 @@ export async function placeLinks(cluster: TestCluster, rows: readonly LinkRow[])
 
 async function ask(node: TestNode, ...args: readonly string[]): Promise<string> {
   const env = { ...process.env, SHORTLINK_API: node.api };
-  const { stdout } = await promisify(execFile)(shortlink, [...args], { env, maxBuffer: 64 * 2 ** 20 });
+  const { stdout } = await promisify(execFile)(node.program, [...args], { env, maxBuffer: 64 * 2 ** 20 });
   return stdout;
 }
 

@@ -31,6 +31,11 @@ describe('the closed loop', () => {
     expect(result.latency.total).toBe(result.operations);
   });
 
+  test('stops after the given number of responses', async () => {
+    const limited = { clients: 1, warmUpMs: 0, measureMs: 3_600_000, maxOperations: 5 };
+    expect(await runClosedLoop(async () => sleep(1), limited)).toMatchObject({ operations: 5 });
+  });
+
   test('counts failures by message and continues', async () => {
     let calls = 0;
     const result = await runClosedLoop(

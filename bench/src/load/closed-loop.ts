@@ -11,6 +11,8 @@ export interface LoadPlan {
   readonly clients: number;
   readonly warmUpMs: number;
   readonly measureMs: number;
+  /** Ends the measurement early, after this many responses. */
+  readonly maxOperations?: number;
 }
 
 export interface LoadResult {
@@ -35,12 +37,14 @@ export async function runClosedLoop(operate: Operation, plan: LoadPlan): Promise
   const latency = new LatencyHistogram();
   const failures = new Map<string, number>();
   let phase: 'warm-up' | 'measure' | 'done' = 'warm-up';
+  const enough = new AbortController();
   const client = async (index: number): Promise<void> => {
     while (phase !== 'done') {
       const startMs = performance.now();
       try {
         await operate(index);
         if (phase === 'measure') latency.record(performance.now() - startMs);
+        if (latency.total === plan.maxOperations) enough.abort();
       } catch (error) {
         noteFailure(failures, error);
         await sleep(pauseAfterFailureMs);
@@ -52,7 +56,7 @@ export async function runClosedLoop(operate: Operation, plan: LoadPlan): Promise
   phase = 'measure';
   const startMs = performance.now();
   const startCpu = process.cpuUsage();
-  await sleep(plan.measureMs);
+  await sleep(plan.measureMs, undefined, { signal: enough.signal }).catch(() => undefined);
   const seconds = (performance.now() - startMs) / 1000;
   const cpu = process.cpuUsage(startCpu);
   phase = 'done';

@@ -20,6 +20,8 @@ const tailBytes = 2000;
 
 /** Tracks the programs that this run started, and stops them when it exits. */
 export class Processes {
+  /** The builds and settings of the clusters that were started, for the report. */
+  readonly setups = new Set<string>();
   readonly #children = new Set<ChildProcess>();
   readonly #others: (() => Promise<void>)[] = [];
 

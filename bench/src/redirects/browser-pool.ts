@@ -16,7 +16,8 @@ const agents = [userAgents.chrome, userAgents.android, userAgents.iPhone, userAg
 const referrerHosts = 200;
 const random = seededRandom(1);
 const below = (bound: number): number => Math.floor(random() * bound);
-const fieldSets = Array.from({ length: 4096 }, () =>
+/** The header fields of requests from a variety of browsers, referrers and addresses. */
+export const fieldSets: readonly string[] = Array.from({ length: 4096 }, () =>
   [
     'Host: go.example.com',
     `User-Agent: ${agents[below(agents.length)]}`,

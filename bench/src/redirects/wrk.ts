@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { fieldSets } from './browser-pool.ts';
 
 export interface WrkPlan {
   readonly command: string;
@@ -30,13 +31,15 @@ export interface WrkResult {
  * one cursor, so that every code is requested before one is repeated.
  */
 const wrkScript = `-- SPDX-License-Identifier: Apache-2.0
+local fields = { ${fieldSets.map((fields) => JSON.stringify(fields)).join(',\n')} }
 local requests = {}
 local at = 0
 
 function init(args)
   local close = args[2] and "Connection: close\\r\\n" or ""
   for code in io.lines(args[1]) do
-    requests[#requests + 1] = "GET /" .. code .. " HTTP/1.1\\r\\nHost: localhost\\r\\n" .. close .. "\\r\\n"
+    local head = "GET /" .. code .. " HTTP/1.1\\r\\n" .. fields[#requests % #fields + 1]
+    requests[#requests + 1] = head .. "\\r\\n" .. close .. "\\r\\n"
   end
 end
 
@@ -46,7 +49,7 @@ function request()
 end
 `;
 
-/** Writes the script and code list that make wrk request these codes in order. */
+/** Writes the script and code list that make wrk request these codes in order, with the headers of browsers. */
 export function writeWrkFiles(folder: string, codes: readonly string[]): Pick<WrkPlan, 'script' | 'codes'> {
   const files = { script: join(folder, 'codes.lua'), codes: join(folder, 'codes.txt') };
   writeFileSync(files.script, wrkScript);

@@ -49,11 +49,20 @@ export function typicalRound(rounds: readonly Round[]): Round {
   };
 }
 
+/** Returns the ratio of the rates. */
+export function ratioOf(comparison: Comparison): number | undefined {
+  return pairedRatio(comparison, ({ opsPerSecond }) => opsPerSecond);
+}
+
+/** Returns the ratio of the servers' CPU time per operation. */
+export function cpuRatioOf(comparison: Comparison): number | undefined {
+  return pairedRatio(comparison, ({ serverCores = Number.NaN, opsPerSecond }) => serverCores / opsPerSecond);
+}
+
 /** Returns the median of the ratios within each round, which is insensitive to changes in the machine's speed between rounds. */
-export function ratioOf({ ours, peer }: Comparison): number | undefined {
-  const ratios = ours.rounds.flatMap(({ opsPerSecond }, i) => {
-    const peerRate = peer?.rounds[i]?.opsPerSecond ?? 0;
-    return peerRate === 0 ? [] : [opsPerSecond / peerRate];
-  });
+function pairedRatio({ ours, peer }: Comparison, figureOf: (round: Round) => number): number | undefined {
+  const ratios = ours.rounds
+    .map((round, i) => (peer?.rounds[i] === undefined ? Number.NaN : figureOf(round) / figureOf(peer.rounds[i])))
+    .filter((ratio) => Number.isFinite(ratio));
   return ratios.length === 0 ? undefined : median(ratios);
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, test } from 'vitest';
 import { longestMount } from '../machine/machine.ts';
-import { ratioOf, typicalRound } from './comparison.ts';
+import { cpuRatioOf, ratioOf, typicalRound } from './comparison.ts';
 import type { Comparison, Round } from './comparison.ts';
+import { describeSetup } from './setup.ts';
 import { renderComparisons } from './text.ts';
 
 const round = (opsPerSecond: number, more: Partial<Round> = {}): Round => ({
@@ -41,9 +42,22 @@ describe('the report', () => {
     expect(ratioOf({ ...comparison, ours, peer })).toBe(3);
   });
 
+  test('compares the CPU time per operation of the same round', () => {
+    const ours = contender('with keys', [round(1000, { serverCores: 1.5 }), round(500, { serverCores: 1.5 })]);
+    const peer = contender('without', [round(1000, { serverCores: 1 }), round(750, { serverCores: 1.5 })]);
+    expect(cpuRatioOf({ ...comparison, ours, peer })).toBeCloseTo(1.5);
+  });
+
+  test('names the build and every changed setting, but no credentials', () => {
+    expect(describeSetup('a build', [], { HOME: '/' })).toBe('a build, default settings');
+    expect(describeSetup('a build', ['clicks.enabled=false'], { SHORTLINK_AUTH_TOKEN: 'a=b' })).toBe(
+      'a build, default settings except clicks.enabled=false, SHORTLINK_AUTH_TOKEN=…',
+    );
+  });
+
   test('shows both systems, their ratio and their durability guarantees', () => {
     const text = renderComparisons([comparison], machine);
-    expect(text).toMatch(/durable create +256 +shortlink +6,000 +50 +1\.00 +2\.00 +- +- +- +0 +3\.00 +≥ 1\.5\n/);
+    expect(text).toMatch(/durable create +256 +shortlink +6,000 +50 +1\.00 +2\.00 +- +- +- +0 +- +3\.00 +≥ 1\.5\n/);
     expect(text).toMatch(/durable create +256 +etcd 3 +2,000 .*0\n/);
     expect(text).toContain('etcd 3: acknowledged after fsync; streams');
   });

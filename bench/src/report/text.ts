@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Machine } from '../machine/machine.ts';
-import { ratioOf, typicalRound } from './comparison.ts';
+import { cpuRatioOf, ratioOf, typicalRound } from './comparison.ts';
 import type { Comparison, Contender } from './comparison.ts';
 import { spread } from './rounds.ts';
 
@@ -16,6 +16,7 @@ const head = [
   'server µs/op',
   'load cores',
   'failed',
+  'CPU ratio',
   'ratio',
   'target',
 ];
@@ -39,22 +40,27 @@ export function renderTable(titles: readonly string[], rows: readonly (readonly 
     .join('\n');
 }
 
+export function renderMachine(machine: Machine): string {
+  return `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; data on ${machine.fileSystem}; initial load average ${machine.loadAverage.toFixed(1)}`;
+}
+
 export function renderComparisons(comparisons: readonly Comparison[], machine: Machine): string {
   const rows = comparisons.flatMap((comparison) => {
-    const ratio = ratioOf(comparison);
+    const ratios = [cpuRatioOf(comparison), ratioOf(comparison)].map((ratio) => ratio?.toFixed(2) ?? '-');
     const ours = contenderCells(comparison, comparison.ours);
-    ours.push(ratio === undefined ? '-' : ratio.toFixed(2), comparison.aim === undefined ? '' : `≥ ${comparison.aim}`);
+    ours.push(...ratios, comparison.aim === undefined ? '' : `≥ ${comparison.aim}`);
     return comparison.peer === undefined ? [ours] : [ours, contenderCells(comparison, comparison.peer)];
   });
   const notes = new Set(comparisons.flatMap(({ ours, peer }) => [ours, peer].flatMap((one) => one ?? []).map(note)));
   return [
-    `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; data on ${machine.fileSystem}; initial load average ${machine.loadAverage.toFixed(1)}`,
+    renderMachine(machine),
     `rates and latencies are medians of ${rounds(comparisons)}, alternating between systems; ± is half the range of the rates`,
     '',
     renderTable(head, rows),
     '',
     ...notes,
     'server µs/op: server CPU time per response; unlike rates, it hardly depends on other load on the machine',
+    'CPU ratio, ratio: server µs/op and ops/s divided by those of the next line, as the median over pairs of rounds',
   ].join('\n');
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Targets that send one request per operation, as most applications do.
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { create, toBinary } from '@bufbuild/protobuf';
@@ -43,13 +44,20 @@ export function unaryCreateTarget(cluster: TestCluster, seed: number): Target {
   };
 }
 
-/** Creates links with `POST /api/v1/links` to the first node. */
-export function httpCreateTarget(cluster: TestCluster, seed: number): Target {
+/**
+ * Creates links with `POST /api/v1/links` to the first node. With `hasKeys`, each request has an idempotency key of 32
+ * random hex digits, as those of the typed client do.
+ */
+export function httpCreateTarget(
+  cluster: Pick<TestCluster, 'nodes' | 'pids'>,
+  seed: number,
+  { hasKeys = false } = {},
+): Target {
   let runs = 0;
   return {
-    name: 'shortlink, HTTP',
+    name: hasKeys ? 'shortlink, HTTP with key' : 'shortlink, HTTP',
     durable,
-    clients: 'POST /api/v1/links, one keep-alive HTTP/1.1 connection per client to the leader',
+    clients: `POST /api/v1/links ${hasKeys ? 'with' : 'without'} an Idempotency-Key, one keep-alive HTTP/1.1 connection per client to the leader`,
     pids: cluster.pids,
     open: async () => {
       const nextRow = rowSource(seed + runs++);
@@ -58,11 +66,13 @@ export function httpCreateTarget(cluster: TestCluster, seed: number): Target {
       const connections = new Map<number, HttpConnection>();
       return {
         operate: async (client) => {
-          const connection = connections.get(client) ?? (await openConnection(api));
+          const known = connections.get(client);
+          const connection = known?.isOpen() === true ? known : await openConnection(api);
           connections.set(client, connection);
           const { url, creatorId } = nextRow();
           const body = JSON.stringify({ url, creatorId });
-          const status = await connection.send(`${head}Content-Length: ${body.length}\r\n\r\n${body}`);
+          const key = hasKeys ? `Idempotency-Key: ${randomUUID().replaceAll('-', '')}\r\n` : '';
+          const status = await connection.send(`${head}${key}Content-Length: ${body.length}\r\n\r\n${body}`);
           if (status !== 201) throw new Error(`status ${status}`);
         },
         close: async () => {
@@ -76,6 +86,7 @@ export function httpCreateTarget(cluster: TestCluster, seed: number): Target {
 interface HttpConnection {
   /** Resolves with the status once the whole response has arrived. */
   send(request: string): Promise<number>;
+  isOpen(): boolean;
   close(): void;
 }
 
@@ -95,11 +106,11 @@ async function openConnection({ hostname: host, port }: URL): Promise<HttpConnec
   socket.on('close', () => response.resolve(0));
   return {
     send: async (request) => {
-      if (socket.destroyed) return 0;
       [response, received] = [Promise.withResolvers<number>(), ''];
       socket.write(request, 'latin1');
       return response.promise;
     },
+    isOpen: () => socket.writable,
     close: () => void socket.destroy(),
   };
 }

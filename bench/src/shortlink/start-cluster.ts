@@ -2,26 +2,36 @@
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { Launch } from '../../../e2e/harness/test-node.ts';
 import type { Processes } from '../machine/processes.ts';
+import { describeSetup } from '../report/setup.ts';
+import { defaultBuild } from './build.ts';
+import type { Build } from './build.ts';
 
-interface ClusterPlan extends Launch {
+interface ClusterPlan extends Omit<Launch, 'program'> {
   readonly folder: string;
   readonly nodes: number;
   readonly basePort: number;
   readonly regions?: string;
   readonly regionDelayMs?: number;
-  /** Node options, as `option=value`. */
+  /** The node options that differ from their defaults, as `option=value`. */
   readonly settings: readonly string[];
+  readonly build?: Build;
 }
 
-/** Starts a cluster that stops together with the other processes of a workload. It counts no clicks unless `settings` says so. */
+/** `shortlink dev` would enable the audit log, which is off by default in `shortlink node` and in the operator. */
+const auditLogOff = 'events.keepDays=0';
+
+/** Starts a cluster that stops together with the other processes of a workload, and records its setup for the report. */
 export async function startCluster(
   processes: Processes,
-  { folder, settings, ...plan }: ClusterPlan,
+  { folder, settings, build, ...plan }: ClusterPlan,
 ): Promise<TestCluster> {
+  const { program, name, lacksAuditLog = false } = build ?? defaultBuild();
+  processes.setups.add(describeSetup(name, settings, process.env));
   const cluster = await TestCluster.start({
     ...plan,
+    program,
     data: folder,
-    set: ['clicks.enabled=false', ...settings],
+    set: [...(lacksAuditLog ? [] : [auditLogOff]), ...settings],
     isDetached: true,
   });
   processes.add(async () => cluster.stop());

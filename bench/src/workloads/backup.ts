@@ -17,7 +17,6 @@ import type { BackupJob } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import { visitWithRetry } from '../../../e2e/harness/links-api.ts';
-import { shortlink } from '../../../e2e/harness/program.ts';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import { describeMachine } from '../machine/machine.ts';
@@ -87,7 +86,9 @@ export async function benchBackup(
   const data = join(plan.folder, 'restored');
   const set = [...others, `objectStore.url=${urlOf('objectStore.url')}-restored`].flatMap((one) => ['--set', one]);
   const flags = ['--from', urlOf('backup.url'), '--backup', 'second', '--data', data, '--base-port', String(basePort)];
-  const child = spawn(shortlink, ['cluster', 'rebuild', ...flags, ...set], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(cluster.node(0).program, ['cluster', 'rebuild', ...flags, ...set], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   await step('restore', [child.pid ?? 0], async () => {
     if ((await once(child, 'exit'))[0] !== 0) throw new Error('the restore failed');
   });

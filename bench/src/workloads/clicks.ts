@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the cost of click counting. Two followers of one cluster serve the same links, and only one of them counts.
+// A counted round lasts until its deferred commits are done. An uncounted round then idles as long, so that the nodes'
+// idle CPU time cancels out.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { countryFile } from '../../../e2e/harness/country-file.ts';
-import { metric } from '../../../e2e/harness/metric.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
@@ -15,9 +15,11 @@ import { runOpenLoop } from '../load/open-loop.ts';
 import { zipfRanks } from '../load/zipf.ts';
 import { residentBytesOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
+import { clickCounts, maxFlushMs, untilCounted } from '../shortlink/click-counts.ts';
 import { breakdownSize, clicksSince, historyDays, timeHistoryReads } from '../shortlink/click-history.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
@@ -40,6 +42,8 @@ interface Round {
   /** Redirects that the statistics lack after the round. */
   readonly missing: number;
   readonly residentMib: number;
+  /** The time after the load that the CPU times include. */
+  readonly waitMs: number;
 }
 
 interface Comparison {
@@ -50,6 +54,10 @@ interface Comparison {
 
 export interface ClicksReport {
   readonly comparisons: readonly Comparison[];
+  /** The cluster's CPU time that counting adds to a redirect under the Zipf load. */
+  readonly addedClusterUs: number;
+  /** The peak rate with counting, divided by that without. */
+  readonly peakRatio: number;
   readonly historyReadsMs: readonly number[];
   readonly text: string;
 }
@@ -59,10 +67,14 @@ type Load = (pool: BrowserPool, measureMs: number) => Promise<{ readonly failure
 const seed = 32;
 const perSecond = 4000;
 const cachedLinks = 100;
-/** Threads report their metrics once a second. */
-const metricsMs = 1200;
+/** Without this allowance, an uncounted round would often idle for one poll more than the counted round. */
+const pollJitterMs = 600;
 
 export async function benchClicks(plan: ClicksPlan, processes: Processes): Promise<ClicksReport> {
+  if (plan.measureMs < maxFlushMs)
+    plan.note(
+      `rounds of less than ${maxFlushMs / 1000} seconds commit more often than steady traffic, which overstates the cost`,
+    );
   const nodes = await startNodes(plan, processes);
   const seeded = async (count: number): Promise<string[]> =>
     (await seedLinks(nodes.on, count, seed)).map(({ code }) => code);
@@ -79,6 +91,7 @@ export async function benchClicks(plan: ClicksPlan, processes: Processes): Promi
 
   plan.progress(`creating ${plan.links} links`);
   const codes = await seeded(plan.links);
+  await untilQuiet(nodes.cluster.pids());
   const nextRank = zipfRanks(codes.length, seed);
   const zipf = await compare(
     plan,
@@ -88,29 +101,41 @@ export async function benchClicks(plan: ClicksPlan, processes: Processes): Promi
       runOpenLoop(async (i) => pool.visit(codes[nextRank()] ?? '', i), { perSecond, warmUpMs: 0, measureMs }),
   );
   const comparisons = [saturated, zipf];
-  return {
-    comparisons,
-    historyReadsMs,
-    text: `${renderTable(columns, comparisons.flatMap(rowsOf))}\n\n${historyText}`,
-  };
+  const addedClusterUs = paired(zipf, (on, off) => on.clusterUs - off.clusterUs);
+  const peakRatio = paired(saturated, (on, off) => on.perSecond / off.perSecond);
+  const text = [
+    renderTable(columns, comparisons.flatMap(rowsOf)),
+    '',
+    `counting adds ${addedClusterUs.toFixed(0)} µs of cluster CPU time per redirect, Zipf at ${perSecond.toLocaleString('en-US')}/s`,
+    `peak redirects with counting, against without: ${peakRatio.toFixed(2)}`,
+    historyText,
+  ].join('\n');
+  return { comparisons, addedClusterUs, peakRatio, historyReadsMs, text };
+}
+
+/** Returns the median over pairs of neighboring rounds, which ran under the most similar conditions. */
+function paired({ on, off }: Comparison, figureOf: (on: Round, off: Round) => number): number {
+  return median(on.map((round, i) => figureOf(round, defined(off[i], 'an uncounted round'))));
 }
 
 async function compare(plan: ClicksPlan, { cluster, on, off }: Nodes, name: string, load: Load): Promise<Comparison> {
+  let waitMs = 0;
   const run = async (node: TestNode, ms: number): Promise<Round> => {
     const round = await measureRound(
-      { cluster, node, isCounting: node === on, connections: plan.connections },
+      { cluster, node, isCounting: node === on, connections: plan.connections, waitMs },
       load,
       ms,
     );
+    if (node === on) ({ waitMs } = round);
     plan.progress(`${name}, counting ${node === on ? 'on' : 'off'}: ${JSON.stringify(round)}`);
     return round;
   };
-  for (const node of [off, on]) await run(node, Math.max(1000, plan.firstWarmUpMs));
+  for (const node of [on, off]) await run(node, Math.max(1000, plan.firstWarmUpMs));
   const rounds = await interleave(
-    [off, on].map((node) => async () => run(node, plan.measureMs)),
+    [on, off].map((node) => async () => run(node, plan.measureMs)),
     plan.rounds,
   );
-  return { load: name, off: rounds[0] ?? [], on: rounds[1] ?? [] };
+  return { load: name, on: rounds[0] ?? [], off: rounds[1] ?? [] };
 }
 
 interface Nodes {
@@ -126,12 +151,7 @@ async function startNodes(plan: ClicksPlan, processes: Processes): Promise<Nodes
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
-    settings: [
-      'clicks.enabled=true',
-      'redirect.threads=1',
-      `redirect.countryFile=${file}`,
-      'redirect.trustedProxies=127.0.0.1',
-    ],
+    settings: [`redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1'],
   });
   const { followers } = await rolesOf(cluster);
   const [on, off] = [defined(followers[0], 'a follower'), defined(followers[1], 'a second follower')];
@@ -143,6 +163,7 @@ async function startNodes(plan: ClicksPlan, processes: Processes): Promise<Nodes
   );
   await off.terminate();
   off.start({ SHORTLINK_CLICKS_ENABLED: 'false' });
+  processes.setups.add('counting off: one of these nodes with clicks.enabled=false');
   await cluster.ready();
   return { cluster, on, off };
 }
@@ -152,46 +173,44 @@ interface Target {
   readonly node: TestNode;
   readonly isCounting: boolean;
   readonly connections: number;
+  /** How long an uncounted round idles after its load. */
+  readonly waitMs: number;
 }
 
 /** The CPU time includes committing the last counts of the round. */
 async function measureRound(
-  { cluster, node, isCounting, connections }: Target,
+  { cluster, node, isCounting, connections, waitMs }: Target,
   load: Load,
   ms: number,
 ): Promise<Round> {
-  const committed = async (): Promise<number> => metric(node, 'shortlink_node_counts_committed_total');
-  const dropped = async (): Promise<number> =>
-    (await metric(node, 'shortlink_node_visits_dropped_total')) +
-    (await metric(node, 'shortlink_node_counts_dropped_total'));
   const cpu = (): readonly number[] => {
     const threads = threadCpuSeconds(node.pid());
     return [threads.get('redirect') ?? 0, threads.get('clicks') ?? 0, cpuSeconds(cluster.pids()) ?? 0];
   };
   const storedBefore = await clicksSince(node, {});
   using pool = await BrowserPool.open(node.redirect, connections);
-  const before = { committed: await committed(), dropped: await dropped(), cpu: cpu(), ms: performance.now() };
+  const before = { ...(await clickCounts([node])), cpu: cpu(), ms: performance.now() };
   const { failures } = await load(pool, ms);
-  const seconds = (performance.now() - before.ms) / 1000;
+  const endMs = performance.now();
+  const seconds = (endMs - before.ms) / 1000;
   const residentMib = residentBytesOf(node.pid()) / 2 ** 20;
   const { redirects } = pool;
-  const settled = async (): Promise<number> =>
-    (await committed()) - before.committed + (await dropped()) - before.dropped;
-  await eventually(
-    'the counts to be committed',
-    async () => {
-      await sleep(metricsMs);
-      return !isCounting || (await settled()) >= redirects;
-    },
-    120_000,
+  await untilCounted([node], ({ committed, dropped }) =>
+    isCounting
+      ? committed + dropped >= before.committed + before.dropped + redirects
+      : performance.now() - endMs >= waitMs - pollJitterMs,
   );
+  const waitedMs = performance.now() - endMs;
+  // The commits can leave compactions behind.
+  await untilQuiet(cluster.pids());
   const [servingUs = 0, countingUs = 0, clusterUs = 0] = cpu().map(
     (now, i) => ((now - (before.cpu[i] ?? 0)) * 1e6) / redirects,
   );
   const failed = [...failures.values()].reduce((sum, count) => sum + count, 0);
   const missing = isCounting ? redirects - ((await clicksSince(node, {})) - storedBefore) : 0;
-  const usage = { missing, servingUs, countingUs, clusterUs, residentMib };
-  return { redirects, perSecond: redirects / seconds, ...usage, failed, dropped: (await dropped()) - before.dropped };
+  const usage = { missing, servingUs, countingUs, clusterUs, residentMib, waitMs: waitedMs };
+  const dropped = (await clickCounts([node])).dropped - before.dropped;
+  return { redirects, perSecond: redirects / seconds, ...usage, failed, dropped };
 }
 
 const columns = [
@@ -212,7 +231,6 @@ function rowsOf({ load, off, on }: Comparison): readonly string[][] {
   return Object.entries({ off, on }).map(([counting, rounds]) => {
     const values = (figure: keyof Round): number[] => rounds.map((round) => round[figure]);
     const sum = (figure: keyof Round): string => String(values(figure).reduce((total, value) => total + value, 0));
-    // Neighboring rounds ran under the most similar conditions.
     const ratios = rounds.map(({ servingUs }, i) => servingUs / (off[i]?.servingUs ?? servingUs));
     return [
       load,

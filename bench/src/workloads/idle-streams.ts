@@ -48,8 +48,7 @@ const creates = 64;
 export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Processes): Promise<IdleStreamsReport> {
   const start = async (name: string, ports: number): Promise<Contender> => {
     const folder = join(plan.folder, name);
-    const settings = ['redirect.threads=1'];
-    const cluster = await startCluster(processes, { folder, nodes: 1, basePort: plan.basePort + ports, settings });
+    const cluster = await startCluster(processes, { folder, nodes: 1, basePort: plan.basePort + ports, settings: [] });
     const node = defined(cluster.nodes[0], 'node');
     const codes = (await seedLinks(node, links, seed)).map(({ code }) => code);
     return { cluster, files: writeWrkFiles(folder, codes) };

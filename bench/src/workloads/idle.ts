@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { buildBundledProgram } from '../../../e2e/harness/bundled-program.ts';
 import { startEtcd } from '../etcd/etcd-cluster.ts';
 import { cpuSeconds, threadCpuSeconds } from '../load/cpu-time.ts';
 import { describeMachine } from '../machine/machine.ts';
@@ -10,7 +9,7 @@ import { memoryOf } from '../machine/memory.ts';
 import type { ProcessMemory } from '../machine/memory.ts';
 import { findProgram, programVersion } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
-import { renderTable } from '../report/text.ts';
+import { renderMachine, renderTable } from '../report/text.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
@@ -70,20 +69,17 @@ export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<
   return { ...measured, text: render(measured) };
 }
 
-/** Starts the bundled npm package twice, because the first start retains the memory that it used for compilation. */
+/** Starts the cluster twice, because the first start retains the memory that it used for compilation. */
 async function startNodes(
   plan: BenchPlan,
   processes: Processes,
 ): Promise<{ pids: readonly number[]; startup: Startup }> {
-  plan.progress('building the bundles');
-  const program = buildBundledProgram(join(plan.folder, 'package'));
   const env = { NODE_COMPILE_CACHE: join(plan.folder, 'compile-cache') };
   const cluster = {
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
     settings: [],
-    program,
     env,
   };
   const start = async () => {
@@ -136,7 +132,7 @@ function render({ machine, processes, seconds, startup }: Omit<IdleReport, 'text
       .join(', '),
   ]);
   return [
-    `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; initial load average ${machine.loadAverage.toFixed(1)}`,
+    renderMachine(machine),
     `startup: ${startup.later.toFixed(1)} s of CPU time per node, and ${startup.first.toFixed(1)} s for the first start`,
     `no requests for ${seconds.toFixed(0)} s`,
     '',

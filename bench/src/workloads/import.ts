@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { assert } from '@shortlink/common/assert.ts';
-import { shortlink } from '../../../e2e/harness/program.ts';
 import { streamsReady } from '../../../e2e/harness/streams-ready.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
@@ -32,7 +31,7 @@ export async function benchImport(plan: SplitPlan, processes: Processes): Promis
     const probe = `--import=data:text/javascript,${encodeURIComponent(peakProbe)}`;
     const env = { ...process.env, SHORTLINK_API: cluster.node(0).api, NODE_OPTIONS: probe };
     const [startMs, startCpu] = [performance.now(), nodeCpu()];
-    const child = spawn(shortlink, args, { env });
+    const child = spawn(cluster.node(0).program, args, { env });
     const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     const seconds = (performance.now() - startMs) / 1000;
     assert(`${out}${err}`.includes(expected), `${args[0]} did not report "${expected}": ${out.slice(-500)}${err}`);

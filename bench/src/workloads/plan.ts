@@ -16,6 +16,10 @@ export interface BenchPlan {
   readonly firstWarmUpMs: number;
   readonly measureMs: number;
   readonly rounds: number;
+  /** Number of sequential writes after which a system counts as fully warm for a single client. */
+  readonly warmUpWrites: number;
+  /** Returns whether `--rows` selects a row of the report. */
+  readonly isSelected: (row: string) => boolean;
   /** Shows the current step, on a terminal only. */
   readonly progress: (text: string) => void;
   /** Adds a note to the report. */

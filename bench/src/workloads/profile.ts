@@ -45,7 +45,9 @@ const leastBusy = 0.02;
 /** Runs the leader and a follower of a three-node cluster under the V8 profiler, for creates and for redirects. */
 export async function profileNode(plan: BenchPlan, processes: Processes): Promise<ProfileReport> {
   const folder = join(plan.folder, 'shortlink');
-  const cluster = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
+  // Profiles of the bundles would name neither files nor threads.
+  const build = { program: join(root, 'node', 'bin', 'shortlink'), name: 'sources of this checkout' };
+  const cluster = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [], build });
   const profiled: { role: string; child: ChildProcess; folder: string }[] = [];
   for (const [i, role] of ['follower', 'leader'].entries()) {
     const node = defined(cluster.nodes[i], `node ${i}`);

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
+import { defined } from '@shortlink/common/assert.ts';
+import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { coresUsedBy } from '../load/measure.ts';
+import { zipfRanks } from '../load/zipf.ts';
 import { findProgram, programVersion, waitUntilReady } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { answers, startNginx } from '../nginx/nginx.ts';
@@ -9,18 +13,18 @@ import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan } from '../redirects/wrk.ts';
 import type { Comparison, Contender, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
-import { rolesOf } from '../shortlink/leadership.ts';
+import { clickCounts, untilCounted } from '../shortlink/click-counts.ts';
+import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
-import type { SeededLink } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
-import { peerPorts } from './plan.ts';
+import { peerPorts, secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const seed = 4_000_000;
-/** The target ratio to the bare server, for both persistent and new connections. */
-const bareAim = 0.9;
+/** The target ratio to the bare server without click counting, for both persistent and new connections. */
+const bareTargetRatio = 0.9;
 const startLimitMs = 10_000;
-const wrkNote = 'wrk, one thread, cycling through all codes';
+const wrkNote = 'wrk, one thread, browser headers, Zipf distribution';
 
 interface Listener {
   readonly name: string;
@@ -31,77 +35,77 @@ interface Listener {
   readonly clients: string;
 }
 
-/**
- * Measures redirects of cached links at the leader and at a follower, and compares them with
- * nginx.
- */
+interface Ours {
+  readonly cluster: TestCluster;
+  readonly leader: Listener;
+  readonly follower: Listener;
+  readonly files: Pick<WrkPlan, 'script' | 'codes'>;
+}
+
+/** Compares redirects of cached links with a bare server and nginx: with click counting, and then without. */
 export async function benchRedirects(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const wrk = findProgram('wrk');
-  if (wrk === undefined) {
+  const command = findProgram('wrk');
+  if (command === undefined) {
     plan.note('wrk is not in PATH: redirects are not measured');
     return [];
   }
-  const { ours, links } = await startOurs(plan, processes);
+  const counting = await startOurs(plan, processes, true);
+  const uncounted = await startOurs(plan, processes, false);
   const bare = await startBare(plan, processes);
-  const peer = await startPeer(plan, processes);
-  const load = {
-    command: wrk,
-    ...writeWrkFiles(
-      plan.folder,
-      links.map(({ code }) => code),
-    ),
-    connections: plan.connections,
+  const nginx = await startPeer(plan, processes);
+  const peers = nginx === undefined ? [bare] : [bare, nginx];
+  const run = loadRunner({ command, connections: plan.connections }, counting, uncounted);
+  const compare = async (ours: readonly Listener[], isClosing: boolean): Promise<Map<Listener, Contender>> => {
+    const listeners = [...ours, ...peers];
+    const rounds = await interleave(
+      listeners.map((listener) => async () => {
+        plan.progress(`${listener.name}, ${isClosing ? 'a connection for each request' : 'persistent connections'}`);
+        await run(listener, plan.warmUpMs, isClosing);
+        return run(listener, plan.measureMs, isClosing);
+      }),
+      plan.rounds,
+    );
+    return new Map(listeners.map((listener, i) => [listener, contenderOf(listener, rounds[i])]));
   };
-  const listeners = [...ours, bare, ...(peer === undefined ? [] : [peer])];
-  const run = async (listener: Listener, seconds: number, isClosing = false): Promise<Round> =>
-    measureListener(listener, { ...load, url: listener.url, seconds, isClosing });
-  for (const listener of listeners) {
+  const listeners = [counting.leader, counting.follower, uncounted.leader, uncounted.follower];
+  for (const listener of plan.firstWarmUpMs > 0 ? [...listeners, ...peers].toReversed() : []) {
     plan.progress(`warming up ${listener.name}`);
-    if (plan.firstWarmUpMs > 0) await run(listener, plan.firstWarmUpMs / 1000);
+    await run(listener, plan.firstWarmUpMs, false);
   }
-  const rounds = await interleave(
-    listeners.map((listener) => async () => {
-      plan.progress(`${listener.name}, ${plan.connections} connections`);
-      await run(listener, plan.warmUpMs / 1000);
-      return run(listener, plan.measureMs / 1000);
-    }),
-    plan.rounds,
-  );
+  const persistent = await compare(listeners, false);
   // Open a new connection for each request, as real visitors do.
-  const closing = [listeners[0] ?? bare, bare, ...(peer === undefined ? [] : [peer])];
-  const closingRounds = await interleave(
-    closing.map((listener) => async () => {
-      plan.progress(`${listener.name}, a connection for each request`);
-      return run(listener, plan.measureMs / 1000, true);
-    }),
-    plan.rounds,
-  );
+  const closing = await compare([counting.leader, uncounted.leader], true);
+  const { redirects, dropped } = await clickCounts(counting.cluster.nodes);
+  if (dropped > 0) plan.note(`the saturated nodes dropped ${((dropped / redirects) * 100).toFixed(1)}% of the clicks`);
   await processes.stopAll();
-  const contenders = listeners.map((listener, i) => contenderOf(listener, rounds[i]));
-  const [closed, closedBare, closedNginx] = closing.map((listener, i) => contenderOf(listener, closingRounds[i]));
-  const nginx = peer === undefined ? undefined : contenders.at(-1);
-  const alone = { workload: 'redirect, each on a new connection', clients: plan.connections };
-  const each =
-    closed === undefined
-      ? []
-      : [closedBare, closedNginx].map((one) => ({
-          ...alone,
-          ours: closed,
-          peer: one,
-          aim: one === closedBare ? bareAim : undefined,
-        }));
-  const kept = contenders.slice(0, ours.length).flatMap((contender, i) => {
-    const shared = {
-      workload: `redirect at ${i === 0 ? 'the leader' : 'a follower'}`,
-      clients: plan.connections,
-      ours: contender,
-    };
-    return [
-      { ...shared, peer: contenders[ours.length], aim: bareAim },
-      { ...shared, peer: nginx, aim: undefined },
-    ];
+  return [counting, uncounted].flatMap((ours) => {
+    const rows = [
+      ['redirect at the leader', persistent, ours.leader],
+      ['redirect at a follower', persistent, ours.follower],
+      ['redirect, each on a new connection', closing, ours.leader],
+    ] as const;
+    return rows.flatMap(([workload, results, listener]) =>
+      [bare, nginx].map((peer) => ({
+        workload: ours === counting ? workload : `${workload}, counting off`,
+        clients: plan.connections,
+        ours: defined(results.get(listener), 'a result'),
+        peer: peer && results.get(peer),
+        aim: ours === uncounted && peer === bare ? bareTargetRatio : undefined,
+      })),
+    );
   });
-  return [...kept, ...each];
+}
+
+/** Returns a function that runs wrk. Before it loads another server, it lets the counting cluster commit its clicks. */
+function loadRunner(wrk: Pick<WrkPlan, 'command' | 'connections'>, counting: Ours, uncounted: Ours) {
+  let hasPendingClicks = false;
+  return async (listener: Listener, ms: number, isClosing: boolean): Promise<Round> => {
+    const isCounting = listener === counting.leader || listener === counting.follower;
+    if (hasPendingClicks && !isCounting) await untilCounted(counting.cluster.nodes);
+    hasPendingClicks = isCounting;
+    const { files } = isCounting ? counting : uncounted;
+    return measureListener(listener, { ...wrk, ...files, url: listener.url, seconds: ms / 1000, isClosing });
+  };
 }
 
 function contenderOf({ name, clients }: Listener, rounds: readonly Round[] = []): Contender {
@@ -127,25 +131,40 @@ async function startBare(plan: BenchPlan, processes: Processes): Promise<Listene
   return { name: 'bare node:net', url, pids: () => pids, clients };
 }
 
-async function startOurs(plan: BenchPlan, processes: Processes): Promise<{ ours: Listener[]; links: SeededLink[] }> {
+async function startOurs(plan: BenchPlan, processes: Processes, isCounting: boolean): Promise<Ours> {
+  const folder = join(plan.folder, isCounting ? 'shortlink' : 'counting-off');
   const cluster = await startCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
+    folder,
     nodes: 3,
-    basePort: plan.basePort,
-    settings: [`redirect.threads=${plan.threads}`],
+    basePort: plan.basePort + (isCounting ? 0 : secondPorts),
+    settings: [
+      ...(plan.threads === 1 ? [] : [`redirect.threads=${plan.threads}`]),
+      ...(isCounting ? [] : ['clicks.enabled=false']),
+    ],
   });
-  const { leader, followers } = await rolesOf(cluster);
   plan.progress(`creating ${plan.codes} links`);
-  const links = await seedLinks(leader, plan.codes, seed);
-  const ours = [leader, ...followers.slice(0, 1)].map((node) => ({
-    name: 'shortlink',
-    url: node.redirect,
-    pids: () => [node.pid()],
-    thread: 'redirect',
-    clients: `linearizable, one of three nodes with redirect.threads=${plan.threads}; server cores count only these threads (see the idle workload for the others); ${wrkNote}`,
-  }));
-  for (const { url } of ours) await checkRedirects(url, links);
-  return { ours, links };
+  const links = await seedLinks(await putLeaderFirst(cluster), plan.codes, seed);
+  const listenerOf = async (node: TestNode): Promise<Listener> => {
+    await checkRedirects(node.redirect, links);
+    const clients = `linearizable; server cores count ${isCounting ? 'all three nodes' : "one node's redirect threads"}; ${wrkNote}`;
+    const measured = isCounting
+      ? { name: 'shortlink', pids: cluster.pids }
+      : { name: 'shortlink, counting off', pids: () => [node.pid()], thread: 'redirect' };
+    return { ...measured, url: node.redirect, clients };
+  };
+  const nextRank = zipfRanks(links.length, seed);
+  const files = writeWrkFiles(
+    folder,
+    links.map(() => defined(links[nextRank()], 'a link').code),
+  );
+  const ours = {
+    cluster,
+    files,
+    leader: await listenerOf(cluster.node(0)),
+    follower: await listenerOf(cluster.node(1)),
+  };
+  if (isCounting) await untilCounted(cluster.nodes);
+  return ours;
 }
 
 async function startPeer(plan: BenchPlan, processes: Processes): Promise<Listener | undefined> {

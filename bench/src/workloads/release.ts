@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares this checkout with the latest release in alternating rounds, to find regressions and the cost of new features.
+// Compares this checkout with the latest release in alternating rounds, both with default settings, to find regressions.
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { releasedTree } from '../../../compat/tools/released-tree.ts';
@@ -9,22 +9,23 @@ import { measure } from '../load/measure.ts';
 import type { Target } from '../load/target.ts';
 import type { Processes } from '../machine/processes.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
-import type { Comparison } from '../report/comparison.ts';
+import type { Comparison, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
+import { untilCounted } from '../shortlink/click-counts.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { httpCreateTarget } from '../shortlink/request-targets.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
+import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const release = '0.3.0';
 const seed = 38;
-const visitedLinks = 10_000;
-/** With search and click counting off, no workload should be more than 5 % slower. */
-const aim = 0.95;
-const featuresOff = 'search and clicks off';
-const portsPerCluster = 20;
+/** So few links that both versions commit their clicks every two seconds. The `clicks` workload covers wide traffic. */
+const visitedLinks = 100;
+/** No workload should be more than 5% slower. */
+const targetRatio = 0.95;
 
 /**
  * Short rounds sit close to their counterparts, so that changes in the machine's speed cancel out in the ratio.
@@ -36,58 +37,61 @@ interface Workload {
   readonly workload: string;
   readonly clients: number;
   readonly targetOf: (cluster: TestCluster) => Promise<Target>;
-  /** Indexes of the setups to compare. The first is the peer. */
-  readonly compared: readonly number[];
-  readonly hasLongRounds?: boolean;
+  /** Clicks are committed seconds later, so these rounds are long and end with a wait for the commits. */
+  readonly countsClicks?: boolean;
 }
 
 const streamTarget = async (cluster: TestCluster): Promise<Target> => createTarget(cluster, seed);
 const httpTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed);
+const keyedTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed, { hasKeys: true });
 
 const workloads: readonly Workload[] = [
-  { workload: 'redirect', clients: 64, targetOf: redirectTarget, compared: [0, 1] },
-  // Clicks are committed seconds later, so a short round would charge them to the next cluster.
-  { workload: 'redirect', clients: 64, targetOf: redirectTarget, compared: [0, 2], hasLongRounds: true },
-  { workload: 'create, HTTP', clients: 1, targetOf: httpTarget, compared: [0, 1, 2] },
+  { workload: 'redirect', clients: 64, targetOf: redirectTarget, countsClicks: true },
+  { workload: 'create, HTTP with key', clients: 1, targetOf: keyedTarget },
+  { workload: 'create, HTTP', clients: 1, targetOf: httpTarget },
   // Bulk loads come last, because they leave background work.
-  { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget, compared: [0, 1, 2] },
-  { workload: 'create, HTTP', clients: 256, targetOf: httpTarget, compared: [0, 1, 2] },
+  { workload: 'create, HTTP with key', clients: 256, targetOf: keyedTarget },
+  { workload: 'create, HTTP', clients: 256, targetOf: httpTarget },
+  { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget },
 ];
 
 export async function benchRelease(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const tree = await releasedTree(commitOf(release));
   if ('missing' in tree) throw new Error(tree.missing);
-  const setups = [
-    { name: `release ${release}`, settings: [], program: join(tree.path, 'node', 'bin', 'shortlink') },
-    { name: featuresOff, settings: ['search.enabled=false'] },
-    // The search index starts with the first search, and has a benchmark of its own.
-    { name: 'defaults', settings: ['clicks.enabled=true'] },
+  // This release had no bundles. Its image ran the sources, and its npm package the same modules without types.
+  const program = join(tree.path, 'node', 'bin', 'shortlink');
+  const build = { program, name: `sources of release ${release}, as in its image`, lacksAuditLog: true };
+  const place = (i: number) => ({ folder: join(plan.folder, String(i)), basePort: plan.basePort + i * secondPorts });
+  const clusters = [
+    await startCluster(processes, { ...place(0), nodes: 3, settings: [] }),
+    await startCluster(processes, { ...place(1), nodes: 3, settings: [], build }),
   ];
-  const clusters: TestCluster[] = [];
-  for (const [i, { name: _, ...setup }] of setups.entries()) {
-    const place = { folder: join(plan.folder, String(i)), basePort: plan.basePort + i * portsPerCluster };
-    clusters.push(await startCluster(processes, { ...setup, ...place, nodes: 3 }));
-  }
   await Promise.all(clusters.map(putLeaderFirst));
   const comparisons: Comparison[] = [];
-  for (const { workload, clients, targetOf, compared, hasLongRounds = false } of workloads) {
+  for (const { workload, clients, targetOf, countsClicks = false } of workloads) {
+    if (!plan.isSelected(workload)) continue;
     plan.progress(`${workload}, ${clients} clients`);
-    const targets = await Promise.all(compared.map(async (i) => targetOf(defined(clusters[i], 'a cluster'))));
-    for (const target of targets)
-      await measure(target, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: shortRound.measureMs });
-    const { warmUpMs, measureMs } = hasLongRounds ? plan : shortRound;
+    const sides = await Promise.all(clusters.map(async (cluster) => ({ cluster, target: await targetOf(cluster) })));
+    const runs = sides.map(({ cluster, target }) => async (warmUpMs: number, measureMs: number): Promise<Round> => {
+      const round = await measure(target, { clients, warmUpMs, measureMs });
+      if (countsClicks) await untilCounted(cluster.nodes);
+      return round;
+    });
+    await Promise.all(runs.map(async (run) => run(plan.firstWarmUpMs, shortRound.measureMs)));
+    const { warmUpMs, measureMs } = countsClicks ? plan : shortRound;
     const rounds = await interleave(
-      targets.map((target) => async () => measure(target, { clients, warmUpMs, measureMs })),
-      Math.ceil((plan.rounds * plan.measureMs) / measureMs),
+      runs.map((run) => async () => run(warmUpMs, measureMs)),
+      // Short rounds of both clusters together measure as long as the long rounds of one.
+      countsClicks ? plan.rounds : Math.ceil((plan.rounds * plan.measureMs) / (2 * measureMs)),
     );
-    const [peer, ...ours] = targets.map((target, i) => ({
+    const [ours, peer] = sides.map(({ target }, i) => ({
       ...target,
-      name: defined(setups[compared[i] ?? 0], 'a setup').name,
+      name: i === 0 ? 'this checkout' : `release ${release}`,
       rounds: rounds[i] ?? [],
     }));
-    for (const one of ours)
-      comparisons.push({ workload, clients, ours: one, peer, aim: one.name === featuresOff ? aim : undefined });
+    comparisons.push({ workload, clients, ours: defined(ours, 'a result'), peer, aim: targetRatio });
   }
+  if (comparisons.length === 0) plan.note('--rows selects no row of release; try redirect, HTTP or gRPC');
   return comparisons;
 }
 

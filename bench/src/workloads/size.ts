@@ -64,7 +64,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
       folder: join(plan.folder, `shortlink-${links}`),
       nodes: 1,
       basePort: plan.basePort,
-      settings: ['redirect.threads=1'],
+      settings: [],
     });
     const node = defined(cluster.nodes[0], 'the node');
     const startedMs = performance.now();

@@ -62,7 +62,7 @@ export async function benchSoak(plan: SoakPlan, processes: Processes): Promise<S
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
-    settings: ['clicks.enabled=true', ...smallCaches],
+    settings: smallCaches,
     env: memory.env,
   });
   const { leader } = await rolesOf(cluster);

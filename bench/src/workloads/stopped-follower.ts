@@ -45,7 +45,7 @@ export async function benchStoppedFollower(plan: BenchPlan, processes: Processes
       folder: join(plan.folder, `leases-${hasLeases}`),
       nodes: 3,
       basePort: plan.basePort + (hasLeases ? 0 : secondPorts),
-      settings: [`redirect.leases=${hasLeases}`],
+      settings: hasLeases ? [] : ['redirect.leases=false'],
     });
     const { leader } = await rolesOf(cluster);
     await sendJson(leader, 'POST', 'links', { url: 'https://example.com/', code });

@@ -95,7 +95,8 @@ async function startTier(
     folder,
     nodes: 3,
     basePort: plan.basePort + place * clusterPorts,
-    settings: ['redirect.threads=1', ...settings],
+    // Deferred commits of clicks would be charged to the next tier.
+    settings: ['clicks.enabled=false', ...settings],
   });
   const { leader } = await rolesOf(cluster);
   plan.progress(`creating ${plan.codes} links`);

@@ -4,6 +4,7 @@ import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { startBareReplicas } from '../bare/bare-target.ts';
 import { startEtcd } from '../etcd/etcd-cluster.ts';
 import { etcdPutTarget } from '../etcd/etcd-target.ts';
+import type { LoadPlan } from '../load/closed-loop.ts';
 import { measure } from '../load/measure.ts';
 import type { Target } from '../load/target.ts';
 import { findProgram, programVersion } from '../machine/processes.ts';
@@ -19,75 +20,126 @@ import type { BenchPlan } from './plan.ts';
 
 const seeds = { create: 1_000_000, put: 2_000_000, etcd: 3_000_000, bare: 4_000_000 };
 
+/** A cold single client is measured over this many writes. */
+const coldWrites = 2000;
+/** Bounds the runs that end after a number of writes. */
+const timeoutMs = 600_000;
+
 interface Protocol {
   readonly workload: string;
-  readonly target: (cluster: TestCluster, seed: number) => Target;
+  readonly target: (cluster: TestCluster) => Target;
   /** The target ratio to etcd's unary puts, by the number of clients. */
-  readonly aims: Readonly<Record<number, number>>;
+  readonly targetRatios?: Readonly<Record<number, number>>;
 }
 
-const protocols: readonly Protocol[] = [
-  { workload: 'create, gRPC stream', target: createTarget, aims: { 1: 0.8, 64: 1.5, 256: 2 } },
-  { workload: 'create, unary gRPC', target: unaryCreateTarget, aims: {} },
-  { workload: 'create, HTTP', target: httpCreateTarget, aims: { 256: 1.2 } },
+const keyed: Protocol = {
+  workload: 'create, HTTP with key',
+  target: (cluster) => httpCreateTarget(cluster, seeds.create, { hasKeys: true }),
+};
+const keyless: Protocol = {
+  workload: 'create, HTTP',
+  target: (cluster) => httpCreateTarget(cluster, seeds.create),
+  targetRatios: { 1: 1, 256: 1.1 },
+};
+const creates: readonly Protocol[] = [
+  keyed,
+  keyless,
+  {
+    workload: 'create, gRPC stream',
+    target: (cluster) => createTarget(cluster, seeds.create),
+    targetRatios: { 1: 0.8, 64: 1.5, 256: 2 },
+  },
+  { workload: 'create, unary gRPC', target: (cluster) => unaryCreateTarget(cluster, seeds.create) },
 ];
+const put: Protocol = { workload: 'put, gRPC stream', target: (cluster) => putTarget(cluster, seeds.put) };
+/** The upper bound for Node.js, grpc-js and RocksDB. */
+const barePut = 'bare put, gRPC stream';
 
-/** Compares durable writes over each protocol with unary puts to three etcd members, cold and after a warm-up. */
+/** Compares durable writes over each protocol with unary puts to three etcd members, after a warm-up and cold. */
 export async function benchWrites(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const cold = await measureCold(plan, processes);
+  const comparisons = await measureWarm(plan, processes);
+  const most = Math.max(...plan.clients);
+  if (plan.clients.includes(1)) comparisons.push(...(await measureCold(plan, processes, sequential(coldWrites))));
+  if (most > 1)
+    comparisons.push(
+      ...(await measureCold(plan, processes, { clients: most, warmUpMs: 0, measureMs: plan.measureMs })),
+    );
+  if (comparisons.length === 0) plan.note('--rows selects no row of writes; try HTTP, gRPC or cold');
+  return comparisons;
+}
+
+function sequential(writes: number): LoadPlan {
+  return { clients: 1, warmUpMs: 0, measureMs: timeoutMs, maxOperations: writes };
+}
+
+async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
+  const protocols = [...creates, put].filter(({ workload }) => plan.isSelected(workload));
+  if (protocols.length === 0 && !plan.isSelected(barePut)) return [];
   const ours = await startOurs(plan, processes, 'shortlink');
   const etcd = await startPeer(plan, processes, 'etcd');
-  const port = plan.basePort + peerPorts.bareReplicas;
-  const bare = await startBareReplicas(processes, { folder: plan.folder, port, seed: seeds.bare });
-  const rows: readonly (Omit<Protocol, 'target'> & { readonly target: Target })[] = [
-    ...protocols.map((protocol) => ({ ...protocol, target: protocol.target(ours, seeds.create) })),
-    { workload: 'put, gRPC stream', target: putTarget(ours, seeds.put), aims: {} },
-    // The upper bound for Node.js, grpc-js and RocksDB.
-    { workload: 'bare put, gRPC stream', target: bare, aims: {} },
-  ];
-  const targets = [...rows.map(({ target }) => target), ...(etcd === undefined ? [] : [etcd])];
-  for (const target of targets) {
-    plan.progress(`warming up ${target.name}`);
-    await measure(target, {
-      clients: Math.max(...plan.clients),
-      warmUpMs: plan.firstWarmUpMs,
-      measureMs: plan.warmUpMs,
-    });
+  const rows = protocols.map((protocol) => ({ ...protocol, target: protocol.target(ours) }));
+  if (plan.isSelected(barePut)) {
+    const bare = { folder: plan.folder, port: plan.basePort + peerPorts.bareReplicas, seed: seeds.bare };
+    rows.push({ workload: barePut, target: await startBareReplicas(processes, bare) });
   }
-  const warm: Comparison[] = [];
+  const targets = [...rows.map(({ target }) => target), ...(etcd === undefined ? [] : [etcd])];
+  const warmUp = async (load: LoadPlan): Promise<void> => {
+    for (const target of targets) {
+      plan.progress(`warming up ${target.name}, ${load.clients} clients`);
+      await measure(target, load);
+    }
+  };
+  await warmUp({ clients: Math.max(...plan.clients), warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
+  const comparisons: Comparison[] = [];
   for (const clients of plan.clients) {
-    const load = { clients, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
+    // Concurrent writes are batched, so they leave the code that runs once per batch unoptimized.
+    if (clients === 1) await warmUp(sequential(plan.warmUpWrites));
     const rounds = await interleave(
       targets.map((target) => async () => {
         plan.progress(`${target.name}, ${clients} clients`);
-        return measure(target, load);
+        return measure(target, { clients, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs });
       }),
       plan.rounds,
     );
     const peer = etcd && contender(etcd, rounds.at(-1) ?? []);
-    for (const [i, { workload, target, aims }] of rows.entries())
-      warm.push({ workload, clients, ours: contender(target, rounds[i] ?? []), peer, aim: aims[clients] });
+    const measured = rows.map(({ workload, target, targetRatios }, i) => ({
+      workload,
+      clients,
+      ours: contender(target, rounds[i] ?? []),
+      peer,
+      aim: targetRatios?.[clients],
+    }));
+    comparisons.push(...measured, ...costOfKeys(measured));
   }
   await processes.stopAll();
-  return [...warm, ...cold];
+  return comparisons;
 }
 
-/** Measures the first round of a new cluster for each protocol, before the JIT compiler has optimized anything. */
-async function measureCold(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const load = { clients: Math.max(...plan.clients), warmUpMs: 0, measureMs: plan.measureMs };
+/** Compares the rounds of HTTP creates with and without idempotency keys, if both were measured. */
+function costOfKeys(rows: readonly Comparison[]): Comparison[] {
+  const [withKey, without] = [keyed, keyless].map(({ workload }) => rows.find((row) => row.workload === workload));
+  if (withKey === undefined || without === undefined) return [];
+  return [{ ...withKey, workload: 'create, HTTP, cost of a key', peer: without.ours }];
+}
+
+/** Measures the first writes to a new cluster for each protocol, before the JIT compiler has optimized anything. */
+async function measureCold(plan: BenchPlan, processes: Processes, load: LoadPlan): Promise<Comparison[]> {
+  const protocols = creates.filter(({ workload }) => plan.isSelected(`${workload}, cold`));
+  if (protocols.length === 0) return [];
+  const { clients } = load;
   const firstRound = async (target: Target): Promise<Contender> => {
-    plan.progress(`${target.name}, cold`);
-    return contender(target, [await measure(target, load)]);
+    plan.progress(`${target.name}, cold, ${clients} clients`);
+    const round = await measure(target, load);
+    await processes.stopAll();
+    return contender(target, [round]);
   };
-  const etcd = await startPeer(plan, processes, 'etcd-cold');
+  const etcd = await startPeer(plan, processes, `etcd-cold-${clients}`);
   const peer = etcd && (await firstRound(etcd));
   const comparisons: Comparison[] = [];
   for (const [i, { workload, target }] of protocols.entries()) {
-    await processes.stopAll();
-    const ours = await firstRound(target(await startOurs(plan, processes, `cold-${i}`), seeds.create));
-    comparisons.push({ workload: `${workload}, cold`, clients: load.clients, ours, peer, aim: undefined });
+    const ours = await firstRound(target(await startOurs(plan, processes, `cold-${clients}-${i}`)));
+    comparisons.push({ workload: `${workload}, cold`, clients, ours, peer, aim: undefined });
   }
-  await processes.stopAll();
   return comparisons;
 }
 

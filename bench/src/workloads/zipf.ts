@@ -49,7 +49,7 @@ export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<
     folder: join(plan.folder, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
-    settings: ['redirect.threads=1', `redirect.cacheBytes=${Math.round((plan.codes * linkBytes) / 10)}`],
+    settings: [`redirect.cacheBytes=${Math.round((plan.codes * linkBytes) / 10)}`],
   });
   const node = defined((await rolesOf(cluster)).followers[0], 'a follower');
   plan.progress(`creating ${plan.codes} links`);

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import { createHash } from 'node:crypto';
+import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildBundledProgram } from '../../../e2e/harness/bundled-program.ts';
+import { root, shortlink } from '../../../e2e/harness/program.ts';
+
+/** A `shortlink` executable, and its description in reports. */
+export interface Build {
+  readonly program: string;
+  readonly name: string;
+  /** Whether the build predates the option `events.keepDays`. */
+  readonly lacksAuditLog?: boolean;
+}
+
+const directory = join(root, '.data', 'bench-package');
+const inputs = ['{api,bin,client,common,console,node,proto,tools}/**', 'package.json', 'package-lock.json'];
+let current: Build | undefined;
+
+/** Returns `E2E_PROGRAM` if it is set, and otherwise the npm package, which is rebuilt if a source file has changed. */
+export function defaultBuild(): Build {
+  current ??= process.env['E2E_PROGRAM'] === undefined ? bundledBuild() : { program: shortlink, name: shortlink };
+  return current;
+}
+
+function bundledBuild(): Build {
+  const stamp = join(directory, 'sources.sha256');
+  const sources = hashOfSources();
+  if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== sources) {
+    buildBundledProgram(directory);
+    writeFileSync(stamp, sources);
+  }
+  const revision = readFileSync(join(directory, 'lib', 'REVISION'), 'utf8').trim();
+  const name = `bundled build of ${revision.replace(/(?<=^\w{8})\w+/, '')}`;
+  return { program: join(directory, 'bin', 'shortlink'), name };
+}
+
+function hashOfSources(): string {
+  const hash = createHash('sha256');
+  for (const file of globSync(inputs, { cwd: root, exclude: ['**/node_modules', '**/*.test.ts'] }).toSorted()) {
+    const stats = statSync(join(root, file));
+    if (stats.isFile()) hash.update(`${file} ${stats.mtimeMs}\n`);
+  }
+  return hash.digest('hex');
+}

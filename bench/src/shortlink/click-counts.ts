@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Nodes commit clicks up to 20 seconds after the redirect. A workload waits for that work, so that it is not charged to
+// the system that is measured next.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { metric } from '../../../e2e/harness/metric.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
+
+/** The default of `clicks.maxFlushMs`. */
+export const maxFlushMs = 20_000;
+/** Threads report their metrics once a second. */
+const metricsMs = 1200;
+const timeoutMs = 120_000;
+
+export interface ClickCounts {
+  readonly redirects: number;
+  readonly committed: number;
+  readonly dropped: number;
+}
+
+/** Returns the totals of these nodes since they started. */
+export async function clickCounts(nodes: readonly TestNode[]): Promise<ClickCounts> {
+  const total = async (...names: string[]): Promise<number> => {
+    const values = nodes.flatMap((node) => names.map(async (name) => metric(node, `shortlink_node_${name}`)));
+    return (await Promise.all(values)).reduce((sum, value) => sum + value, 0);
+  };
+  return {
+    redirects: await total('redirects_total{result="found"'),
+    committed: await total('counts_committed_total'),
+    dropped: await total('visits_dropped_total', 'counts_dropped_total'),
+  };
+}
+
+/** Polls the metrics until `isDone`, which by default requires that every click is committed or dropped. */
+export async function untilCounted(
+  nodes: readonly TestNode[],
+  isDone = ({ redirects, committed, dropped }: ClickCounts): boolean => committed + dropped >= redirects,
+): Promise<void> {
+  const poll = async (): Promise<boolean> => {
+    await sleep(metricsMs);
+    return isDone(await clickCounts(nodes));
+  };
+  await eventually('the clicks to be committed', poll, timeoutMs);
+}
