@@ -53,9 +53,9 @@ function progress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\u001B[2K${text}`);
 }
 
-function planOf({ flags }: Invocation, folder: string): BenchPlan {
+function planOf({ flags }: Invocation, directory: string): BenchPlan {
   return {
-    folder,
+    directory,
     basePort: flags['base-port'],
     clients: flags.clients.map(Number),
     connections: flags.connections,
@@ -92,36 +92,34 @@ async function reportOf(
   processes: Processes,
 ): Promise<Report | undefined> {
   const packages = join(resolve(flags.data), 'packages');
+  const sized = { ...plan, links: flags.links };
   switch (workload) {
     case 'profile':
       return profileNode(plan, processes);
     case 'chunk':
-      return benchChunk({ ...plan, packages, links: flags.links }, processes);
+      return benchChunk({ ...sized, packages }, processes);
     case 'cold':
-      return benchCold({ ...plan, packages, links: flags.links }, processes);
+      return benchCold({ ...sized, packages }, processes);
     case 'seal':
       return benchSeal({ ...plan, settings: flags.set }, processes);
     case 'caches':
       return benchCaches(plan, processes);
     case 'backup':
-      return benchBackup({ ...plan, links: flags.links, settings: flags.set }, processes);
+      return benchBackup({ ...sized, settings: flags.set }, processes);
     case 'failover':
       return benchFailover(plan, processes);
     case 'stopped-follower':
       return benchStoppedFollower(plan, processes);
     case 'size':
-      return benchSize({ ...plan, links: flags.links }, processes);
+      return benchSize(sized, processes);
     case 'search':
-      return benchSearch(
-        { ...plan, packages, links: flags.links, urlFile: flags.urls, settings: flags.set },
-        processes,
-      );
+      return benchSearch({ ...sized, packages, urlFile: flags.urls, settings: flags.set }, processes);
     case 'series':
       return benchSeries();
     case 'import':
-      return benchImport({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
+      return benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes);
     case 'split':
-      return benchSplit({ ...plan, links: flags.links, nodes: flags.nodes, settings: flags.set }, processes);
+      return benchSplit({ ...sized, nodes: flags.nodes, settings: flags.set }, processes);
     case 'regions':
       return benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes);
     case 'tiers':
@@ -129,15 +127,15 @@ async function reportOf(
     case 'zipf':
       return benchZipf(plan, processes);
     case 'events':
-      return benchEventWrites({ ...plan, links: flags.links, nodes: flags.nodes }, processes);
+      return benchEventWrites({ ...sized, nodes: flags.nodes }, processes);
     case 'event-reads':
-      return benchEventReads({ ...plan, links: flags.links, nodes: flags.nodes }, processes);
+      return benchEventReads({ ...sized, nodes: flags.nodes }, processes);
     case 'click-cpu':
       return benchClickCpu();
     case 'clicks':
-      return benchClicks({ ...plan, links: flags.links }, processes);
+      return benchClicks(sized, processes);
     case 'everyday':
-      return benchEveryday({ ...plan, links: flags.links }, processes);
+      return benchEveryday(sized, processes);
     case 'idle':
       return benchIdle(plan, processes);
     case 'messages':
@@ -160,13 +158,13 @@ async function reportOf(
 
 /** Runs one comparison workload or, for `all`, both redirects and writes. */
 async function compare(workload: Compared, plan: BenchPlan, processes: Processes): Promise<Report> {
-  const { folder } = plan;
-  const machine = describeMachine(folder);
-  if (isInMemory(machine.fileSystem)) note(`${folder} is in memory, so write results are meaningless; see --data`);
+  const { directory } = plan;
+  const machine = describeMachine(directory);
+  if (isInMemory(machine.fileSystem)) note(`${directory} is in memory, so write results are meaningless; see --data`);
   const below = (name: string): BenchPlan => {
-    const own = join(folder, name);
+    const own = join(directory, name);
     mkdirSync(own);
-    return { ...plan, folder: own };
+    return { ...plan, directory: own };
   };
   const comparisons = [
     ...(workload === 'redirects' || workload === 'all' ? await benchRedirects(below('redirects'), processes) : []),
@@ -181,13 +179,13 @@ async function compare(workload: Compared, plan: BenchPlan, processes: Processes
 
 async function run(invocation: Invocation): Promise<void> {
   const { workload, flags } = invocation;
-  const folder = join(resolve(flags.data), `run-${process.pid}`);
-  mkdirSync(folder, { recursive: true });
+  const directory = join(resolve(flags.data), `run-${process.pid}`);
+  mkdirSync(directory, { recursive: true });
   const processes = new Processes();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(name, () => void processes.stopAll().then(() => process.exit(1)));
   }
-  const plan = planOf(invocation, folder);
+  const plan = planOf(invocation, directory);
   try {
     const report = isCompared(workload)
       ? await compare(workload, plan, processes)
@@ -199,7 +197,7 @@ async function run(invocation: Invocation): Promise<void> {
     console.log(flags.output === 'json' ? JSON.stringify({ setups, ...report, text }, undefined, 2) : text);
   } finally {
     await processes.stopAll();
-    if (!flags.keep) rmSync(folder, { recursive: true, force: true });
+    if (!flags.keep) rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -7,24 +7,24 @@ import type { Processes } from '../machine/processes.ts';
 import { putTarget } from '../shortlink/targets.ts';
 
 export interface BarePlan {
-  readonly folder: string;
+  readonly directory: string;
   /** The leader listens here, and the follower on the next port. */
   readonly port: number;
   readonly seed: number;
 }
 
-const startLimitMs = 30_000;
+const startTimeoutMs = 30_000;
 
 /** Starts a bare leader and its follower, which accept the same put requests as real nodes. */
-export async function startBareReplicas(processes: Processes, { folder, port, seed }: BarePlan): Promise<Target> {
+export async function startBareReplicas(processes: Processes, { directory, port, seed }: BarePlan): Promise<Target> {
   const start = async (name: string, addresses: readonly string[]): Promise<number[]> => {
-    const logFile = join(folder, `${name}.log`);
+    const logFile = join(directory, `${name}.log`);
     const script = join(import.meta.dirname, 'bare-replica.ts');
-    const args = ['--disable-warning=ExperimentalWarning', script, join(folder, name), ...addresses];
+    const args = ['--disable-warning=ExperimentalWarning', script, join(directory, name), ...addresses];
     const program = { command: process.execPath, args, logFile };
     const child = processes.start(program);
     const ready = async (): Promise<boolean> => readFileSync(logFile, 'utf8').startsWith('ready');
-    await waitUntilReady(child, program, { limitMs: startLimitMs, ready });
+    await waitUntilReady(child, program, { timeoutMs: startTimeoutMs, ready });
     return child.pid === undefined ? [] : [child.pid];
   };
   const leader = `127.0.0.1:${port}`;

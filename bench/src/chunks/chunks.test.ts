@@ -9,9 +9,9 @@ import { buildChunk, measureSpeed, sizesOf } from './measure-chunk.ts';
 import { linksOf } from './real-links.ts';
 
 const links = linksOf(Array.from({ length: 3000 }, (_, i) => `https://example.com/${i * i}`));
-const folder = mkdtempSync(join(tmpdir(), 'shortlink-bench-chunk-'));
+const directory = mkdtempSync(join(tmpdir(), 'shortlink-bench-chunk-'));
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 describe('benchmark links', () => {
@@ -37,7 +37,7 @@ describe('benchmark links', () => {
 
 describe('a measured chunk', () => {
   it('has section sizes that add up, and serves lookups', { tags: ['slow'] }, async () => {
-    const path = join(folder, 'links.chunk');
+    const path = join(directory, 'links.chunk');
     const built = buildChunk(links, path);
     const sizes = sizesOf(links, built.summary);
     expect(sizes.chunkBytes).toBe(statSync(path).size);

@@ -163,7 +163,7 @@ export async function measureSpeed(links: readonly Link[], path: string, built: 
       rowBytes: rawBytes / rows,
       coldLookups: await lookUp(reader(), keys),
       warmLookups: await lookUp(warm, keys),
-      ...askForAbsent(reader(), random),
+      ...lookUpAbsentKeys(reader(), random),
     };
   } finally {
     await source.close();
@@ -182,12 +182,16 @@ function keepingBlocks(): BlockLoader {
 async function lookUp(reader: ChunkReader, keys: readonly Uint8Array[]): Promise<Speed> {
   const watch = new Stopwatch();
   watch.start();
-  for (const key of keys) if ((await reader.get(key)) === undefined) throw new Error('a link is missing in the chunk');
+  for (const key of keys)
+    if ((await reader.get(key)) === undefined) throw new Error('a link is missing from the chunk');
   watch.stop(keys.length);
   return watch.speed();
 }
 
-function askForAbsent(reader: ChunkReader, random: () => number): Pick<ChunkSpeed, 'absentKeys' | 'falsePositives'> {
+function lookUpAbsentKeys(
+  reader: ChunkReader,
+  random: () => number,
+): Pick<ChunkSpeed, 'absentKeys' | 'falsePositives'> {
   const keys = Array.from({ length: absentLookups }, () => linkKey(`${random().toString(36).slice(2, 10)}-`));
   const watch = new Stopwatch();
   watch.start();

@@ -17,10 +17,10 @@ export interface PostgresSizes {
   readonly creatorIndex: number;
 }
 
-const readyLimitMs = 60_000;
+const readyTimeoutMs = 60_000;
 const socketPort = '5432';
 /** The directory in which Debian installs each PostgreSQL version. */
-const debianFolder = '/usr/lib/postgresql';
+const debianDirectory = '/usr/lib/postgresql';
 
 const schema = `
   CREATE TABLE links (
@@ -49,34 +49,34 @@ export async function postgresSizes(
 ): Promise<PostgresSizes | undefined> {
   const binaries = findBinaries();
   if (binaries === undefined) {
-    note(`there is no PostgreSQL in PATH or ${debianFolder}: its sizes are not shown`);
+    note(`PostgreSQL is not in PATH or ${debianDirectory}: its sizes are not shown`);
     return undefined;
   }
   const user = findUser();
   if (user === undefined) {
-    note('PostgreSQL does not run as root, and there is no user postgres: its sizes are not shown');
+    note('PostgreSQL cannot run as root, and the user postgres does not exist: its sizes are not shown');
     return undefined;
   }
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-bench-postgres-'));
+  const directory = mkdtempSync(join(tmpdir(), 'shortlink-bench-postgres-'));
   try {
-    if (user.name !== undefined) chownSync(folder, user.uid, user.gid);
-    return await measure(links, { binaries, folder, as: user.name, processes });
+    if (user.name !== undefined) chownSync(directory, user.uid, user.gid);
+    return await measure(links, { binaries, directory, as: user.name, processes });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
 interface Instance {
   readonly binaries: Binaries;
-  readonly folder: string;
+  readonly directory: string;
   /** The user to run PostgreSQL as, or undefined for the current user. */
   readonly as: string | undefined;
   readonly processes: Processes;
 }
 
 async function measure(links: readonly Link[], instance: Instance): Promise<PostgresSizes> {
-  const { binaries, folder, processes } = instance;
-  const data = join(folder, 'data');
+  const { binaries, directory, processes } = instance;
+  const data = join(directory, 'data');
   const init = commandOf(instance, binaries.initdb, [
     '-D',
     data,
@@ -87,10 +87,10 @@ async function measure(links: readonly Link[], instance: Instance): Promise<Post
     '--locale=C',
     '--no-sync',
   ]);
-  execFileSync(init.command, init.args, { cwd: folder, stdio: 'ignore' });
+  execFileSync(init.command, init.args, { cwd: directory, stdio: 'ignore' });
   const settings = {
     listen_addresses: '',
-    unix_socket_directories: folder,
+    unix_socket_directories: directory,
     port: socketPort,
     fsync: 'off',
     max_wal_size: '4GB',
@@ -102,8 +102,8 @@ async function measure(links: readonly Link[], instance: Instance): Promise<Post
   };
   const child = processes.start(server);
   try {
-    const ready = async (): Promise<boolean> => Promise.resolve(answers(instance));
-    await waitUntilReady(child, server, { limitMs: readyLimitMs, ready });
+    const ready = async (): Promise<boolean> => Promise.resolve(isResponding(instance));
+    await waitUntilReady(child, server, { timeoutMs: readyTimeoutMs, ready });
     query(instance, schema);
     await copy(instance, links);
     query(instance, indexes);
@@ -117,19 +117,33 @@ async function measure(links: readonly Link[], instance: Instance): Promise<Post
   }
 }
 
-function psqlArgs({ folder }: Instance, more: readonly string[]): string[] {
-  return ['-X', '-q', '-t', '-A', '-v', 'ON_ERROR_STOP=1', '-h', folder, '-p', socketPort, '-d', 'postgres', ...more];
+function psqlArgs({ directory }: Instance, more: readonly string[]): string[] {
+  return [
+    '-X',
+    '-q',
+    '-t',
+    '-A',
+    '-v',
+    'ON_ERROR_STOP=1',
+    '-h',
+    directory,
+    '-p',
+    socketPort,
+    '-d',
+    'postgres',
+    ...more,
+  ];
 }
 
 function query(instance: Instance, sql: string): string {
   const { command, args } = commandOf(instance, instance.binaries.psql, psqlArgs(instance, ['-f', '-']));
-  return execFileSync(command, args, { cwd: instance.folder, input: sql, encoding: 'utf8' });
+  return execFileSync(command, args, { cwd: instance.directory, input: sql, encoding: 'utf8' });
 }
 
-function answers(instance: Instance): boolean {
+function isResponding(instance: Instance): boolean {
   const { command, args } = commandOf(instance, instance.binaries.psql, psqlArgs(instance, ['-c', 'SELECT 1']));
   try {
-    execFileSync(command, args, { cwd: instance.folder, stdio: 'ignore' });
+    execFileSync(command, args, { cwd: instance.directory, stdio: 'ignore' });
     return true;
   } catch {
     return false;
@@ -138,8 +152,8 @@ function answers(instance: Instance): boolean {
 
 async function copy(instance: Instance, links: readonly Link[]): Promise<void> {
   const psql = commandOf(instance, instance.binaries.psql, psqlArgs(instance, ['-c', 'COPY links FROM STDIN']));
-  const child = spawn(psql.command, psql.args, { cwd: instance.folder, stdio: ['pipe', 'ignore', 'inherit'] });
-  const ended = once(child, 'exit');
+  const child = spawn(psql.command, psql.args, { cwd: instance.directory, stdio: ['pipe', 'ignore', 'inherit'] });
+  const exited = once(child, 'exit');
   for (let i = 0; i < links.length; i += 10_000) {
     const lines = links
       .slice(i, i + 10_000)
@@ -149,8 +163,8 @@ async function copy(instance: Instance, links: readonly Link[]): Promise<void> {
   }
   child.stdin.end();
   await finished(child.stdin);
-  const [code] = (await ended) as [number | null];
-  if (code !== 0) throw new Error(`psql ended with ${code} while it copied links`);
+  const [code] = (await exited) as [number | null];
+  if (code !== 0) throw new Error(`psql exited with status ${code} while copying links`);
 }
 
 /** Formats a line in the text format of COPY. */
@@ -169,10 +183,12 @@ function commandOf({ as }: Instance, program: string, args: readonly string[]) {
 }
 
 function findBinaries(): Binaries | undefined {
-  const versions = existsSync(debianFolder) ? readdirSync(debianFolder).sort((a, b) => Number(b) - Number(a)) : [];
+  const versions = existsSync(debianDirectory)
+    ? readdirSync(debianDirectory).sort((a, b) => Number(b) - Number(a))
+    : [];
   const find = (name: string): string | undefined =>
     findProgram(name) ??
-    versions.map((version) => join(debianFolder, version, 'bin', name)).find((path) => existsSync(path));
+    versions.map((version) => join(debianDirectory, version, 'bin', name)).find((path) => existsSync(path));
   const [initdb, postgres, psql] = ['initdb', 'postgres', 'psql'].map(find);
   return initdb === undefined || postgres === undefined || psql === undefined ? undefined : { initdb, postgres, psql };
 }

@@ -12,10 +12,10 @@ const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const codeLength = 8;
 
 /** Returns the distinct URLs in a package, or an evenly spaced sample if there are more than `count`. */
-export async function realUrls(folder: string, count: number): Promise<readonly string[]> {
+export async function realUrls(directory: string, count: number): Promise<readonly string[]> {
   const spec = packageFiles.repositories;
   const urls = new Set<string>();
-  for await (const url of urlsOf(await fetchTarball(spec, folder), spec)) urls.add(url);
+  for await (const url of urlsOf(await fetchTarball(spec, directory), spec)) urls.add(url);
   const all = [...urls];
   if (count >= all.length) return all;
   return Array.from({ length: count }, (_, i) => all[Math.floor((i * all.length) / count)] ?? '');

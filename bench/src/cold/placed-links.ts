@@ -27,11 +27,11 @@ interface RingStatus {
 export async function placeLinks(cluster: TestCluster, rows: readonly LinkRow[]): Promise<PlacedLinks> {
   const node = defined(cluster.nodes[0], 'the first node');
   const links = await createLinks(node, rows);
-  await ask(node, 'shard', 'upload', '--all', '--wait');
-  const list = JSON.parse(await ask(node, 'chunk', 'list', '--all', '--output', 'json')) as ChunkList;
+  await runCli(node, 'shard', 'upload', '--all', '--wait');
+  const list = JSON.parse(await runCli(node, 'chunk', 'list', '--all', '--output', 'json')) as ChunkList;
   const chunks = list.shards.flatMap((shard) => shard.chunks);
   const newest = defined(chunks.toSorted((a, b) => b.lastGeneration - a.lastGeneration)[0], 'a chunk');
-  const ring = JSON.parse(await ask(node, 'ring', 'status', '--output', 'json')) as RingStatus;
+  const ring = JSON.parse(await runCli(node, 'ring', 'status', '--output', 'json')) as RingStatus;
   const names = newest.holders.flatMap((id) => ring.nodes.filter((one) => one.id === id).map(({ name }) => name));
   return {
     links: links.toSorted((a, b) => (a.code < b.code ? -1 : 1)),
@@ -39,7 +39,7 @@ export async function placeLinks(cluster: TestCluster, rows: readonly LinkRow[])
   };
 }
 
-async function ask(node: TestNode, ...args: readonly string[]): Promise<string> {
+async function runCli(node: TestNode, ...args: readonly string[]): Promise<string> {
   const env = { ...process.env, SHORTLINK_API: node.api };
   const { stdout } = await promisify(execFile)(node.program, [...args], { env, maxBuffer: 64 * 2 ** 20 });
   return stdout;

@@ -6,7 +6,7 @@ import { LatencyHistogram } from '../load/latency.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
 
 /** Requests links sequentially on one connection. @throws Error if a link redirects to the wrong URL. */
-export async function readOneByOne(listener: string, links: readonly SeededLink[]): Promise<LatencyHistogram> {
+export async function readSequentially(listener: string, links: readonly SeededLink[]): Promise<LatencyHistogram> {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const latencies = new LatencyHistogram();
   try {
@@ -15,7 +15,7 @@ export async function readOneByOne(listener: string, links: readonly SeededLink[
       const found = await follow(agent, `${listener}/${code}`);
       latencies.record(performance.now() - startMs);
       const expected = `302 ${url}`;
-      if (found !== expected) throw new Error(`${code} answered ${found} instead of ${expected}`);
+      if (found !== expected) throw new Error(`${code} returned ${found} instead of ${expected}`);
     }
   } finally {
     agent.destroy();
@@ -24,8 +24,8 @@ export async function readOneByOne(listener: string, links: readonly SeededLink[
 }
 
 async function follow(agent: Agent, url: string): Promise<string> {
-  const asked = request(url, { agent }).end();
-  const [response] = (await once(asked, 'response')) as [IncomingMessage];
+  const sent = request(url, { agent }).end();
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
   response.resume();
   await once(response, 'end');
   return `${response.statusCode} ${response.headers.location ?? ''}`;

@@ -16,14 +16,14 @@ export interface EtcdCluster {
 
 export interface EtcdPlan {
   readonly command: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly basePort: number;
 }
 
 const members = [0, 1, 2];
 const host = '127.0.0.1';
 const peerOffset = 10;
-const startLimitMs = 30_000;
+const startTimeoutMs = 30_000;
 const leaderPollMs = 100;
 
 /**
@@ -33,11 +33,11 @@ const leaderPollMs = 100;
 export async function startEtcd(processes: Processes, plan: EtcdPlan): Promise<EtcdCluster> {
   const client = (i: number): string => `${host}:${plan.basePort + i}`;
   const peer = (i: number): string => `http://${host}:${plan.basePort + peerOffset + i}`;
-  mkdirSync(plan.folder, { recursive: true });
+  mkdirSync(plan.directory, { recursive: true });
   const programs = members.map((i): ProgramToStart => {
     const flags = {
       name: `etcd${i}`,
-      'data-dir': join(plan.folder, `etcd${i}`),
+      'data-dir': join(plan.directory, `etcd${i}`),
       'listen-client-urls': `http://${client(i)}`,
       'advertise-client-urls': `http://${client(i)}`,
       'listen-peer-urls': peer(i),
@@ -48,13 +48,13 @@ export async function startEtcd(processes: Processes, plan: EtcdPlan): Promise<E
       'log-level': 'error',
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    return { command: plan.command, args, logFile: join(plan.folder, `etcd${i}.log`) };
+    return { command: plan.command, args, logFile: join(plan.directory, `etcd${i}.log`) };
   });
   const children = programs.map((program) => processes.start(program));
   for (const [i, program] of programs.entries()) {
     const child = children[i];
     if (child === undefined) continue;
-    await waitUntilReady(child, program, { limitMs: startLimitMs, ready: async () => hasLeader(client(i)) });
+    await waitUntilReady(child, program, { timeoutMs: startTimeoutMs, ready: async () => hasLeader(client(i)) });
   }
   return {
     addresses: await leaderFirst(members.map(client)),

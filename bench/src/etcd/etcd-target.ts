@@ -30,8 +30,8 @@ async function openSession(address: string, seed: number): Promise<Session> {
     operate: async (client) => {
       const channel = defined(open[client % channels], 'a channel');
       const row = nextRow();
-      const answer = await callUnary(channel, etcdPaths.put, encodePut(row.code, row.url + row.creatorId));
-      assert(decodePutRevision(answer) > 0n, 'etcd gives every put a revision');
+      const response = await callUnary(channel, etcdPaths.put, encodePut(row.code, row.url + row.creatorId));
+      assert(decodePutRevision(response) > 0n, 'the put response has a revision');
     },
     close: async () => {
       await Promise.all(open.map((channel) => channel.close()));

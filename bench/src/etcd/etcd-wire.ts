@@ -73,7 +73,7 @@ function* fields(message: Uint8Array): Generator<Field> {
     const tag = Number(varint());
     const [field, type] = [tag >>> 3, tag & 7];
     const value = varint();
-    assert(type === varintType || type === bytesType, `etcd sends no field of wire type ${type} here`);
+    assert(type === varintType || type === bytesType, `unexpected wire type ${type} in a response of etcd`);
     if (type === varintType) {
       yield { field, type, value, bytes: none };
       continue;

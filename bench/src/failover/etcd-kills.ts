@@ -10,14 +10,14 @@ import { firstSuccessMs } from './first-success.ts';
 
 export interface EtcdKillPlan {
   readonly command: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly basePort: number;
 }
 
 /** Starts a three-member cluster and kills its leader. Returns the time until another member accepts a put. */
 export async function killEtcdLeader(processes: Processes, plan: EtcdKillPlan, round: number): Promise<number> {
-  const folder = join(plan.folder, `etcd-${round}`);
-  const { addresses, pids } = await startEtcd(processes, { ...plan, folder });
+  const directory = join(plan.directory, `etcd-${round}`);
+  const { addresses, pids } = await startEtcd(processes, { ...plan, directory });
   const leader = defined(addresses[0], 'a leader');
   const other = defined(addresses[1], 'a follower');
   const connection = await Http2Connection.open(other);

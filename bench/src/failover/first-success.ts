@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const everyMs = 20;
-const limitMs = 30_000;
+const timeoutMs = 30_000;
 
 /**
  * Returns the time until an attempt succeeds. A new attempt starts every 20 ms without waiting for earlier ones, so a
@@ -12,7 +12,7 @@ export async function firstSuccessMs(attempt: () => Promise<boolean>): Promise<n
   const startMs = performance.now();
   let doneMs: number | undefined;
   while (doneMs === undefined) {
-    if (performance.now() - startMs > limitMs) throw new Error(`nothing succeeded within ${limitMs} ms`);
+    if (performance.now() - startMs > timeoutMs) throw new Error(`no request succeeded within ${timeoutMs} ms`);
     void attempt().then(
       (isDone) => {
         if (isDone) doneMs ??= performance.now();

@@ -7,27 +7,27 @@ const plan = { clients: 7, warmUpMs: 20, measureMs: 60 };
 
 describe('the closed loop', () => {
   test('keeps exactly one request in flight per client', async () => {
-    const underWay = new Set<number>();
+    const inFlight = new Set<number>();
     let most = 0;
     await runClosedLoop(async (client) => {
-      expect(underWay.has(client)).toBe(false);
-      underWay.add(client);
-      most = Math.max(most, underWay.size);
+      expect(inFlight.has(client)).toBe(false);
+      inFlight.add(client);
+      most = Math.max(most, inFlight.size);
       await sleep(1);
-      underWay.delete(client);
+      inFlight.delete(client);
     }, plan);
     expect(most).toBe(plan.clients);
-    expect(underWay.size).toBe(0);
+    expect(inFlight.size).toBe(0);
   });
 
   test('counts only responses within the measurement window', async () => {
-    let answers = 0;
+    let responses = 0;
     const result = await runClosedLoop(async () => {
       await sleep(2);
-      answers++;
+      responses++;
     }, plan);
     expect(result.operations).toBeGreaterThan(0);
-    expect(result.operations).toBeLessThan(answers);
+    expect(result.operations).toBeLessThan(responses);
     expect(result.latency.total).toBe(result.operations);
   });
 
@@ -41,12 +41,12 @@ describe('the closed loop', () => {
     const result = await runClosedLoop(
       async () => {
         await sleep(1);
-        if (++calls % 2 === 0) throw new Error('refused');
+        if (++calls % 2 === 0) throw new Error('rejected');
       },
       { ...plan, clients: 1 },
     );
-    expect(result.failures.get('refused')).toBeGreaterThan(0);
-    expect([...result.failures.keys()]).toEqual(['refused']);
+    expect(result.failures.get('rejected')).toBeGreaterThan(0);
+    expect([...result.failures.keys()]).toEqual(['rejected']);
     expect(calls).toBeGreaterThan(2);
   });
 });

@@ -32,7 +32,7 @@ export class LatencyHistogram {
 
   /** Returns the latency in ms that `percent` of the values do not exceed; 0 when nothing was recorded. */
   percentileMs(percent: number): number {
-    assert(percent > 0 && percent <= 100, `there is no percentile ${percent}`);
+    assert(percent > 0 && percent <= 100, `percentile ${percent} is out of range`);
     let left = Math.ceil((this.#total * percent) / 100);
     if (left === 0) return 0;
     for (const [i, count] of this.#counts.entries()) {

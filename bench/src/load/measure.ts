@@ -13,7 +13,7 @@ export async function measure(target: Target, plan: LoadPlan): Promise<Round> {
     const result = await runClosedLoop(session.operate, plan);
     const failures = [...result.failures.values()].reduce((sum, count) => sum + count, 0);
     if (result.operations === 0 && failures > 0) {
-      throw new Error(`${target.name} answered nothing: ${[...result.failures.keys()].join('; ')}`);
+      throw new Error(`every request to ${target.name} failed: ${[...result.failures.keys()].join('; ')}`);
     }
     return {
       opsPerSecond: result.operations / result.seconds,

@@ -15,9 +15,9 @@ describe('the open loop', () => {
 
   test('does not wait for responses, and measures latency from the scheduled time', async () => {
     const allSent = Promise.withResolvers<void>();
-    let underWay = 0;
+    let inFlight = 0;
     const result = await runOpenLoop(async () => {
-      if (++underWay === 150) allSent.resolve();
+      if (++inFlight === 150) allSent.resolve();
       await allSent.promise;
     }, plan);
     // The last request is scheduled 198 ms after the first measured one, and no request completes before then.
@@ -27,9 +27,9 @@ describe('the open loop', () => {
 
   test('counts failures by message and continues', async () => {
     const result = await runOpenLoop(async (number) => {
-      if (number % 2 === 0) throw new Error('refused');
+      if (number % 2 === 0) throw new Error('rejected');
     }, plan);
     expect(result.operations).toBe(50);
-    expect([...result.failures]).toEqual([['refused', 75]]);
+    expect([...result.failures]).toEqual([['rejected', 75]]);
   });
 });

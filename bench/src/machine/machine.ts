@@ -15,13 +15,13 @@ export interface Machine {
   readonly loadAverage: number;
 }
 
-export function describeMachine(dataFolder: string): Machine {
+export function describeMachine(dataDirectory: string): Machine {
   return {
     cpus: cpus().length,
     cpuModel: cpus()[0]?.model.trim() ?? 'unknown CPU',
     system: `${type()} ${release()}`,
     node: process.versions.node,
-    fileSystem: fileSystemOf(dataFolder),
+    fileSystem: fileSystemOf(dataDirectory),
     loadAverage: loadavg()[0] ?? 0,
   };
 }
@@ -31,9 +31,9 @@ export function isInMemory(fileSystem: string): boolean {
   return fileSystem === 'tmpfs' || fileSystem === 'ramfs';
 }
 
-function fileSystemOf(folder: string): string {
+function fileSystemOf(directory: string): string {
   try {
-    return longestMount(readFileSync('/proc/self/mounts', 'utf8'), resolve(folder));
+    return longestMount(readFileSync('/proc/self/mounts', 'utf8'), resolve(directory));
   } catch {
     return 'unknown';
   }

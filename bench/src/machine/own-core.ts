@@ -8,7 +8,7 @@ import { findProgram } from './processes.ts';
  * Pins the named threads to one core, and the processes' other threads to the remaining cores.
  * @returns false if there is only one core, or if taskset is missing or fails
  */
-export function giveOwnCore(pids: readonly number[], names: readonly string[]): boolean {
+export function reserveCore(pids: readonly number[], names: readonly string[]): boolean {
   const taskset = findProgram('taskset');
   if (taskset === undefined) return false;
   const [own, ...others] = allowedCores();

@@ -14,7 +14,7 @@ export interface ProgramToStart {
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
-const stopLimitMs = 15_000;
+const stopTimeoutMs = 15_000;
 const pollMs = 50;
 const tailBytes = 2000;
 
@@ -49,8 +49,8 @@ export class Processes {
   /** Sends SIGTERM to each program, and SIGKILL to any that do not exit in time. */
   async stop(children: readonly ChildProcess[]): Promise<void> {
     for (const child of children) if (isRunning(child)) child.kill('SIGTERM');
-    const giveUpMs = performance.now() + stopLimitMs;
-    while (children.some(isRunning) && performance.now() < giveUpMs) await sleep(pollMs);
+    const deadlineMs = performance.now() + stopTimeoutMs;
+    while (children.some(isRunning) && performance.now() < deadlineMs) await sleep(pollMs);
     for (const child of children) if (isRunning(child)) child.kill('SIGKILL');
   }
 
@@ -73,27 +73,27 @@ export function isRunning(child: ChildProcess): boolean {
 export async function waitUntilReady(
   child: ChildProcess,
   program: ProgramToStart,
-  limits: { readonly limitMs: number; readonly ready: () => Promise<boolean> },
+  limits: { readonly timeoutMs: number; readonly ready: () => Promise<boolean> },
 ): Promise<void> {
-  const giveUpMs = performance.now() + limits.limitMs;
+  const deadlineMs = performance.now() + limits.timeoutMs;
   for (;;) {
     if (await limits.ready()) return;
-    const late = performance.now() > giveUpMs;
+    const late = performance.now() > deadlineMs;
     if (late || !isRunning(child)) {
       const log = readFileSync(program.logFile, 'utf8').slice(-tailBytes);
-      throw new Error(`${program.command} ${late ? 'is not ready in time' : 'has ended'}:\n${log}`);
+      throw new Error(`${program.command} ${late ? 'timed out during startup' : 'has exited'}:\n${log}`);
     }
     await sleep(pollMs);
   }
 }
 
 /** Directories in which distributions install servers, and which are often missing from a non-root PATH. */
-const moreFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
+const systemDirectories = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 /** Returns the path of a program; undefined when it is not installed. */
 export function findProgram(name: string): string | undefined {
-  const folders = [...(process.env['PATH'] ?? '').split(delimiter), ...moreFolders];
-  return folders.map((folder) => join(folder, name)).find(isExecutable);
+  const directories = [...(process.env['PATH'] ?? '').split(delimiter), ...systemDirectories];
+  return directories.map((directory) => join(directory, name)).find(isExecutable);
 }
 
 function isExecutable(path: string): boolean {

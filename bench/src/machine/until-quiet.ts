@@ -4,18 +4,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuSeconds } from '../load/cpu-time.ts';
 
 const quietCores = 0.1;
-const limitMs = 3_600_000;
+const timeoutMs = 3_600_000;
 
 /**
  * Resolves once the processes average less than 0.1 cores each for `quietMs`. Without /proc, resolves after the first
  * poll.
  */
 export async function untilQuiet(pids: readonly number[], quietMs = 1000): Promise<void> {
-  const giveUpMs = performance.now() + limitMs;
-  while (performance.now() < giveUpMs) {
+  const deadlineMs = performance.now() + timeoutMs;
+  while (performance.now() < deadlineMs) {
     const before = cpuSeconds(pids) ?? 0;
     await sleep(quietMs);
     if (((cpuSeconds(pids) ?? 0) - before) * 1000 < quietCores * pids.length * quietMs) return;
   }
-  throw new Error(`the processes ${pids.join(', ')} were still busy after ${limitMs} ms`);
+  throw new Error(`the processes ${pids.join(', ')} were still busy after ${timeoutMs} ms`);
 }

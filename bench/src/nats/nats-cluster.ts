@@ -14,14 +14,14 @@ export interface NatsCluster {
 
 export interface NatsPlan {
   readonly command: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly basePort: number;
 }
 
 const members = [0, 1, 2];
 const host = '127.0.0.1';
 const routeOffset = 3;
-const startLimitMs = 30_000;
+const startTimeoutMs = 30_000;
 const retryMs = 200;
 
 /** The name and subject of the stream that all workloads use. */
@@ -31,29 +31,29 @@ export const natsStream = 'bench';
  * Starts three servers that fsync before each acknowledgement, and creates a file-backed stream with three replicas.
  */
 export async function startNats(processes: Processes, plan: NatsPlan): Promise<NatsCluster> {
-  mkdirSync(plan.folder, { recursive: true });
+  mkdirSync(plan.directory, { recursive: true });
   const address = (i: number): string => `${host}:${plan.basePort + i}`;
   const programs = members.map((i): ProgramToStart => {
-    const configFile = join(plan.folder, `nats${i}.conf`);
+    const configFile = join(plan.directory, `nats${i}.conf`);
     writeFileSync(configFile, configOf(i, plan));
-    return { command: plan.command, args: ['-c', configFile], logFile: join(plan.folder, `nats${i}.log`) };
+    return { command: plan.command, args: ['-c', configFile], logFile: join(plan.directory, `nats${i}.log`) };
   });
   const children = programs.map((program) => processes.start(program));
   for (const [i, program] of programs.entries()) {
     const child = children[i];
     if (child === undefined) continue;
-    await waitUntilReady(child, program, { limitMs: startLimitMs, ready: async () => accepts(address(i)) });
+    await waitUntilReady(child, program, { timeoutMs: startTimeoutMs, ready: async () => accepts(address(i)) });
   }
   const leader = await makeStream(address(0));
   return { leader: address(leader), pids: children.flatMap((child) => child.pid ?? []) };
 }
 
-function configOf(i: number, { folder, basePort }: NatsPlan): string {
+function configOf(i: number, { directory, basePort }: NatsPlan): string {
   const routes = members.map((member) => `"nats://${host}:${basePort + routeOffset + member}"`);
   return [
     `server_name: nats${i}`,
     `listen: "${host}:${basePort + i}"`,
-    `jetstream { store_dir: ${JSON.stringify(join(folder, `nats${i}`))}, sync_interval: always }`,
+    `jetstream { store_dir: ${JSON.stringify(join(directory, `nats${i}`))}, sync_interval: always }`,
     `cluster { name: bench, listen: "${host}:${basePort + routeOffset + i}", routes: [${routes.join(', ')}] }`,
     '',
   ].join('\n');
@@ -71,7 +71,7 @@ async function accepts(address: string): Promise<boolean> {
 /** Creates the stream and returns the index of its leader. */
 async function makeStream(address: string): Promise<number> {
   const connection = await NatsConnection.open(address);
-  const giveUpMs = performance.now() + startLimitMs;
+  const deadlineMs = performance.now() + startTimeoutMs;
   const stream = { name: natsStream, subjects: [natsStream], storage: 'file', num_replicas: members.length };
   try {
     for (;;) {
@@ -80,7 +80,7 @@ async function makeStream(address: string): Promise<number> {
         const leader = leaderOf(await connection.manage(`STREAM.INFO.${natsStream}`, {}));
         if (leader !== undefined) return leader;
       } catch (error) {
-        if (performance.now() > giveUpMs) throw error;
+        if (performance.now() > deadlineMs) throw error;
       }
       await sleep(retryMs);
     }

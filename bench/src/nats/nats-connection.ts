@@ -11,7 +11,7 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-const requestLimitMs = 10_000;
+const requestTimeoutMs = 10_000;
 
 /**
  * A NATS client connection. Each request has its own reply subject, and requests from one tick share a socket write.
@@ -53,13 +53,13 @@ export class NatsConnection {
 
   /** Sends a JetStream API request. @throws Error with the response if the request fails */
   async manage(name: string, request: object): Promise<unknown> {
-    const answer = this.request(`$JS.API.${name}`, Buffer.from(JSON.stringify(request)));
+    const response = this.request(`$JS.API.${name}`, Buffer.from(JSON.stringify(request)));
     // JetStream does not respond until the cluster has elected a leader.
-    const text = await Promise.race([answer, sleep(requestLimitMs, undefined, { ref: false })]);
-    if (text === undefined) throw new Error(`JetStream does not answer ${name}`);
+    const text = await Promise.race([response, sleep(requestTimeoutMs, undefined, { ref: false })]);
+    if (text === undefined) throw new Error(`the JetStream request ${name} timed out`);
     const value: unknown = JSON.parse(text.toString());
     if (typeof value === 'object' && value !== null && 'error' in value)
-      throw new Error(`JetStream refuses ${name}: ${JSON.stringify(value.error)}`);
+      throw new Error(`JetStream rejected ${name}: ${JSON.stringify(value.error)}`);
     return value;
   }
 
@@ -80,7 +80,7 @@ export class NatsConnection {
 
   #take({ verb, subject, payload }: NatsMessage): void {
     if (verb === 'PING') this.#send('PONG\r\n');
-    if (verb === '-ERR') this.#fail(new Error(`the NATS server answers ${payload.toString()}`));
+    if (verb === '-ERR') this.#fail(new Error(`the NATS server returned ${payload.toString()}`));
     if (verb !== 'MSG') return;
     this.#waiting.get(subject)?.resolve(payload);
     this.#waiting.delete(subject);

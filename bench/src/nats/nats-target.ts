@@ -21,8 +21,8 @@ export function natsAppendTarget(cluster: NatsCluster, version: string, value: B
       );
       return {
         operate: async (client) => {
-          const answer = await defined(open[client % connections], 'a connection').request(natsStream, value);
-          assert(/"seq":\s*\d/.test(answer.toString('latin1')), 'JetStream gives every message a number');
+          const response = await defined(open[client % connections], 'a connection').request(natsStream, value);
+          assert(/"seq":\s*\d/.test(response.toString('latin1')), 'the acknowledgement has a sequence number');
         },
         close: async () => {
           for (const connection of open) connection.close();

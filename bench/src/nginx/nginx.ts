@@ -6,7 +6,7 @@ import type { Processes, ProgramToStart } from '../machine/processes.ts';
 
 export interface NginxPlan {
   readonly command: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly port: number;
 }
 
@@ -16,19 +16,19 @@ export interface Nginx {
   readonly pids: readonly number[];
 }
 
-const startLimitMs = 10_000;
+const startTimeoutMs = 10_000;
 
 /**
  * Configures nginx to redirect with minimal work: one worker, a target derived from the request path, no access log,
  * and persistent connections.
  */
-export function nginxConfig(folder: string, port: number): string {
+export function nginxConfig(directory: string, port: number): string {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
   return `daemon off;
 # One process that both listens and serves.
 master_process off;
 worker_processes 1;
-pid ${folder}/nginx.pid;
+pid ${directory}/nginx.pid;
 error_log stderr crit;
 events { worker_connections 4096; }
 http {
@@ -36,7 +36,7 @@ http {
   keepalive_requests 1000000000;
   keepalive_timeout 600s;
   server_tokens off;
-${temporary.map((name) => `  ${name}_temp_path ${folder}/${name};`).join('\n')}
+${temporary.map((name) => `  ${name}_temp_path ${directory}/${name};`).join('\n')}
   server {
     listen 127.0.0.1:${port};
     location / {
@@ -49,23 +49,23 @@ ${temporary.map((name) => `  ${name}_temp_path ${folder}/${name};`).join('\n')}
 }
 
 export async function startNginx(processes: Processes, plan: NginxPlan): Promise<Nginx> {
-  const folder = resolve(plan.folder);
-  mkdirSync(folder, { recursive: true });
-  const config = join(folder, 'nginx.conf');
-  writeFileSync(config, nginxConfig(folder, plan.port));
+  const directory = resolve(plan.directory);
+  mkdirSync(directory, { recursive: true });
+  const config = join(directory, 'nginx.conf');
+  writeFileSync(config, nginxConfig(directory, plan.port));
   const program: ProgramToStart = {
     command: plan.command,
-    args: ['-p', folder, '-c', config, '-e', 'stderr'],
-    logFile: join(folder, 'nginx.log'),
+    args: ['-p', directory, '-c', config, '-e', 'stderr'],
+    logFile: join(directory, 'nginx.log'),
   };
   const child = processes.start(program);
   const url = `http://127.0.0.1:${plan.port}`;
-  await waitUntilReady(child, program, { limitMs: startLimitMs, ready: async () => answers(url) });
+  await waitUntilReady(child, program, { timeoutMs: startTimeoutMs, ready: async () => isResponding(url) });
   return { url, pids: child.pid === undefined ? [] : [child.pid] };
 }
 
 /** Returns whether a server redirects. */
-export async function answers(url: string): Promise<boolean> {
+export async function isResponding(url: string): Promise<boolean> {
   try {
     const response = await fetch(`${url}/probe`, { redirect: 'manual' });
     await response.body?.cancel();

@@ -9,8 +9,8 @@ const head = [
   'Content-Length: 0',
   '',
 ].join('\r\n');
-const answer = `${head}\r\n`;
-const lastAnswer = `${head}Connection: close\r\n\r\n`;
+const response = `${head}\r\n`;
+const lastResponse = `${head}Connection: close\r\n\r\n`;
 const endOfHead = '\r\n\r\n';
 
 const server = createServer({ noDelay: true }, (socket) => {
@@ -21,8 +21,8 @@ const server = createServer({ noDelay: true }, (socket) => {
     const heads = (rest + chunk).split(endOfHead);
     rest = heads.pop() ?? '';
     if (heads.length === 0) return;
-    if (heads[0]?.includes('Connection: close') === true) socket.end(lastAnswer, 'latin1');
-    else socket.write(answer.repeat(heads.length), 'latin1');
+    if (heads[0]?.includes('Connection: close') === true) socket.end(lastResponse, 'latin1');
+    else socket.write(response.repeat(heads.length), 'latin1');
   });
 });
 server.listen(Number(process.argv[2]), '127.0.0.1');

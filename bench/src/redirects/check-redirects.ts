@@ -13,7 +13,7 @@ export async function checkRedirects(url: string, links: readonly SeededLink[]):
     await response.body?.cancel();
     const location = response.headers.get('location');
     if (response.status !== 302 || location !== link.url) {
-      throw new Error(`${url}/${link.code} answered ${response.status} ${location}, expected 302 ${link.url}`);
+      throw new Error(`${url}/${link.code} returned ${response.status} ${location}, expected 302 ${link.url}`);
     }
   }
 }

@@ -24,13 +24,13 @@ async function visit(): Promise<IncomingMessage | undefined> {
 
 for (let i = 0; i < firstVisits; i++) await visit();
 parent.postMessage(undefined, []);
-let isAsked = false;
-parent.on('message', () => (isAsked = true));
+let isReportDue = false;
+parent.on('message', () => (isReportDue = true));
 
-async function visitUntilAsked(): Promise<Visits> {
+async function visitUntilReportDue(): Promise<Visits> {
   const latency = new LatencyHistogram();
   let [failed, stale] = [0, 0];
-  for (isAsked = false; !isAsked; await sleep(pauseMs)) {
+  for (isReportDue = false; !isReportDue; await sleep(pauseMs)) {
     const startMs = performance.now();
     const response = await visit();
     latency.record(performance.now() - startMs);
@@ -40,4 +40,4 @@ async function visitUntilAsked(): Promise<Visits> {
   return { count: latency.total, failed, stale, p99Ms: latency.percentileMs(99), slowestMs: latency.percentileMs(100) };
 }
 
-for (;;) parent.postMessage(await visitUntilAsked(), []);
+for (;;) parent.postMessage(await visitUntilReportDue(), []);

@@ -50,8 +50,8 @@ end
 `;
 
 /** Writes the script and code list that make wrk request these codes in order, with the headers of browsers. */
-export function writeWrkFiles(folder: string, codes: readonly string[]): Pick<WrkPlan, 'script' | 'codes'> {
-  const files = { script: join(folder, 'codes.lua'), codes: join(folder, 'codes.txt') };
+export function writeWrkFiles(directory: string, codes: readonly string[]): Pick<WrkPlan, 'script' | 'codes'> {
+  const files = { script: join(directory, 'codes.lua'), codes: join(directory, 'codes.txt') };
   writeFileSync(files.script, wrkScript);
   writeFileSync(files.codes, `${codes.join('\n')}\n`);
   return files;
@@ -77,13 +77,13 @@ export async function runWrk(plan: WrkPlan): Promise<WrkResult> {
 export function parseWrk(report: string): WrkResult {
   const requests = Number(field(report, /(\d+) requests in /));
   const sockets = /Socket errors: connect (\d+), read (\d+), write (\d+), timeout (\d+)/.exec(report)?.slice(1) ?? [];
-  const refused = /Non-2xx or 3xx responses: (\d+)/.exec(report)?.[1] ?? '0';
+  const rejected = /Non-2xx or 3xx responses: (\d+)/.exec(report)?.[1] ?? '0';
   return {
     requestsPerSecond: Number(field(report, /Requests\/sec:\s+([\d.]+)/)),
     p50Ms: milliseconds(field(report, /^\s*50%\s+(\S+)/m)),
     p99Ms: milliseconds(field(report, /^\s*99%\s+(\S+)/m)),
     requests,
-    failures: [...sockets, refused].reduce((sum, count) => sum + Number(count), 0),
+    failures: [...sockets, rejected].reduce((sum, count) => sum + Number(count), 0),
   };
 }
 
@@ -98,6 +98,6 @@ const unitsMs: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m
 function milliseconds(text: string): number {
   const [, number, unit] = /^([\d.]+)(us|ms|s|m)$/.exec(text) ?? [];
   const scale = unitsMs[unit ?? ''];
-  if (scale === undefined) throw new Error(`${text} is no time of wrk`);
+  if (scale === undefined) throw new Error(`${text} is not a duration in wrk's format`);
   return Number(number) * scale;
 }

@@ -3,7 +3,7 @@ import { assert, defined } from '@shortlink/common/assert.ts';
 
 /** Returns the median: the middle value, or the average of the two middle ones. */
 export function median(values: readonly number[]): number {
-  assert(values.length > 0, 'there is no median of nothing');
+  assert(values.length > 0, 'the median needs at least one value');
   const sorted = values.toSorted((a, b) => a - b);
   const half = Math.floor(sorted.length / 2);
   const upper = defined(sorted[half], 'the upper middle');

@@ -10,26 +10,26 @@ import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 /** The only shard of the clusters that the benchmarks start. */
 const shardId = 1;
-const limitMs = 20_000;
+const timeoutMs = 20_000;
 const pollMs = 200;
 
 /** Returns the leader of the shard and the other nodes. */
 export async function rolesOf(cluster: TestCluster): Promise<{ leader: TestNode; followers: TestNode[] }> {
-  const giveUpMs = performance.now() + limitMs;
+  const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     const found = await Promise.all(cluster.nodes.map(leadsShard));
     const leader = cluster.nodes.find((_, i) => found[i] === true);
     if (leader !== undefined) return { leader, followers: cluster.nodes.filter((node) => node !== leader) };
-    if (performance.now() > giveUpMs) throw new Error(`shard ${shardId} has no leader`);
+    if (performance.now() > deadlineMs) throw new Error(`shard ${shardId} has no leader`);
     await sleep(pollMs);
   }
 }
 
 /** Transfers the shard's leadership to a node and waits until the transfer completes. */
 export async function makeLeader(node: TestNode): Promise<void> {
-  const giveUpMs = performance.now() + limitMs;
+  const deadlineMs = performance.now() + timeoutMs;
   while (!(await leadsShard(node))) {
-    if (performance.now() > giveUpMs) throw new Error(`${node.name} does not become the leader of shard ${shardId}`);
+    if (performance.now() > deadlineMs) throw new Error(`${node.name} did not become the leader of shard ${shardId}`);
     await withAdmin(node, async (admin) => {
       const { nodeId } = await admin.getStatus(create(GetStatusRequestSchema));
       await admin.transferLeadership(create(TransferLeadershipRequestSchema, { shardId, toNodeId: nodeId }));

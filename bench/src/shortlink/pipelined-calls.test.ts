@@ -18,7 +18,7 @@ function fakeStream() {
   return {
     calls,
     written,
-    answer: (message: Message) => events?.onMessage(message),
+    respond: (message: Message) => events?.onMessage(message),
     end: (reason: string) => events?.onEnd(new Error(reason)),
   };
 }
@@ -28,17 +28,21 @@ const request = (id: number): Message => ({ requestId: BigInt(id), text: `reques
 describe('pipelined calls', () => {
   test('match responses that arrive out of order', async () => {
     const stream = fakeStream();
-    const answers = [0, 1, 2].map((id) => stream.calls.call(BigInt(id), request(id)));
-    for (const id of [2, 0, 1]) stream.answer({ requestId: BigInt(id), text: `answer ${id}` });
-    expect((await Promise.all(answers)).map((answer) => answer.text)).toEqual(['answer 0', 'answer 1', 'answer 2']);
+    const responses = [0, 1, 2].map((id) => stream.calls.call(BigInt(id), request(id)));
+    for (const id of [2, 0, 1]) stream.respond({ requestId: BigInt(id), text: `response ${id}` });
+    expect((await Promise.all(responses)).map((response) => response.text)).toEqual([
+      'response 0',
+      'response 1',
+      'response 2',
+    ]);
     expect(stream.written.map((message) => message.requestId)).toEqual([0n, 1n, 2n]);
   });
 
   test('fail when the stream closes, as do later calls', async () => {
     const stream = fakeStream();
-    const underWay = stream.calls.call(1n, request(1));
+    const inFlight = stream.calls.call(1n, request(1));
     stream.end('connection lost');
-    await expect(underWay).rejects.toThrow('connection lost');
+    await expect(inFlight).rejects.toThrow('connection lost');
     await expect(stream.calls.call(2n, request(2))).rejects.toThrow('connection lost');
     expect(stream.written).toHaveLength(1);
   });
@@ -47,6 +51,6 @@ describe('pipelined calls', () => {
     expect(() => expectOutcome({ case: 'put', value: {} }, 'put')).not.toThrow();
     const error = { case: 'error', value: { kind: 'overloaded', message: 'too much to do' } };
     expect(() => expectOutcome(error, 'put')).toThrow('overloaded: too much to do');
-    expect(() => expectOutcome({ case: undefined }, 'put')).toThrow('answered with nothing');
+    expect(() => expectOutcome({ case: undefined }, 'put')).toThrow('returned no outcome');
   });
 });

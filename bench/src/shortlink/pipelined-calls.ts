@@ -55,6 +55,6 @@ export function expectOutcome(outcome: Outcome, wanted: string): void {
   const { value } = outcome;
   const detail = typeof value === 'object' && value !== null && 'kind' in value && 'message' in value;
   throw new Error(
-    detail ? `${String(value.kind)}: ${String(value.message)}` : `answered with ${outcome.case ?? 'nothing'}`,
+    detail ? `${String(value.kind)}: ${String(value.message)}` : `returned ${outcome.case ?? 'no outcome'}`,
   );
 }

@@ -22,7 +22,7 @@ export interface LinkRow {
 /** Creates links with generated codes, in sequential batches. */
 export async function seedLinks(node: TestNode, count: number, seed: number): Promise<SeededLink[]> {
   const links = await createLinks(node, Array.from({ length: count }, rowSource(seed)));
-  if (links.length < count) throw new Error(`${count - links.length} of ${count} links were refused`);
+  if (links.length < count) throw new Error(`${count - links.length} of ${count} links were rejected`);
   return links;
 }
 
@@ -40,7 +40,7 @@ export async function createLinks(node: TestNode, all: readonly LinkRow[]): Prom
       for (const { outcome } of results) {
         if (outcome.case === 'error' && outcome.value.kind === 'invalid') continue;
         if (outcome.case !== 'link')
-          throw new Error(`a link was not created: ${outcome.value?.message ?? 'no answer'}`);
+          throw new Error(`a link was not created: ${outcome.value?.message ?? 'no response'}`);
         links.push({ code: outcome.value.code, url: outcome.value.url });
       }
     }

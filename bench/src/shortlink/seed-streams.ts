@@ -9,7 +9,7 @@ import type { TestNode } from '../../../e2e/harness/test-node.ts';
 /** Streams created per request. Their names share a routing key. */
 const together = 100;
 const atOnce = 16;
-const message = { headers: [], value: utf8('a message that nobody has read for a long time') };
+const message = { headers: [], value: utf8('a message in a stream that has long been idle.') };
 
 /** Creates streams with one message each, as fast as the node accepts them. */
 export async function seedStreams(node: TestNode, count: number, onProgress: (streams: number) => void): Promise<void> {

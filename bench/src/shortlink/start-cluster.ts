@@ -7,7 +7,7 @@ import { defaultBuild } from './build.ts';
 import type { Build } from './build.ts';
 
 interface ClusterPlan extends Omit<Launch, 'program'> {
-  readonly folder: string;
+  readonly directory: string;
   readonly nodes: number;
   readonly basePort: number;
   readonly regions?: string;
@@ -23,14 +23,14 @@ const auditLogOff = 'events.keepDays=0';
 /** Starts a cluster that stops together with the other processes of a workload, and records its setup for the report. */
 export async function startCluster(
   processes: Processes,
-  { folder, settings, build, ...plan }: ClusterPlan,
+  { directory, settings, build, ...plan }: ClusterPlan,
 ): Promise<TestCluster> {
   const { program, name, lacksAuditLog = false } = build ?? defaultBuild();
   processes.setups.add(describeSetup(name, settings, process.env));
   const cluster = await TestCluster.start({
     ...plan,
     program,
-    data: folder,
+    data: directory,
     set: [...(lacksAuditLog ? [] : [auditLogOff]), ...settings],
     isDetached: true,
   });

@@ -36,22 +36,22 @@ export function createTarget(cluster: Servers, seed: number): Target {
     );
     return async (requestId, { url, creatorId }) => {
       const mutation = { case: 'create', value: { link: { url, creatorId } } } as const;
-      const answer = await calls.call(requestId, create(MutateRequestSchema, { requestId, mutation }));
-      expectOutcome(answer.outcome, 'create');
+      const response = await calls.call(requestId, create(MutateRequestSchema, { requestId, mutation }));
+      expectOutcome(response.outcome, 'create');
     };
   });
 }
 
 /** Updates the URL of the same link with each message. */
-export function changeTarget(cluster: Servers, code: string, seed: number): Target {
+export function updateTarget(cluster: Servers, code: string, seed: number): Target {
   return target(cluster, seed, (connection) => {
     const calls = new PipelinedCalls<MutateRequest, MutateResponse>(
       (events) => new GrpcStream(connection, LinksService.method.mutate, events),
     );
     return async (requestId, { url }) => {
       const mutation = { case: 'update', value: { code, url } } as const;
-      const answer = await calls.call(requestId, create(MutateRequestSchema, { requestId, mutation }));
-      expectOutcome(answer.outcome, 'update');
+      const response = await calls.call(requestId, create(MutateRequestSchema, { requestId, mutation }));
+      expectOutcome(response.outcome, 'update');
     };
   });
 }
@@ -64,8 +64,8 @@ export function putTarget(cluster: Servers, seed: number): Target {
     );
     return async (requestId, { code, url, creatorId }) => {
       const mutation = { case: 'put', value: { key: utf8(code), value: utf8(url + creatorId) } } as const;
-      const answer = await calls.call(requestId, create(KvMutateRequestSchema, { requestId, mutation }));
-      expectOutcome(answer.outcome, 'put');
+      const response = await calls.call(requestId, create(KvMutateRequestSchema, { requestId, mutation }));
+      expectOutcome(response.outcome, 'put');
     };
   });
 }

@@ -10,7 +10,7 @@ import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 const pollMs = 250;
 const updateMs = 1000;
-const retireLimitMs = 600_000;
+const retireTimeoutMs = 600_000;
 
 /** Continuously uploads hot rows to the object store. Each upload starts once the previous generation is retired. */
 export class Uploads {
@@ -60,14 +60,14 @@ export async function uploadOnce(node: TestNode): Promise<void> {
  * updates ensures that it includes a newly sealed generation.
  */
 export async function untilRetired(node: TestNode): Promise<void> {
-  let least = { waiting: Infinity, atMs: 0 };
+  let lowest = { waiting: Infinity, atMs: 0 };
   await sleep(2 * updateMs);
   for (;;) {
     const waiting = await gauge(node, 'shortlink_node_generations_waiting');
     if (waiting === 0) return;
-    if (waiting < least.waiting) least = { waiting, atMs: performance.now() };
-    if (performance.now() > least.atMs + retireLimitMs)
-      throw new Error(`a generation was not retired within ${retireLimitMs} ms`);
+    if (waiting < lowest.waiting) lowest = { waiting, atMs: performance.now() };
+    if (performance.now() > lowest.atMs + retireTimeoutMs)
+      throw new Error(`a generation was not retired within ${retireTimeoutMs} ms`);
     await sleep(pollMs);
   }
 }
@@ -84,11 +84,11 @@ export async function gauge(node: TestNode, name: string, label = ''): Promise<n
 
 /** Returns RocksDB's disk usage, separately for tables and logs. */
 export function storeBytes(node: TestNode): { readonly tables: number; readonly logs: number } {
-  const folder = join(node.folder, 'store');
+  const directory = join(node.folder, 'store');
   let tables = 0;
   let logs = 0;
-  for (const name of readdirSync(folder)) {
-    const bytes = statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0;
+  for (const name of readdirSync(directory)) {
+    const bytes = statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0;
     if (name.endsWith('.sst')) tables += bytes;
     else if (name.endsWith('.log')) logs += bytes;
   }

@@ -11,7 +11,7 @@ import { GrpcStream } from '../wire/grpc-stream.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
 
 const retryMs = 200;
-const startLimitMs = 60_000;
+const startTimeoutMs = 60_000;
 
 /** Appends one message in each request, all to the same stream. */
 export function appendTarget(cluster: TestCluster, stream: string, value: Buffer): Target {
@@ -36,8 +36,8 @@ export function appendTarget(cluster: TestCluster, stream: string, value: Buffer
             requestId,
             append: { stream, messages: [{ value }], create: {} },
           });
-          const answer = await defined(calls[client % calls.length], 'a call').call(requestId, request);
-          expectOutcome(answer.outcome, 'append');
+          const response = await defined(calls[client % calls.length], 'a call').call(requestId, request);
+          expectOutcome(response.outcome, 'append');
         },
         close: async () => {
           await Promise.all(connections.map(async (connection) => connection.close()));
@@ -50,13 +50,13 @@ export function appendTarget(cluster: TestCluster, stream: string, value: Buffer
 /** A new cluster accepts streams only after every node has reported that it supports them. */
 export async function untilStreamsWork(target: Target): Promise<void> {
   const session = await target.open();
-  const giveUpMs = performance.now() + startLimitMs;
+  const deadlineMs = performance.now() + startTimeoutMs;
   for (;;) {
     try {
       await session.operate(0);
       return await session.close();
     } catch (error) {
-      if (performance.now() > giveUpMs) throw error;
+      if (performance.now() > deadlineMs) throw error;
       await sleep(retryMs);
     }
   }

@@ -7,12 +7,12 @@ interface Client {
   readonly socket: Socket;
   /** The ID of the client's latest bookmark. */
   token: string;
-  marks: number;
+  bookmarks: number;
   changes: number;
 }
 
 const pollMs = 5;
-const limitMs = 60_000;
+const timeoutMs = 60_000;
 /** Time for the node to notice closed connections and free their capacity. */
 const noticeMs = 2000;
 /** Number of connections opened concurrently, except during a mass reconnect. */
@@ -37,20 +37,20 @@ export class IdleClients {
     while (this.#clients.length < count) {
       const more = Math.min(wave, count - this.#clients.length);
       for (let i = 0; i < more; i++) this.#clients.push(this.#connect(''));
-      await this.#until(({ marks }) => marks > 0);
+      await this.#until(({ bookmarks }) => bookmarks > 0);
     }
   }
 
   /**
    * Closes all connections, then reconnects them at once. Returns the time until every client has received a bookmark.
    */
-  async comeBack(): Promise<number> {
+  async reconnect(): Promise<number> {
     const tokens = this.#clients.map(({ token }) => token);
     this.close();
     await sleep(noticeMs);
     const startMs = performance.now();
     this.#clients = tokens.map((token) => this.#connect(token));
-    await this.#until(({ marks }) => marks > 0);
+    await this.#until(({ bookmarks }) => bookmarks > 0);
     return performance.now() - startMs;
   }
 
@@ -74,11 +74,11 @@ export class IdleClients {
       return true;
     };
     const socket = connect({ host: '127.0.0.1', port: this.#port, onread: { buffer: shared, callback: take } });
-    const client: Client = { socket, token, marks: 0, changes: 0 };
+    const client: Client = { socket, token, bookmarks: 0, changes: 0 };
     const from = token === '' ? '' : `&from=${token}`;
     socket.write(`GET /api/v1/watch?key=${this.#key}${from} HTTP/1.0\r\n\r\n`);
     socket.on('error', (error) => (this.#problem = error.message));
-    socket.on('end', () => (this.#problem = 'the node has ended a watch'));
+    socket.on('end', () => (this.#problem = 'the node closed a watch'));
     return client;
   }
 
@@ -86,15 +86,15 @@ export class IdleClients {
     if (text.includes('event: change')) client.changes++;
     const mark = text.lastIndexOf('event: mark\nid: ');
     if (mark < 0) return;
-    client.marks++;
+    client.bookmarks++;
     client.token = /id: (\S*)/.exec(text.slice(mark))?.[1] ?? '';
   }
 
   async #until(isDone: (client: Client) => boolean): Promise<void> {
-    const giveUpMs = performance.now() + limitMs;
+    const deadlineMs = performance.now() + timeoutMs;
     while (!this.#clients.every(isDone)) {
-      if (this.#problem !== undefined) throw new Error(`a client that watches: ${this.#problem}`);
-      if (performance.now() > giveUpMs) throw new Error('not every client that watches was told in time');
+      if (this.#problem !== undefined) throw new Error(`a watcher failed: ${this.#problem}`);
+      if (performance.now() > deadlineMs) throw new Error('timed out waiting for all watchers to be notified');
       await sleep(pollMs);
     }
   }

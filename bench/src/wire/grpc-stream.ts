@@ -22,7 +22,7 @@ export class GrpcStream<M extends DescMethodBiDiStreaming> {
       onData: (bytes) => {
         for (const message of this.#reader.push(bytes)) events.onMessage(this.#decode(message));
       },
-      onEnd: () => events.onEnd(new Error(`${connection.address} ended the stream`)),
+      onEnd: () => events.onEnd(new Error(`${connection.address} closed the stream`)),
       onError: events.onEnd,
     });
   }

@@ -13,7 +13,7 @@ export function callUnary(connection: Http2Connection, path: string, message: Ui
         const first = received[0];
         const body = received.length === 1 && first !== undefined ? first : Buffer.concat(received);
         if (body.length >= messageHeaderBytes) resolve(body.subarray(messageHeaderBytes));
-        else reject(new Error(`${connection.address} answered without a message: the call failed`));
+        else reject(new Error(`${connection.address} failed the call without a response message`));
       },
     });
     stream.send(lengthPrefixed(message), true);

@@ -106,8 +106,8 @@ export class Http2Connection {
   /** Sends the waiting bytes of a stream, as far as both windows allow. */
   #flush(stream: Http2Stream, id: number): void {
     for (;;) {
-      const room = Math.min(this.#windowBytes, stream.windowBytes, dataMaxBytes);
-      const part = stream.takeWaiting(room);
+      const availableBytes = Math.min(this.#windowBytes, stream.windowBytes, dataMaxBytes);
+      const part = stream.takeWaiting(availableBytes);
       if (part === undefined) return;
       this.#windowBytes -= part.bytes.length;
       stream.windowBytes -= part.bytes.length;
@@ -139,7 +139,7 @@ export class Http2Connection {
         if ((flags & frameFlag.ack) === 0) this.#control(frameType.ping, frameFlag.ack, 0, payload);
         return;
       case frameType.goAway:
-        this.#lose(new Error(`${this.address} wants no more calls`));
+        this.#lose(new Error(`${this.address} sent GOAWAY`));
         return;
       case frameType.windowUpdate:
         this.#widen(id, payload.readUInt32BE(0));
@@ -239,8 +239,8 @@ export class Http2Stream {
   /** Returns the next part that fits into the window; undefined when there is none. */
   takeWaiting(maxBytes: number): { readonly bytes: Buffer; readonly isLast: boolean } | undefined {
     const isAll = this.#waiting.length <= maxBytes;
-    const isNothing = this.#waiting.length === 0 && (!this.#isEnded || this.#isEndSent);
-    if (isNothing || (maxBytes <= 0 && this.#waiting.length > 0)) return undefined;
+    const isIdle = this.#waiting.length === 0 && (!this.#isEnded || this.#isEndSent);
+    if (isIdle || (maxBytes <= 0 && this.#waiting.length > 0)) return undefined;
     const bytes = isAll ? this.#waiting : this.#waiting.subarray(0, maxBytes);
     this.#waiting = isAll ? none : this.#waiting.subarray(maxBytes);
     const isLast = isAll && this.#isEnded;

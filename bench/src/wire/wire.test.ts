@@ -66,38 +66,38 @@ describe('unary calls over plain HTTP/2', () => {
   test('complete concurrently against a real gRPC server, beyond the connection window', async () => {
     const channel = await openChannel();
     const messages = Array.from({ length: 200 }, (_, i) => Buffer.alloc(2000, i));
-    const answers = await Promise.all(messages.map((message) => callUnary(channel, path, message)));
-    expect(answers.map((answer) => Buffer.from(answer))).toEqual(messages);
+    const responses = await Promise.all(messages.map((message) => callUnary(channel, path, message)));
+    expect(responses.map((response) => Buffer.from(response))).toEqual(messages);
   });
 
   test('reject on an error status without affecting later calls', async () => {
     const channel = await openChannel();
-    await expect(callUnary(channel, path, Buffer.alloc(0))).rejects.toThrow('the call failed');
-    await expect(callUnary(channel, '/test.Echo/Unknown', Buffer.from('x'))).rejects.toThrow('the call failed');
+    await expect(callUnary(channel, path, Buffer.alloc(0))).rejects.toThrow('failed the call');
+    await expect(callUnary(channel, '/test.Echo/Unknown', Buffer.from('x'))).rejects.toThrow('failed the call');
     expect(Buffer.from(await callUnary(channel, path, Buffer.from('still here'))).toString()).toBe('still here');
   });
 
   test('reject when the connection closes, as do later calls', async () => {
     const channel = await openChannel();
     await callUnary(channel, path, Buffer.from('ready'));
-    const underWay = callUnary(channel, path, Buffer.from('lost'));
+    const inFlight = callUnary(channel, path, Buffer.from('lost'));
     servers[0]?.forceShutdown();
-    await expect(underWay).rejects.toThrow(/closed|reset|ECONN|no more calls/);
-    await expect(callUnary(channel, path, Buffer.from('late'))).rejects.toThrow(/closed|reset|ECONN|no more calls/);
+    await expect(inFlight).rejects.toThrow(/closed|reset|ECONN|GOAWAY/);
+    await expect(callUnary(channel, path, Buffer.from('late'))).rejects.toThrow(/closed|reset|ECONN|GOAWAY/);
   });
 });
 
 describe('a stream over plain HTTP/2', () => {
-  test('carries every message both ways, beyond the windows of stream and connection', async () => {
+  test('transfers every message in both directions, beyond the flow-control windows', async () => {
     const connection = await openChannel();
     const url = `https://example.com/${'x'.repeat(1000)}`;
     const count = 1000;
-    const answered = new Set<bigint>();
+    const completed = new Set<bigint>();
     await new Promise<void>((resolve, reject) => {
       const stream = new GrpcStream(connection, LinksService.method.mutate, {
         onMessage: ({ requestId }) => {
-          answered.add(requestId);
-          if (answered.size === count) resolve();
+          completed.add(requestId);
+          if (completed.size === count) resolve();
         },
         onEnd: reject,
       });
@@ -106,7 +106,7 @@ describe('a stream over plain HTTP/2', () => {
         stream.write(create(MutateRequestSchema, { requestId: BigInt(i), mutation }));
       }
     });
-    expect(answered.size).toBe(count);
+    expect(completed.size).toBe(count);
   });
 
   test('reports when the server closes it', async () => {
@@ -119,7 +119,7 @@ describe('a stream over plain HTTP/2', () => {
       stream.write(create(MutateRequestSchema, { requestId: 1n }));
     });
     servers[0]?.forceShutdown();
-    expect((await end).message).toMatch(/closed|reset|ended|ECONN|no more calls/);
+    expect((await end).message).toMatch(/closed|reset|ECONN|GOAWAY/);
   });
 });
 

@@ -50,14 +50,19 @@ export async function benchBackup(
   plan: BackupPlan,
   processes: Processes,
 ): Promise<{ readonly steps: readonly Step[]; readonly text: string }> {
-  const { cpus, cpuModel, loadAverage } = describeMachine(plan.folder);
+  const { cpus, cpuModel, loadAverage } = describeMachine(plan.directory);
   const given = new Map(plan.settings.map((one) => one.split(/=(.*)/, 2) as [string, string]));
-  const urlOf = (option: string): string => given.get(option) ?? pathToFileURL(join(plan.folder, option)).href;
+  const urlOf = (option: string): string => given.get(option) ?? pathToFileURL(join(plan.directory, option)).href;
   const others = plan.settings.filter((one) => !/^(?:objectStore|backup)\.url=/.test(one));
   const stores = ['objectStore.url', 'backup.url'].map((option) => `${option}=${urlOf(option)}`);
   const settings = [...stores, ...others, 'backup.intervalMs=0', 'backup.verifyIntervalMs=0'];
   const { basePort } = plan;
-  const cluster = await startCluster(processes, { folder: join(plan.folder, 'source'), nodes: 3, basePort, settings });
+  const cluster = await startCluster(processes, {
+    directory: join(plan.directory, 'source'),
+    nodes: 3,
+    basePort,
+    settings,
+  });
   const client = new Client(cluster.node(0).grpc, ChannelCredentials.createInsecure());
   processes.add(async () => client.close());
   const admin = serviceClient(AdminService, client);
@@ -83,7 +88,7 @@ export async function benchBackup(
   );
   const { last } = await admin.getBackupStatus(create(GetBackupStatusRequestSchema));
   await cluster.kill();
-  const data = join(plan.folder, 'restored');
+  const data = join(plan.directory, 'restored');
   const set = [...others, `objectStore.url=${urlOf('objectStore.url')}-restored`].flatMap((one) => ['--set', one]);
   const flags = ['--from', urlOf('backup.url'), '--backup', 'second', '--data', data, '--base-port', String(basePort)];
   const child = spawn(cluster.node(0).program, ['cluster', 'rebuild', ...flags, ...set], {

@@ -47,11 +47,11 @@ export async function benchCaches(
     plan.note('caches needs redis-server and redis-benchmark in PATH');
     return undefined;
   }
-  const machine = describeMachine(plan.folder);
+  const machine = describeMachine(plan.directory);
   await using redis = await startRedis(program);
-  const folder = join(plan.folder, 'shortlink');
+  const directory = join(plan.directory, 'shortlink');
   const cluster = await startCluster(processes, {
-    folder,
+    directory,
     nodes: 3,
     basePort: plan.basePort,
     settings: [],

@@ -9,7 +9,7 @@ import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
 
 export interface ChunkPlan {
-  readonly folder: string;
+  readonly directory: string;
   /** Directory for the package that contains the URLs. */
   readonly packages: string;
   readonly links: number;
@@ -33,7 +33,7 @@ export async function benchChunk(plan: ChunkPlan, processes: Processes): Promise
   const links = linksOf(await realUrls(plan.packages, plan.links));
   if (links.length < plan.links) plan.note(`only ${links.length} distinct URLs are available`);
   plan.progress('building a chunk');
-  const path = join(plan.folder, 'links.chunk');
+  const path = join(plan.directory, 'links.chunk');
   const built = buildChunk(links, path);
   plan.progress('reading the chunk');
   const speed = await measureSpeed(links, path, built);

@@ -145,10 +145,10 @@ interface Nodes {
 }
 
 async function startNodes(plan: ClicksPlan, processes: Processes): Promise<Nodes> {
-  const file = join(plan.folder, 'countries.mmdb');
+  const file = join(plan.directory, 'countries.mmdb');
   writeFileSync(file, countryFile({ '198.51.100.0/25': 'US', '198.51.100.128/26': 'DE', '198.51.100.192/26': 'JP' }));
   const cluster = await startCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
     settings: [`redirect.countryFile=${file}`, 'redirect.trustedProxies=127.0.0.1'],

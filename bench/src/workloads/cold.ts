@@ -6,7 +6,7 @@ import { farStore, whyNoFarStore } from '../cold/far-store.ts';
 import type { FarStore } from '../cold/far-store.ts';
 import { oneOfEachBlock, placeLinks } from '../cold/placed-links.ts';
 import type { PlacedLinks } from '../cold/placed-links.ts';
-import { readOneByOne } from '../cold/serial-reads.ts';
+import { readSequentially } from '../cold/serial-reads.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
@@ -14,7 +14,7 @@ import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import type { BenchPlan } from './plan.ts';
 
-export interface ColdPlan extends Pick<BenchPlan, 'folder' | 'basePort' | 'progress' | 'note'> {
+export interface ColdPlan extends Pick<BenchPlan, 'directory' | 'basePort' | 'progress' | 'note'> {
   /** Directory for the package that contains the URLs. */
   readonly packages: string;
   readonly links: number;
@@ -67,7 +67,7 @@ export async function benchCold(plan: ColdPlan, processes: Processes): Promise<C
   const store = await farStore(delayMs);
   processes.add(store.stop);
   const cluster = await startCluster(processes, {
-    folder: `${plan.folder}/nodes`,
+    directory: `${plan.directory}/nodes`,
     nodes: 3,
     basePort: plan.basePort,
     settings: [...settings, ...store.settings],
@@ -110,7 +110,7 @@ async function measure(plan: ColdPlan, loaded: Loaded): Promise<ColdClass[]> {
   const classOf = async (what: string, links: readonly SeededLink[]): Promise<ColdClass> => {
     plan.progress(what);
     store.log.take();
-    const latencies = await readOneByOne(reader.redirect, links);
+    const latencies = await readSequentially(reader.redirect, links);
     const gets = store.log
       .take()
       .filter(({ path, rangeBytes }) => path.includes('/chunks/') && rangeBytes !== undefined);
@@ -127,17 +127,17 @@ async function measure(plan: ColdPlan, loaded: Loaded): Promise<ColdClass[]> {
   };
   const some = hot.filter((_, i) => i % 20 === 0);
   // The first run only warms up the JIT compiler.
-  await readOneByOne(reader.redirect, some);
+  await readSequentially(reader.redirect, some);
   const classes = [await classOf('hot', some)];
   const local = of(reader);
-  await readOneByOne(reader.redirect, local);
+  await readSequentially(reader.redirect, local);
   classes.push(await classOf('copy on this node', local), await classOf('copy on another node', of(near)));
   classes.push(await classOf('repeated, from the disk cache', of(near)));
   await far.kill();
   // The restart empties the caches.
   await reader.kill();
   await reader.startUntilReady();
-  await readOneByOne(reader.redirect, some);
+  await readSequentially(reader.redirect, some);
   // The only holder of these chunks is gone. Reading one link of each chunk opens them.
   const remote = placed.filter(({ holder }) => holder === far.name);
   const openers = remote.flatMap(({ links }) => links.slice(1, 2));

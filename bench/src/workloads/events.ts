@@ -110,9 +110,9 @@ export async function benchEventReads(plan: EventsPlan, processes: Processes): P
 }
 
 async function start(plan: EventsPlan, processes: Processes, keepDays: number, index: number): Promise<TestCluster> {
-  const place = { folder: join(plan.folder, String(index)), basePort: plan.basePort + 20 * index };
+  const location = { directory: join(plan.directory, String(index)), basePort: plan.basePort + 20 * index };
   const settings = keepDays === 0 ? [] : [`events.keepDays=${keepDays}`];
-  const cluster = await startCluster(processes, { ...place, nodes: plan.nodes, settings });
+  const cluster = await startCluster(processes, { ...location, nodes: plan.nodes, settings });
   const { api } = connect({ nodes: [cluster.node(0).api] });
   await eventually('the feature level', async () => (await api.getCluster()).audit?.state !== 'belowLevel');
   return cluster;

@@ -59,10 +59,10 @@ const redirectsPerSecond = 3508;
 const seed = 53;
 
 export async function benchEveryday(plan: EverydayPlan, processes: Processes): Promise<EverydayReport> {
-  const { folder, basePort, links } = plan;
-  const machine = describeMachine(folder);
+  const { directory, basePort, links } = plan;
+  const machine = describeMachine(directory);
   const cluster = await startCluster(processes, {
-    folder: join(folder, 'shortlink'),
+    directory: join(directory, 'shortlink'),
     nodes: 3,
     basePort,
     settings: [],

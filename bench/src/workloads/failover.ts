@@ -42,7 +42,7 @@ const visitorsFirstMs = 300;
 /** Repeatedly kills the leader. Measures the time until writes succeed again, and redirects during the failover. */
 export async function benchFailover(plan: BenchPlan, processes: Processes): Promise<FailoverReport> {
   const cluster = await startCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
     settings: ['expiry.collectIntervalMs=1000'],
@@ -57,10 +57,10 @@ export async function benchFailover(plan: BenchPlan, processes: Processes): Prom
     plan.progress(`leader ${round + 1} of ${plan.rounds}`);
     kills.push(await killLeader(cluster));
     if (etcd === undefined) continue;
-    const peer = { command: etcd, folder: plan.folder, basePort: plan.basePort + peerPorts.etcd };
+    const peer = { command: etcd, directory: plan.directory, basePort: plan.basePort + peerPorts.etcd };
     etcdMs.push(await killEtcdLeader(processes, peer, round));
   }
-  const measured = { machine: describeMachine(plan.folder), kills, etcdMs };
+  const measured = { machine: describeMachine(plan.directory), kills, etcdMs };
   return { ...measured, text: render(measured, etcd === undefined ? '' : programVersion(etcd, '--version')) };
 }
 

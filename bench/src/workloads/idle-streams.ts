@@ -47,11 +47,16 @@ const creates = 64;
 /** Alternately measures a node with many idle streams and a node with none. */
 export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Processes): Promise<IdleStreamsReport> {
   const start = async (name: string, ports: number): Promise<Contender> => {
-    const folder = join(plan.folder, name);
-    const cluster = await startCluster(processes, { folder, nodes: 1, basePort: plan.basePort + ports, settings: [] });
+    const directory = join(plan.directory, name);
+    const cluster = await startCluster(processes, {
+      directory,
+      nodes: 1,
+      basePort: plan.basePort + ports,
+      settings: [],
+    });
     const node = defined(cluster.nodes[0], 'node');
     const codes = (await seedLinks(node, links, seed)).map(({ code }) => code);
-    return { cluster, files: writeWrkFiles(folder, codes) };
+    return { cluster, files: writeWrkFiles(directory, codes) };
   };
   const [empty, full] = [await start('without', 0), await start('with', secondPorts)];
   const startedMs = performance.now();

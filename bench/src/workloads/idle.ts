@@ -40,11 +40,11 @@ export interface IdleReport {
 const settleMs = 60_000;
 const measureMs = 60_000;
 /** Threads that use less are not shown. */
-const leastCores = 0.0002;
+const minCores = 0.0002;
 
 /** Measures the memory and CPU use of three idle nodes, alongside three etcd members. */
 export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<IdleReport> {
-  const machine = describeMachine(plan.folder);
+  const machine = describeMachine(plan.directory);
   const { pids, startup } = await startNodes(plan, processes);
   const names = await addEtcd(plan, processes, pids);
   plan.progress('waiting for startup to finish');
@@ -56,7 +56,7 @@ export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<
   const seconds = (performance.now() - startMs) / 1000;
   const idle = [...names].map(([pid, name]): IdleProcess => {
     const memory = memoryOf(pid);
-    if (memory === undefined) throw new Error(`${name} has ended, or there is no /proc/${pid}/smaps_rollup`);
+    if (memory === undefined) throw new Error(`${name} has exited, or /proc/${pid}/smaps_rollup is missing`);
     const coresByThread = Object.fromEntries(
       [...threadCpuSeconds(pid)].map(([thread, used]) => [
         thread,
@@ -74,9 +74,9 @@ async function startNodes(
   plan: BenchPlan,
   processes: Processes,
 ): Promise<{ pids: readonly number[]; startup: Startup }> {
-  const env = { NODE_COMPILE_CACHE: join(plan.folder, 'compile-cache') };
+  const env = { NODE_COMPILE_CACHE: join(plan.directory, 'compile-cache') };
   const cluster = {
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
     settings: [],
@@ -104,13 +104,13 @@ async function addEtcd(
   const nodes = pids.map((pid, i) => [pid, `shortlink node${i}`] as const);
   const command = findProgram('etcd');
   if (command === undefined) {
-    plan.note('etcd is not on the PATH: there is nothing to compare with');
+    plan.note('etcd is not in PATH: idle nodes are measured without a comparison');
     return new Map(nodes);
   }
   const name = `etcd ${programVersion(command, '--version')}`;
   const etcd = await startEtcd(processes, {
     command,
-    folder: join(plan.folder, 'etcd'),
+    directory: join(plan.directory, 'etcd'),
     basePort: basePort + peerPorts.etcd,
   });
   return new Map([...nodes, ...etcd.pids.map((pid, i) => [pid, `${name} member${i}`] as const)]);
@@ -126,7 +126,7 @@ function render({ machine, processes, seconds, startup }: Omit<IdleReport, 'text
     mb(one.residentBytes),
     percent(one.cores),
     Object.entries(one.coresByThread)
-      .filter(([, cores]) => cores >= leastCores)
+      .filter(([, cores]) => cores >= minCores)
       .toSorted(([, a], [, b]) => b - a)
       .map(([thread, cores]) => `${thread} ${percent(cores)}`)
       .join(', '),
@@ -136,6 +136,6 @@ function render({ machine, processes, seconds, startup }: Omit<IdleReport, 'text
     `startup: ${startup.later.toFixed(1)} s of CPU time per node, and ${startup.first.toFixed(1)} s for the first start`,
     `no requests for ${seconds.toFixed(0)} s`,
     '',
-    renderTable(['process', 'own MB', 'proportional MB', 'resident MB', '% of a core', 'by thread'], rows),
+    renderTable(['process', 'private MB', 'proportional MB', 'resident MB', '% of a core', 'by thread'], rows),
   ].join('\n');
 }

@@ -21,10 +21,10 @@ const peakProbe = `process.on('exit',()=>{const u=process.resourceUsage();consol
 const head = ['command', 'rows/s', 'peak MB', 'seconds', 'client CPU s', 'node CPU s', 'load'];
 
 export async function benchImport(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const { folder, basePort, settings, nodes, links } = plan;
-  const cluster = await startCluster(processes, { folder: join(folder, 'shortlink'), nodes, basePort, settings });
+  const { directory, basePort, settings, nodes, links } = plan;
+  const cluster = await startCluster(processes, { directory: join(directory, 'shortlink'), nodes, basePort, settings });
   await streamsReady(cluster.nodes.map(({ live }) => live));
-  const input = join(folder, 'links.csv');
+  const input = join(directory, 'links.csv');
   await pipeline(csvOf(links), createWriteStream(input));
   const nodeCpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
@@ -42,7 +42,7 @@ export async function benchImport(plan: SplitPlan, processes: Processes): Promis
   };
   const rows = [
     ['import', ...(await measure(`${links} created`, 'import', input))],
-    ['export', ...(await measure(`exported ${links} links`, 'export', '--out', join(folder, 'links.ndjson')))],
+    ['export', ...(await measure(`exported ${links} links`, 'export', '--out', join(directory, 'links.ndjson')))],
   ];
   return {
     text: `${links} rows, ${nodes} nodes\n${renderTable(head, rows)}`,

@@ -41,14 +41,14 @@ const type = { 'content-type': 'application/octet-stream' };
 
 /** Appends the same number of bytes in messages of each size to a new cluster, and reads them through another node. */
 export async function benchMessages(plan: BenchPlan, processes: Processes): Promise<MessagesReport> {
-  const machine = describeMachine(plan.folder);
+  const machine = describeMachine(plan.directory);
   const results: MessagesResult[] = [];
   for (const [i, messageBytes] of messageSizes.entries()) {
     plan.progress(`messages of ${messageBytes / mib} MiB`);
-    const folder = join(plan.folder, `messages-${messageBytes / mib}`);
-    mkdirSync(folder);
+    const directory = join(plan.directory, `messages-${messageBytes / mib}`);
+    mkdirSync(directory);
     const cluster = await startCluster(processes, {
-      folder: join(folder, 'shortlink'),
+      directory: join(directory, 'shortlink'),
       nodes,
       // The ports of the last cluster may not be free yet.
       basePort: plan.basePort + nodes * i,
@@ -65,7 +65,7 @@ async function measureSize(cluster: TestCluster, messageBytes: number): Promise<
   const [writer, reader] = [0, 1].map((i) => `${defined(cluster.nodes[i], 'node').live}/streams/films`);
   const piece = Buffer.alloc(pieceBytes, 'film ');
   const hash = createHash('sha256');
-  await ask(`${writer}`, { method: 'PUT', headers: type });
+  await request(`${writer}`, { method: 'PUT', headers: type });
   const idleBytes = memoryPeak(cluster).stop();
   const written = memoryPeak(cluster);
   for (let sent = 0; sent < volumeBytes; sent += messageBytes) {
@@ -76,19 +76,20 @@ async function measureSize(cluster: TestCluster, messageBytes: number): Promise<
       }
     };
     const body = ReadableStream.from(pieces());
-    await ask(`${writer}`, { method: 'POST', headers: type, body, duplex: 'half' });
+    await request(`${writer}`, { method: 'POST', headers: type, body, duplex: 'half' });
   }
   const writing = written.stop();
   const appendedBytesPerSecond = volumeBytes / written.seconds();
   const readWatch = memoryPeak(cluster);
-  if ((await digestOf(`${reader}`)) !== hash.digest('hex')) throw new Error('the messages have changed on their way');
+  if ((await digestOf(`${reader}`)) !== hash.digest('hex'))
+    throw new Error('the messages that were read differ from those written');
   const reading = readWatch.stop();
   const readBytesPerSecond = volumeBytes / readWatch.seconds();
   const memory = { idleBytes, writingBytes: writing, readingBytes: reading };
   return { messageBytes, appendedBytesPerSecond, readBytesPerSecond, ...memory };
 }
 
-async function ask(url: string, init?: RequestInit & { readonly duplex?: 'half' }): Promise<Response> {
+async function request(url: string, init?: RequestInit & { readonly duplex?: 'half' }): Promise<Response> {
   const response = await fetch(url, init);
   if (!response.ok) throw new Error(`${url}: ${response.status} ${await response.text()}`);
   return response;
@@ -97,7 +98,7 @@ async function ask(url: string, init?: RequestInit & { readonly duplex?: 'half' 
 async function digestOf(url: string): Promise<string> {
   const hash = createHash('sha256');
   for (let offset = '-1', isAtEnd = false; !isAtEnd;) {
-    const response = await ask(`${url}?offset=${offset}`);
+    const response = await request(`${url}?offset=${offset}`);
     for await (const piece of defined(response.body ?? undefined, 'body')) hash.update(piece);
     offset = response.headers.get('stream-next-offset') ?? offset;
     isAtEnd = response.headers.has('stream-up-to-date');

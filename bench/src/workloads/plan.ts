@@ -2,7 +2,7 @@
 
 export interface BenchPlan {
   /** All systems write under this directory, so that they use the same file system. */
-  readonly folder: string;
+  readonly directory: string;
   readonly basePort: number;
   /** The numbers of clients in the write workloads. */
   readonly clients: readonly number[];

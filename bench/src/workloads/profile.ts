@@ -36,24 +36,24 @@ interface ProfiledLoad {
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const seed = 5_000_000;
-const stopLimitMs = 30_000;
+const stopTimeoutMs = 30_000;
 const shownFunctions = 40;
 const shownFiles = 20;
 /** Threads with a smaller share of the time are not shown. */
-const leastBusy = 0.02;
+const minBusy = 0.02;
 
 /** Runs the leader and a follower of a three-node cluster under the V8 profiler, for creates and for redirects. */
 export async function profileNode(plan: BenchPlan, processes: Processes): Promise<ProfileReport> {
-  const folder = join(plan.folder, 'shortlink');
+  const directory = join(plan.directory, 'shortlink');
   // Profiles of the bundles would name neither files nor threads.
   const build = { program: join(root, 'node', 'bin', 'shortlink'), name: 'sources of this checkout' };
-  const cluster = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [], build });
-  const profiled: { role: string; child: ChildProcess; folder: string }[] = [];
+  const cluster = await startCluster(processes, { directory, nodes: 3, basePort: plan.basePort, settings: [], build });
+  const profiled: { role: string; child: ChildProcess; directory: string }[] = [];
   for (const [i, role] of ['follower', 'leader'].entries()) {
     const node = defined(cluster.nodes[i], `node ${i}`);
     plan.progress(`restarting ${node.name} under the profiler`);
-    const profiles = join(plan.folder, role);
-    profiled.push({ role, child: await restartProfiled(processes, node, profiles), folder: profiles });
+    const profiles = join(plan.directory, role);
+    profiled.push({ role, child: await restartProfiled(processes, node, profiles), directory: profiles });
   }
   const leader = defined(cluster.nodes[1], 'the second node');
   await makeLeader(leader);
@@ -68,7 +68,7 @@ export async function profileNode(plan: BenchPlan, processes: Processes): Promis
   plan.progress('waiting for the profiles');
   await Promise.all(profiled.map(async ({ child }) => stopAndWait(child)));
 
-  const read = profiled.flatMap(({ role, folder: profiles }) =>
+  const read = profiled.flatMap(({ role, directory: profiles }) =>
     profilesIn(profiles).map((profile) => ({ role, profile })),
   );
   const seconds = plan.measureMs / 1000;
@@ -79,7 +79,7 @@ export async function profileNode(plan: BenchPlan, processes: Processes): Promis
     cpu,
     threads: read
       .map(({ role, profile }) => ({ role, summary: summarize(profile, window, root) }))
-      .filter(({ summary }) => summary.busy >= leastBusy)
+      .filter(({ summary }) => summary.busy >= minBusy)
       .map(({ role, summary }) => ({ ...summary, thread: `${summary.thread} of the ${role}` })),
   });
   const loads = [loadOf(`creates, ${clients} clients`, creates.result.opsPerSecond, creates)];
@@ -98,7 +98,7 @@ async function profiledRedirects(plan: BenchPlan, node: TestNode, roles: Roles) 
   }
   const links = await seedLinks(node, plan.codes, seed + 1);
   const files = writeWrkFiles(
-    plan.folder,
+    plan.directory,
     links.map(({ code }) => code),
   );
   const load = { command: wrk, ...files, url: node.redirect, connections: plan.connections };
@@ -150,21 +150,21 @@ async function restartProfiled(processes: Processes, node: TestNode, profiles: s
     logFile: join(profiles, 'node.log'),
   };
   const child = processes.start(program);
-  await waitUntilReady(child, program, { limitMs: stopLimitMs, ready: async () => node.isReady() });
+  await waitUntilReady(child, program, { timeoutMs: stopTimeoutMs, ready: async () => node.isReady() });
   return child;
 }
 
 /** The profiler writes its files when the process exits. */
 async function stopAndWait(child: ChildProcess): Promise<void> {
   child.kill('SIGTERM');
-  const giveUpMs = performance.now() + stopLimitMs;
-  while (isRunning(child) && performance.now() < giveUpMs) await sleep(100);
+  const deadlineMs = performance.now() + stopTimeoutMs;
+  while (isRunning(child) && performance.now() < deadlineMs) await sleep(100);
 }
 
-function profilesIn(folder: string): CpuProfile[] {
-  return readdirSync(folder)
+function profilesIn(directory: string): CpuProfile[] {
+  return readdirSync(directory)
     .filter((name) => name.endsWith('.cpuprofile'))
-    .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as CpuProfile);
+    .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as CpuProfile);
 }
 
 function renderLoad({ load, operations, seconds, cpu, threads }: ProfiledLoad): string {
@@ -182,7 +182,7 @@ function renderLoad({ load, operations, seconds, cpu, threads }: ProfiledLoad): 
     ].join('\n');
   });
   const cpuRows = cpu
-    .filter((thread) => thread.seconds / seconds >= leastBusy / 2)
+    .filter((thread) => thread.seconds / seconds >= minBusy / 2)
     .map((thread) => [micros(thread.seconds * 1e6), percent(thread.seconds / seconds), thread.thread]);
   const rate = Math.round(operations / seconds).toLocaleString('en-US');
   return [

@@ -7,7 +7,7 @@ import { coresUsedBy } from '../load/measure.ts';
 import { zipfRanks } from '../load/zipf.ts';
 import { findProgram, programVersion, waitUntilReady } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
-import { answers, startNginx } from '../nginx/nginx.ts';
+import { isResponding, startNginx } from '../nginx/nginx.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import type { WrkPlan } from '../redirects/wrk.ts';
@@ -23,7 +23,7 @@ import type { BenchPlan } from './plan.ts';
 const seed = 4_000_000;
 /** The target ratio to the bare server without click counting, for both persistent and new connections. */
 const bareTargetRatio = 0.9;
-const startLimitMs = 10_000;
+const startTimeoutMs = 10_000;
 const wrkNote = 'wrk, one thread, browser headers, Zipf distribution';
 
 interface Listener {
@@ -121,20 +121,20 @@ async function startBare(plan: BenchPlan, processes: Processes): Promise<Listene
       join(import.meta.dirname, '../redirects/bare-server.ts'),
       `${port}`,
     ],
-    logFile: join(plan.folder, 'bare-server.log'),
+    logFile: join(plan.directory, 'bare-server.log'),
   };
   const child = processes.start(program);
   const url = `http://127.0.0.1:${port}`;
-  await waitUntilReady(child, program, { limitMs: startLimitMs, ready: async () => answers(url) });
+  await waitUntilReady(child, program, { timeoutMs: startTimeoutMs, ready: async () => isResponding(url) });
   const pids = child.pid === undefined ? [] : [child.pid];
   const clients = `one precomputed response for every request, one thread; ${wrkNote}`;
   return { name: 'bare node:net', url, pids: () => pids, clients };
 }
 
 async function startOurs(plan: BenchPlan, processes: Processes, isCounting: boolean): Promise<Ours> {
-  const folder = join(plan.folder, isCounting ? 'shortlink' : 'counting-off');
+  const directory = join(plan.directory, isCounting ? 'shortlink' : 'counting-off');
   const cluster = await startCluster(processes, {
-    folder,
+    directory,
     nodes: 3,
     basePort: plan.basePort + (isCounting ? 0 : secondPorts),
     settings: [
@@ -154,7 +154,7 @@ async function startOurs(plan: BenchPlan, processes: Processes, isCounting: bool
   };
   const nextRank = zipfRanks(links.length, seed);
   const files = writeWrkFiles(
-    folder,
+    directory,
     links.map(() => defined(links[nextRank()], 'a link').code),
   );
   const ours = {
@@ -173,8 +173,8 @@ async function startPeer(plan: BenchPlan, processes: Processes): Promise<Listene
     plan.note('nginx is not in PATH: redirects are measured without a comparison');
     return undefined;
   }
-  const folder = join(plan.folder, 'nginx');
-  const { url, pids } = await startNginx(processes, { command, folder, port: plan.basePort + peerPorts.nginx });
+  const directory = join(plan.directory, 'nginx');
+  const { url, pids } = await startNginx(processes, { command, directory, port: plan.basePort + peerPorts.nginx });
   const name = `nginx ${programVersion(command, '-v')}`;
   return { name, url, pids: () => pids, clients: `return 302, one worker, no access log; ${wrkNote}` };
 }

@@ -37,7 +37,7 @@ export async function benchRegions(plan: RegionsPlan, processes: Processes): Pro
   const shape = { nodes: 6, regions: 'eu:3,us:3', regionDelayMs: plan.roundTripMs, settings: [] };
   const cluster = await startCluster(processes, {
     ...shape,
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     basePort: plan.basePort,
   });
   await setRegions(cluster, '--readers', '2');
@@ -112,14 +112,14 @@ async function measure(node: TestNode, operation: Operation): Promise<string> {
 
 async function underLoad<T>(cluster: TestCluster, work: () => Promise<T>): Promise<T> {
   const session = await createTarget(cluster, 0).open();
-  const ended = new AbortController();
+  const done = new AbortController();
   let creates = 0;
   const send = async (): Promise<void> => {
-    while (!ended.signal.aborted)
+    while (!done.signal.aborted)
       await runOpenLoop(async () => session.operate(creates++), { perSecond: 100, warmUpMs: 0, measureMs: 1000 });
     await session.close();
   };
-  return (await Promise.all([work().finally(() => ended.abort()), send()]))[0];
+  return (await Promise.all([work().finally(() => done.abort()), send()]))[0];
 }
 
 async function setRegions(cluster: TestCluster, ...args: readonly string[]): Promise<void> {

@@ -61,10 +61,13 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
   // This release had no bundles. Its image ran the sources, and its npm package the same modules without types.
   const program = join(tree.path, 'node', 'bin', 'shortlink');
   const build = { program, name: `sources of release ${release}, as in its image`, lacksAuditLog: true };
-  const place = (i: number) => ({ folder: join(plan.folder, String(i)), basePort: plan.basePort + i * secondPorts });
+  const location = (i: number) => ({
+    directory: join(plan.directory, String(i)),
+    basePort: plan.basePort + i * secondPorts,
+  });
   const clusters = [
-    await startCluster(processes, { ...place(0), nodes: 3, settings: [] }),
-    await startCluster(processes, { ...place(1), nodes: 3, settings: [], build }),
+    await startCluster(processes, { ...location(0), nodes: 3, settings: [] }),
+    await startCluster(processes, { ...location(1), nodes: 3, settings: [], build }),
   ];
   await Promise.all(clusters.map(putLeaderFirst));
   const comparisons: Comparison[] = [];

@@ -31,8 +31,8 @@ const roomStride = 7919;
 const settleMs = 3000;
 
 export async function benchRooms(plan: BenchPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const folder = join(plan.folder, 'shortlink');
-  const { nodes } = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
+  const directory = join(plan.directory, 'shortlink');
+  const { nodes } = await startCluster(processes, { directory, nodes: 3, basePort: plan.basePort, settings: [] });
   await roomsReady(nodes);
   await sleep(settleMs);
   const idle = await Promise.all(nodes.map(sample));

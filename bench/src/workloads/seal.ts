@@ -64,14 +64,14 @@ export interface SealReport {
   readonly text: string;
 }
 
-/** The aim: while generations are uploaded, the p99 of creates at most doubles. */
+/** The target: while generations are uploaded, the p99 of creates at most doubles. */
 const aimRatio = 2;
 const shareOfMax = 1 / 4;
 const seed = 7_000_000;
 /** Keep the Raft log short, so that the table size reflects only the rows. */
 const shortLog = 'raft.compactEntries=1000';
 /** Threads that used less are not shown. */
-const leastCores = 0.005;
+const minCores = 0.005;
 
 interface Bench {
   readonly plan: SealPlan;
@@ -84,11 +84,11 @@ interface Bench {
  * Measures creates at a quarter of the maximum rate, first alone and then while generations are continuously uploaded.
  */
 export async function benchSeal(plan: SealPlan, processes: Processes): Promise<SealReport> {
-  const machine = describeMachine(plan.folder);
+  const machine = describeMachine(plan.directory);
   const { basePort } = plan;
   const settings = [shortLog, ...plan.settings];
-  const folder = join(plan.folder, 'shortlink');
-  const cluster = await startCluster(processes, { folder, nodes: 3, basePort, settings });
+  const directory = join(plan.directory, 'shortlink');
+  const cluster = await startCluster(processes, { directory, nodes: 3, basePort, settings });
   const leader = await putLeaderFirst(cluster);
   const bench = { plan, cluster, leader, target: createTarget(cluster, seed) };
   const maxPerSecond = await fill(bench, plan.firstWarmUpMs);
@@ -206,7 +206,7 @@ function threadRows(rounds: readonly SealRound[]): string[][] {
       before: cores((one) => one.coresBefore, name),
       during: cores((one) => one.coresDuring, name),
     }))
-    .filter(({ during }) => during >= leastCores)
+    .filter(({ during }) => during >= minCores)
     .sort((a, b) => b.during - a.during)
     .map(({ name, before, during }) => [name, before.toFixed(2), during.toFixed(2)]);
 }

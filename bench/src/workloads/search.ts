@@ -41,7 +41,7 @@ const queriesPerKind = 100;
 const createClients = 64;
 /** Threads release their startup garbage after some idle seconds. Memory is measured after that. */
 const settleMs = 15_000;
-const buildLimitMs = 3_600_000;
+const buildTimeoutMs = 3_600_000;
 
 /** Each query is derived from a stored link, so words occur as often as they do in the data. */
 const queryKinds: Readonly<Record<string, (link: SeededLink, word: () => string, i: number) => Query>> = {
@@ -59,8 +59,13 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
     plan.urlFile === ''
       ? await realUrls(plan.packages, plan.links)
       : readFileSync(plan.urlFile, 'utf8').trim().split(/\s+/, plan.links);
-  const { folder, basePort, settings } = plan;
-  const cluster = await startCluster(processes, { folder: join(folder, 'shortlink'), nodes: 1, basePort, settings });
+  const { directory, basePort, settings } = plan;
+  const cluster = await startCluster(processes, {
+    directory: join(directory, 'shortlink'),
+    nodes: 1,
+    basePort,
+    settings,
+  });
   const node = cluster.node(0);
   // A restarted node runs no index until its first search, and has none of the garbage of earlier load.
   const restart = async (): Promise<void> => {
@@ -158,13 +163,14 @@ function trackMemory(pid: number): () => string {
 async function untilComplete(node: TestNode): Promise<number> {
   const startedMs = performance.now();
   while ((await search(node, { limit: '1' }))?.complete !== true) {
-    if (performance.now() - startedMs > buildLimitMs) throw new Error('the index is incomplete; check search.maxLinks');
+    if (performance.now() - startedMs > buildTimeoutMs)
+      throw new Error('the index is incomplete; check search.maxLinks');
     await sleep(500);
   }
   return (performance.now() - startedMs) / 1000;
 }
 
-/** Returns undefined if the node asks for a retry. */
+/** Returns undefined if the request should be retried. */
 async function search(node: TestNode, query: Query) {
   const response = await fetch(`${node.api}/api/v1/links:search?${new URLSearchParams(query).toString()}`);
   const text = await response.text();

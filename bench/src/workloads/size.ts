@@ -61,7 +61,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
   const results: SizeResult[] = [];
   for (const links of [Math.floor(plan.links / growth), plan.links]) {
     const cluster = await startCluster(processes, {
-      folder: join(plan.folder, `shortlink-${links}`),
+      directory: join(plan.directory, `shortlink-${links}`),
       nodes: 1,
       basePort: plan.basePort,
       settings: [],
@@ -108,7 +108,7 @@ async function measureSnapshot(cluster: TestCluster): Promise<Pick<SizeResult, '
   const startedMs = performance.now();
   await node.startUntilReady();
   while ((await gauge(node, 'shortlink_node_raft_commit_index', 'shard="1"')) === 0) {
-    if (performance.now() - startedMs > snapshotLimitMs) throw new Error(`${node.name} has got no snapshot`);
+    if (performance.now() - startedMs > snapshotLimitMs) throw new Error(`${node.name} did not receive a snapshot`);
     await sleep(pollMs);
   }
   const snapshotMs = performance.now() - startedMs;
@@ -145,7 +145,7 @@ async function measureAt(plan: SizePlan, { cluster, node, codes }: Bench) {
 async function redirectRate(plan: SizePlan, node: TestNode, codes: readonly string[]) {
   const command = findProgram('wrk');
   if (command === undefined) return undefined;
-  const files = writeWrkFiles(plan.folder, codes);
+  const files = writeWrkFiles(plan.directory, codes);
   const load = { command, ...files, url: node.redirect, connections: plan.connections };
   await runWrk({ ...load, seconds: Math.max(1, plan.firstWarmUpMs / 1000) });
   return runWrk({ ...load, seconds: plan.measureMs / 1000 });

@@ -56,10 +56,10 @@ const smallCaches = [
 /** Runs a fixed-rate mixed load against three nodes, and pauses it periodically to measure their live allocations. */
 export async function benchSoak(plan: SoakPlan, processes: Processes): Promise<SoakReport> {
   const { minutes, perSecond } = plan;
-  const machine = describeMachine(plan.folder);
-  const memory = new LiveMemory(join(plan.folder, 'heaps'));
+  const machine = describeMachine(plan.directory);
+  const memory = new LiveMemory(join(plan.directory, 'heaps'));
   const cluster = await startCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
     settings: smallCaches,

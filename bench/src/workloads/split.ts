@@ -35,8 +35,8 @@ const visitedPerStep = 1000;
 const head = ['phase', 'seconds', 'CPU s', 'peak MiB/node', 'create p99 ms', 'redirect p99 ms', 'slowest ms', 'errors'];
 
 export async function benchSplit(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const { folder, basePort, settings, nodes } = plan;
-  const cluster = await startCluster(processes, { folder: join(folder, 'shortlink'), nodes, basePort, settings });
+  const { directory, basePort, settings, nodes } = plan;
+  const cluster = await startCluster(processes, { directory: join(directory, 'shortlink'), nodes, basePort, settings });
   const cold = await seed(plan, cluster, 1);
   await uploadOnce(cluster.node(0));
   const visited = [...cold, ...(await seed(plan, cluster, 1000))];
@@ -94,22 +94,22 @@ async function split(plan: SplitPlan, cluster: TestCluster): Promise<void> {
   }
 }
 
-/** Sends the load, one second at a time, until `work` has ended. Returns the cells of a table row. */
+/** Sends the load, one second at a time, until `work` completes. Returns the cells of a table row. */
 async function underLoad(cluster: TestCluster, operations: Operations, work: () => Promise<void>): Promise<string[]> {
   const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const [startMs, startCpu] = [performance.now(), cpu()];
   const latencies = { creates: new LatencyHistogram(), redirects: new LatencyHistogram() };
-  const ended = new AbortController();
+  const done = new AbortController();
   let [errors, peakBytes] = [0, 0];
   const send = async (kind: keyof Operations): Promise<void> => {
-    while (!ended.signal.aborted) {
+    while (!done.signal.aborted) {
       const result = await runOpenLoop(operations[kind], { perSecond: rates[kind], warmUpMs: 0, measureMs: 1000 });
       latencies[kind].add(result.latency);
       for (const count of result.failures.values()) errors += count;
       peakBytes = Math.max(peakBytes, ...cluster.pids().map(residentBytesOf));
     }
   };
-  await Promise.all([work().finally(() => ended.abort()), send('creates'), send('redirects')]);
+  await Promise.all([work().finally(() => done.abort()), send('creates'), send('redirects')]);
   const { creates, redirects } = latencies;
   const slowestMs = Math.max(creates.percentileMs(100), redirects.percentileMs(100));
   const usage = [(performance.now() - startMs) / 1000, cpu() - startCpu, peakBytes / 2 ** 20];

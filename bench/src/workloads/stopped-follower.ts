@@ -11,7 +11,7 @@ import { renderTable } from '../report/text.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import { rolesOf } from '../shortlink/leadership.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
-import { changeTarget, createTarget } from '../shortlink/targets.ts';
+import { createTarget, updateTarget } from '../shortlink/targets.ts';
 import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -29,7 +29,7 @@ export interface StoppedFollowerReport {
 }
 
 const createsPerSecond = 1000;
-const changesPerSecond = 20;
+const updatesPerSecond = 20;
 const code = 'edited';
 const seed = 13_000_000;
 /** Time for a follower to catch up and reacquire its read lease. */
@@ -42,7 +42,7 @@ const settleMs = 3000;
 export async function benchStoppedFollower(plan: BenchPlan, processes: Processes): Promise<StoppedFollowerReport> {
   const start = async (hasLeases: boolean): Promise<TestCluster> => {
     const cluster = await startCluster(processes, {
-      folder: join(plan.folder, `leases-${hasLeases}`),
+      directory: join(plan.directory, `leases-${hasLeases}`),
       nodes: 3,
       basePort: plan.basePort + (hasLeases ? 0 : secondPorts),
       settings: hasLeases ? [] : ['redirect.leases=false'],
@@ -81,20 +81,20 @@ async function load(cluster: TestCluster, leader: TestNode, measureMs: number): 
   const rowSeed = seed + Math.floor(performance.now());
   // Use gRPC. Over HTTP, each blocked update would open a connection, which would penalize only the cluster with
   // leases.
-  const [creating, changing] = [
+  const [creating, updating] = [
     await createTarget(alone, rowSeed).open(),
-    await changeTarget(alone, code, rowSeed).open(),
+    await updateTarget(alone, code, rowSeed).open(),
   ];
-  const [creates, changes] = await Promise.all([
+  const [creates, updates] = await Promise.all([
     runOpenLoop(creating.operate, { perSecond: createsPerSecond, warmUpMs: 0, measureMs }),
-    runOpenLoop(changing.operate, { perSecond: changesPerSecond, warmUpMs: 0, measureMs }),
+    runOpenLoop(updating.operate, { perSecond: updatesPerSecond, warmUpMs: 0, measureMs }),
   ]);
-  await Promise.all([creating.close(), changing.close()]);
+  await Promise.all([creating.close(), updating.close()]);
   return {
     createP50Ms: creates.latency.percentileMs(50),
     createP99Ms: creates.latency.percentileMs(99),
-    slowestChangeMs: changes.latency.percentileMs(100),
-    failures: [...creates.failures.values(), ...changes.failures.values()].reduce((sum, count) => sum + count, 0),
+    slowestChangeMs: updates.latency.percentileMs(100),
+    failures: [...creates.failures.values(), ...updates.failures.values()].reduce((sum, count) => sum + count, 0),
   };
 }
 
@@ -108,7 +108,7 @@ function render(withLeases: readonly StoppedRound[], without: readonly StoppedRo
     String(rounds.reduce((sum, { failures }) => sum + failures, 0)),
   ];
   return [
-    `${createsPerSecond} creates and ${changesPerSecond} updates per second through the leader, after a follower receives SIGSTOP; medians of ${without.length} alternating rounds each`,
+    `${createsPerSecond} creates and ${updatesPerSecond} updates per second through the leader, after a follower receives SIGSTOP; medians of ${without.length} alternating rounds each`,
     renderTable(
       ['read leases', 'create p50 ms', 'p99 ms', 'slowest update ms', 'failed'],
       [

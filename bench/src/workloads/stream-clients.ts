@@ -12,7 +12,7 @@ import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { appendTarget, untilStreamsWork } from '../streams/append-target.ts';
-import { measureFollowers } from '../streams/followed-stream.ts';
+import { measureConsumers } from '../streams/stream-consumers.ts';
 import type { BenchPlan } from './plan.ts';
 
 const mib = 2 ** 20;
@@ -27,8 +27,8 @@ export async function benchStreamClients(
   plan: BenchPlan & { readonly consumers: number },
   processes: Processes,
 ): Promise<{ readonly text: string }> {
-  const folder = join(plan.folder, 'shortlink');
-  const cluster = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
+  const directory = join(plan.directory, 'shortlink');
+  const cluster = await startCluster(processes, { directory, nodes: 3, basePort: plan.basePort, settings: [] });
   await putLeaderFirst(cluster);
   await untilStreamsWork(appendTarget(cluster, 'first', value));
   // Uploads come last, because RocksDB keeps compacting after them.
@@ -49,9 +49,9 @@ async function manyConsumers(plan: BenchPlan & { readonly consumers: number }, c
     failures,
     serverCores = 0,
     loadCores = 0,
-  } = await measureFollowers(cluster, {
+  } = await measureConsumers(cluster, {
     streams: Array.from({ length: streamCount }, (_, i) => `many-${i}`),
-    followers: plan.consumers,
+    consumers: plan.consumers,
     batchesPerSecond: messagesPerSecond / messagesPerAppend,
     values: Array.from({ length: messagesPerAppend }, () => value),
     warmUpMs: plan.firstWarmUpMs,
@@ -88,10 +88,10 @@ async function createsDuringUploads(plan: BenchPlan, cluster: TestCluster): Prom
   const startMs = performance.now();
   for (let round = 0; round < plan.rounds; round++) {
     plan.progress('creates during an upload');
-    const ended = new AbortController();
-    const uploaded = upload(`${cluster.node(1).live}/streams/upload-${round}`, body).finally(() => ended.abort());
+    const done = new AbortController();
+    const uploaded = upload(`${cluster.node(1).live}/streams/upload-${round}`, body).finally(() => done.abort());
     const sending = async (): Promise<void> => {
-      while (!ended.signal.aborted) during.add(await creates(250));
+      while (!done.signal.aborted) during.add(await creates(250));
     };
     await Promise.all([uploaded, sending()]);
   }

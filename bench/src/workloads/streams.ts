@@ -12,21 +12,21 @@ import { interleave } from '../report/rounds.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { appendTarget, untilStreamsWork } from '../streams/append-target.ts';
-import { measureFollowers } from '../streams/followed-stream.ts';
+import { measureConsumers } from '../streams/stream-consumers.ts';
 import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const value = Buffer.alloc(200, 'message ');
-/** The ratio to JetStream that the project aims for, by the number of clients. */
-const aims: Readonly<Record<number, number>> = { 1: 1, 64: 2, 256: 2 };
-const followers = 100;
+/** The target ratio to JetStream, by the number of clients. */
+const targetRatios: Readonly<Record<number, number>> = { 1: 1, 64: 2, 256: 2 };
+const consumers = 100;
 const batchesPerSecond = 1000;
 const messagesOfBatch = 10;
 
 /** Compares durable appends with NATS JetStream, and measures delivery latency to many consumers. */
 export async function benchStreams(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const folder = join(plan.folder, 'shortlink');
-  const ours = await startCluster(processes, { folder, nodes: 3, basePort: plan.basePort, settings: [] });
+  const directory = join(plan.directory, 'shortlink');
+  const ours = await startCluster(processes, { directory, nodes: 3, basePort: plan.basePort, settings: [] });
   await putLeaderFirst(ours);
   const target = appendTarget(ours, 'bench', value);
   await untilStreamsWork(target);
@@ -47,7 +47,7 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
       clients,
       ours: { ...target, rounds },
       peer: peer && { ...peer, rounds: peerRounds },
-      aim: aims[clients],
+      aim: targetRatios[clients],
     });
   }
   const followed = await compareFollowers(plan, ours);
@@ -59,16 +59,16 @@ async function compareFollowers(plan: BenchPlan, cluster: TestCluster): Promise<
   const values = Array.from({ length: messagesOfBatch }, () => value);
   const rounds: Round[] = [];
   while (rounds.length < plan.rounds) {
-    plan.progress(`${followers} consumers`);
+    plan.progress(`${consumers} consumers`);
     const streams = [`followed-${rounds.length}`];
     const { measureMs } = plan;
     const warmUpMs = plan.warmUpMs + (rounds.length === 0 ? plan.firstWarmUpMs : 0);
-    rounds.push(await measureFollowers(cluster, { streams, followers, batchesPerSecond, values, warmUpMs, measureMs }));
+    rounds.push(await measureConsumers(cluster, { streams, consumers, batchesPerSecond, values, warmUpMs, measureMs }));
   }
   const clients = `${messagesOfBatch} messages per append, ${batchesPerSecond} appends per second; latency from the append to each consumer`;
   return {
     workload: 'messages followed',
-    clients: followers,
+    clients: consumers,
     ours: { name: 'shortlink', durable: 'fsync of the log on 2 of 3 nodes', clients, rounds },
     peer: undefined,
     aim: undefined,
@@ -83,7 +83,7 @@ async function startPeer(plan: BenchPlan, processes: Processes): Promise<Target 
     );
     return undefined;
   }
-  const folder = join(plan.folder, 'nats');
-  const cluster = await startNats(processes, { command, folder, basePort: plan.basePort + peerPorts.nats });
+  const directory = join(plan.directory, 'nats');
+  const cluster = await startNats(processes, { command, directory, basePort: plan.basePort + peerPorts.nats });
   return natsAppendTarget(cluster, programVersion(command, '--version'), value);
 }

@@ -88,19 +88,19 @@ async function startTier(
   processes: Processes,
   { links, aim, settings }: Pick<Tier, 'links' | 'aim'> & { readonly settings: readonly string[] },
 ): Promise<Tier> {
-  const place = { 'in memory': 0, 'in RocksDB': 1, 'in a chunk on this node': 2 }[links];
-  const folder = join(plan.folder, `nodes-${place}`);
-  const inChunks = place === 2;
+  const index = { 'in memory': 0, 'in RocksDB': 1, 'in a chunk on this node': 2 }[links];
+  const directory = join(plan.directory, `nodes-${index}`);
+  const inChunks = index === 2;
   const cluster = await startCluster(processes, {
-    folder,
+    directory,
     nodes: 3,
-    basePort: plan.basePort + place * clusterPorts,
+    basePort: plan.basePort + index * clusterPorts,
     // Deferred commits of clicks would be charged to the next tier.
     settings: ['clicks.enabled=false', ...settings],
   });
   const { leader } = await rolesOf(cluster);
   plan.progress(`creating ${plan.codes} links`);
-  const created: readonly SeededLink[] = await seedLinks(leader, plan.codes, seed + place);
+  const created: readonly SeededLink[] = await seedLinks(leader, plan.codes, seed + index);
   if (inChunks) await uploadOnce(leader);
   const url = leader.redirect;
   await checkRedirects(url, created);
@@ -109,7 +109,7 @@ async function startTier(
     aim,
     url,
     ...writeWrkFiles(
-      folder,
+      directory,
       created.map(({ code }) => code),
     ),
   };

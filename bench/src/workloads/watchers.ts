@@ -16,9 +16,9 @@ import { interleave, median, spread } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
-import { measureComeBack } from '../watching/come-back.ts';
-import type { ComeBack, ComeBackTimes } from '../watching/come-back.ts';
 import { IdleClients } from '../watching/idle-clients.ts';
+import { measureReconnects } from '../watching/reconnect.ts';
+import type { Reconnects, ReconnectTimes } from '../watching/reconnect.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface WatchersPlan extends BenchPlan {
@@ -42,7 +42,7 @@ interface WatchersResult {
   readonly bytesPerWatcher: number;
   /** Time from a write's response until the last watcher is notified. */
   readonly fanOutMs: readonly number[];
-  readonly comeBack: ComeBack;
+  readonly comeBack: Reconnects;
 }
 
 export interface WatchersReport extends WatchersResult {
@@ -63,14 +63,14 @@ const settleMs = 2000;
 export async function benchWatchers(plan: WatchersPlan, processes: Processes): Promise<WatchersReport> {
   const { basePort, watchers, progress } = plan;
   const cluster = await startCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     nodes: 1,
     basePort,
     settings: [],
   });
   const [node] = cluster.nodes;
   const [pid] = cluster.pids();
-  if (node === undefined || pid === undefined) throw new Error('there is no node');
+  if (node === undefined || pid === undefined) throw new Error('the cluster has no node');
   const target = createTarget(cluster, seed);
   const load = { clients: creates, warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
   progress('warming up with creates');
@@ -121,13 +121,13 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
   );
   progress('reconnecting all watchers at once');
   await clients.open(watchers);
-  const comeBack = await measureComeBack(node, clients, plan.rounds);
+  const comeBack = await measureReconnects(node, clients, plan.rounds);
   clients.close();
   const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack };
   return { ...result, text: render(result) };
 }
 
-function comeBackLine(times: ComeBackTimes | undefined): string {
+function reconnectLine(times: ReconnectTimes | undefined): string {
   if (times === undefined) return 'not measured, since it needs taskset and two cores';
   const { markedMs, p99BeforeMs: before, p99MeanwhileMs: meanwhile } = times;
   const rise = `${meanwhile.toFixed(1)} ms, before: ${before.toFixed(1)} ms, ratio ${(meanwhile / before).toFixed(1)}`;
@@ -174,8 +174,8 @@ function render(result: WatchersResult): string {
     [
       `node memory per watcher: ${(bytesPerWatcher / 1000).toFixed(1)} kB`,
       `a change reaches all watchers in ${median(fanOutMs).toFixed(0)} ms, at most ${Math.max(...fanOutMs).toFixed(0)} ms`,
-      `all watchers reconnect at once: ${comeBackLine(comeBack.onSharedCores)}`,
-      `the same with a dedicated core for redirects: ${comeBackLine(comeBack.onOwnCore)}`,
+      `all watchers reconnect at once: ${reconnectLine(comeBack.onSharedCores)}`,
+      `the same with a dedicated core for redirects: ${reconnectLine(comeBack.onOwnCore)}`,
       `node memory a minute later: ${(comeBack.bytesAfter / 1e6).toFixed(0)} MB, before: ${(comeBack.bytesBefore / 1e6).toFixed(0)} MB`,
     ].join('\n'),
   ].join('\n\n');

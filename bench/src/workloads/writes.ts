@@ -79,7 +79,7 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   const etcd = await startPeer(plan, processes, 'etcd');
   const rows = protocols.map((protocol) => ({ ...protocol, target: protocol.target(ours) }));
   if (plan.isSelected(barePut)) {
-    const bare = { folder: plan.folder, port: plan.basePort + peerPorts.bareReplicas, seed: seeds.bare };
+    const bare = { directory: plan.directory, port: plan.basePort + peerPorts.bareReplicas, seed: seeds.bare };
     rows.push({ workload: barePut, target: await startBareReplicas(processes, bare) });
   }
   const targets = [...rows.map(({ target }) => target), ...(etcd === undefined ? [] : [etcd])];
@@ -143,8 +143,8 @@ async function measureCold(plan: BenchPlan, processes: Processes, load: LoadPlan
   return comparisons;
 }
 
-async function startOurs({ folder, basePort }: BenchPlan, processes: Processes, name: string): Promise<TestCluster> {
-  const cluster = await startCluster(processes, { folder: join(folder, name), nodes: 3, basePort, settings: [] });
+async function startOurs({ directory, basePort }: BenchPlan, processes: Processes, name: string): Promise<TestCluster> {
+  const cluster = await startCluster(processes, { directory: join(directory, name), nodes: 3, basePort, settings: [] });
   // The first clients use the leader, as all clients of etcd do.
   await putLeaderFirst(cluster);
   return cluster;
@@ -156,8 +156,8 @@ async function startPeer(plan: BenchPlan, processes: Processes, name: string): P
     plan.note('etcd is not in PATH: durable writes are measured without a comparison');
     return undefined;
   }
-  const folder = join(plan.folder, name);
-  const cluster = await startEtcd(processes, { command, folder, basePort: plan.basePort + peerPorts.etcd });
+  const directory = join(plan.directory, name);
+  const cluster = await startEtcd(processes, { command, directory, basePort: plan.basePort + peerPorts.etcd });
   return etcdPutTarget(cluster, programVersion(command, '--version'), seeds.etcd);
 }
 

@@ -30,7 +30,7 @@ export interface ZipfReport {
 }
 
 const seed = 10_000_000;
-const changeRates = [0, 100];
+const updateRates = [0, 100];
 /** The size of a cached link. The cache is sized for a tenth of the links. */
 const linkBytes = 300;
 /** wrk's request list has this many entries per link, so rare links are evicted long before it repeats. */
@@ -46,7 +46,7 @@ export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<
     return undefined;
   }
   const cluster = await startCluster(processes, {
-    folder: join(plan.folder, 'shortlink'),
+    directory: join(plan.directory, 'shortlink'),
     nodes: 3,
     basePort: plan.basePort,
     settings: [`redirect.cacheBytes=${Math.round((plan.codes * linkBytes) / 10)}`],
@@ -56,18 +56,18 @@ export async function benchZipf(plan: BenchPlan, processes: Processes): Promise<
   const links = await seedLinks(node, plan.codes, seed);
   const nextRank = zipfRanks(links.length, seed);
   const nextCode = (): string => defined(links[nextRank()], 'a link').code;
-  const files = writeWrkFiles(plan.folder, Array.from({ length: links.length * requestsPerLink }, nextCode));
+  const files = writeWrkFiles(plan.directory, Array.from({ length: links.length * requestsPerLink }, nextCode));
   const load = { command, ...files, url: node.redirect, connections: plan.connections };
   const run = async (changesPerSecond: number, ms: number): Promise<ZipfRound> => {
-    plan.progress(`${changesPerSecond} changes per second`);
+    plan.progress(`${changesPerSecond} updates per second`);
     return measureRound(node, { ...load, seconds: Math.max(1, ms / 1000) }, changesPerSecond, nextCode);
   };
-  await run(Math.max(...changeRates), plan.firstWarmUpMs);
+  await run(Math.max(...updateRates), plan.firstWarmUpMs);
   const rounds = await interleave(
-    changeRates.map((rate) => async () => run(rate, plan.measureMs)),
+    updateRates.map((rate) => async () => run(rate, plan.measureMs)),
     plan.rounds,
   );
-  const results = changeRates.map((changesPerSecond, i) => ({ changesPerSecond, rounds: rounds[i] ?? [] }));
+  const results = updateRates.map((changesPerSecond, i) => ({ changesPerSecond, rounds: rounds[i] ?? [] }));
   return { results, text: render(plan, results) };
 }
 
@@ -78,21 +78,21 @@ async function measureRound(
   nextCode: () => string,
 ): Promise<ZipfRound> {
   const hits = async (): Promise<number> => gauge(node, 'shortlink_node_link_cache_lookups_total', 'result="hit"');
-  const change = async (number: number): Promise<void> => {
+  const update = async (number: number): Promise<void> => {
     const isDone = await sendJson(node, 'PATCH', `links/${nextCode()}`, { url: `https://example.com/${number}` });
-    if (!isDone) throw new Error('a change was refused');
+    if (!isDone) throw new Error('an update was rejected');
   };
   const hitsBefore = await hits();
-  const [redirects, changes] = await Promise.all([
+  const [redirects, updates] = await Promise.all([
     runWrk(load),
-    runOpenLoop(change, { perSecond, warmUpMs: 0, measureMs: load.seconds * 1000 }),
+    runOpenLoop(update, { perSecond, warmUpMs: 0, measureMs: load.seconds * 1000 }),
   ]);
   await sleep(metricsMs);
   return {
     ...redirects,
-    failures: [...changes.failures.values()].reduce((sum, count) => sum + count, redirects.failures),
+    failures: [...updates.failures.values()].reduce((sum, count) => sum + count, redirects.failures),
     hitRate: ((await hits()) - hitsBefore) / redirects.requests,
-    changeP99Ms: changes.latency.percentileMs(99),
+    changeP99Ms: updates.latency.percentileMs(99),
   };
 }
 
@@ -110,9 +110,9 @@ function render({ codes, connections }: BenchPlan, results: ZipfReport['results'
     changesPerSecond === 0 ? '-' : of(rounds, 'changeP99Ms').toFixed(1),
     String(rounds.reduce((sum, { failures }) => sum + failures, 0)),
   ]);
-  const titles = ['changes/s', 'redirects/s', 'ratio', '% from memory', 'p50 ms', 'p99 ms', 'change p99 ms', 'failed'];
+  const titles = ['updates/s', 'redirects/s', 'ratio', '% from memory', 'p50 ms', 'p99 ms', 'update p99 ms', 'failed'];
   return [
-    `${codes.toLocaleString('en-US')} links, visited and changed with a Zipf distribution, a tenth of which fit in memory; ${connections} connections to one thread of a follower`,
+    `${codes.toLocaleString('en-US')} links, visited and updated with a Zipf distribution, a tenth of which fit in memory; ${connections} connections to one thread of a follower`,
     renderTable(titles, rows),
   ].join('\n\n');
 }

@@ -2,33 +2,35 @@
 
 const marker = '"streamNextOffset":"';
 const numberDigits = 16;
-const placeLength = marker.length + numberDigits;
+const offsetLength = marker.length + numberDigits;
 
 /**
  * Extracts the stream offset from server-sent events. It does not parse messages, because the load generator shares CPU
  * cores with the servers.
  */
-export class PlaceReader {
+export class OffsetReader {
   #end = '';
 
   /** Returns the last sequence number in these bytes, or undefined if there is none. */
   push(bytes: Buffer): number | undefined {
     // Keep the text around the boundary between two pieces, because an offset may span both.
-    const border = this.#end + bytes.toString('latin1', 0, placeLength);
-    this.#end = (this.#end + bytes.toString('latin1', Math.max(0, bytes.length - placeLength))).slice(1 - placeLength);
+    const border = this.#end + bytes.toString('latin1', 0, offsetLength);
+    this.#end = (this.#end + bytes.toString('latin1', Math.max(0, bytes.length - offsetLength))).slice(
+      1 - offsetLength,
+    );
     for (
       let at = bytes.lastIndexOf(marker, undefined, 'latin1');
       at >= 0;
       at = bytes.lastIndexOf(marker, at - 1, 'latin1')
     ) {
-      if (at + placeLength <= bytes.length) return numberAt(bytes.toString('latin1', at, at + placeLength), 0);
+      if (at + offsetLength <= bytes.length) return numberAt(bytes.toString('latin1', at, at + offsetLength), 0);
       if (at === 0) break;
     }
     const at = border.lastIndexOf(marker);
-    return at >= 0 && at + placeLength <= border.length ? numberAt(border, at) : undefined;
+    return at >= 0 && at + offsetLength <= border.length ? numberAt(border, at) : undefined;
   }
 }
 
 function numberAt(text: string, at: number): number {
-  return Number(text.slice(at + marker.length, at + placeLength));
+  return Number(text.slice(at + marker.length, at + offsetLength));
 }

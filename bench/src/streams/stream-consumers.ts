@@ -14,12 +14,12 @@ import type { Round } from '../report/comparison.ts';
 import { expectOutcome, PipelinedCalls } from '../shortlink/pipelined-calls.ts';
 import { GrpcStream } from '../wire/grpc-stream.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
-import { PlaceReader } from './place-reader.ts';
+import { OffsetReader } from './offset-reader.ts';
 
-export interface FollowedLoad {
+export interface ConsumerLoad {
   /** Batches and consumers are spread evenly over these streams. */
   readonly streams: readonly string[];
-  readonly followers: number;
+  readonly consumers: number;
   readonly batchesPerSecond: number;
   /** The messages of a batch. */
   readonly values: readonly Buffer[];
@@ -28,7 +28,7 @@ export interface FollowedLoad {
 }
 
 const host = '127.0.0.1';
-const arrivalLimitMs = 10_000;
+const arrivalTimeoutMs = 10_000;
 const pollMs = 20;
 /** Number of connections opened concurrently. */
 const wave = 250;
@@ -42,20 +42,20 @@ const received = Buffer.alloc(2 ** 20);
  * Appends batches at a steady rate while consumers on all nodes read them. Latency runs from sending a batch until a
  * consumer receives it. Every consumer must receive every message of its stream.
  */
-export async function measureFollowers(cluster: TestCluster, load: FollowedLoad): Promise<Round> {
+export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad): Promise<Round> {
   const sentMs: number[] = [];
   const latency = new LatencyHistogram();
   const writer = await Http2Connection.open(defined(cluster.nodes[0], 'the leader').grpc);
   const append = producerOf(writer, load);
   await Promise.all(load.streams.map(async (_, i) => append(i, 'create')));
-  const followers: Follower[] = [];
-  const open = async (i: number): Promise<Follower> => {
+  const consumers: Consumer[] = [];
+  const open = async (i: number): Promise<Consumer> => {
     const port = Number(new URL(defined(cluster.nodes[i % cluster.nodes.length], 'a node').live).port);
-    return Follower.open(port, i % load.streams.length, load, { sentMs, latency });
+    return Consumer.open(port, i % load.streams.length, load, { sentMs, latency });
   };
-  for (let first = 0; first < load.followers; first += wave) {
-    const length = Math.min(wave, load.followers - first);
-    followers.push(...(await Promise.all(Array.from({ length }, async (_, i) => open(first + i)))));
+  for (let first = 0; first < load.consumers; first += wave) {
+    const length = Math.min(wave, load.consumers - first);
+    consumers.push(...(await Promise.all(Array.from({ length }, async (_, i) => open(first + i)))));
   }
   const total = Math.floor((((load.warmUpMs + load.measureMs) / 1000) * load.batchesPerSecond) / load.streams.length);
   const serverCores = coresUsedBy(cluster.pids());
@@ -68,20 +68,20 @@ export async function measureFollowers(cluster: TestCluster, load: FollowedLoad)
     },
     { perSecond: load.batchesPerSecond, warmUpMs: load.warmUpMs, measureMs: load.measureMs },
   );
-  const giveUpMs = performance.now() + arrivalLimitMs;
-  while (followers.some(({ batches }) => batches < total) && performance.now() < giveUpMs)
+  const deadlineMs = performance.now() + arrivalTimeoutMs;
+  while (consumers.some(({ batches }) => batches < total) && performance.now() < deadlineMs)
     await new Promise((resolve) => setTimeout(resolve, pollMs));
   const seconds = (performance.now() - startMs) / 1000;
   const { user, system } = process.cpuUsage(cpu);
   const cores = serverCores();
-  await Promise.all([writer, ...followers].map(async (one) => one.close()));
-  const missing = followers.reduce((sum, { batches }) => sum + total - batches, 0);
-  const refused = [...result.failures.values()].reduce((sum, count) => sum + count, 0);
+  await Promise.all([writer, ...consumers].map(async (one) => one.close()));
+  const missing = consumers.reduce((sum, { batches }) => sum + total - batches, 0);
+  const rejected = [...result.failures.values()].reduce((sum, count) => sum + count, 0);
   return {
-    opsPerSecond: (followers.reduce((sum, { batches }) => sum + batches, 0) * load.values.length) / seconds,
+    opsPerSecond: (consumers.reduce((sum, { batches }) => sum + batches, 0) * load.values.length) / seconds,
     p50Ms: latency.percentileMs(50),
     p99Ms: latency.percentileMs(99),
-    failures: missing + refused,
+    failures: missing + rejected,
     serverCores: cores,
     loadCores: (user + system) / 1e6 / seconds,
   };
@@ -92,7 +92,7 @@ export async function measureFollowers(cluster: TestCluster, load: FollowedLoad)
  */
 function producerOf(
   connection: Http2Connection,
-  { streams, values }: FollowedLoad,
+  { streams, values }: ConsumerLoad,
 ): (batch: number, action: 'create' | 'append') => Promise<void> {
   const calls = new PipelinedCalls<ProduceRequest, ProduceResponse>(
     (events) => new GrpcStream(connection, StreamService.method.produce, events),
@@ -110,7 +110,7 @@ function producerOf(
 }
 
 /** Consumes a stream as server-sent events, tracking only its offset. */
-class Follower {
+class Consumer {
   /** Number of batches received. */
   batches = 0;
   readonly #socket: Socket;
@@ -122,29 +122,29 @@ class Follower {
   static async open(
     port: number,
     stream: number,
-    { streams, values, warmUpMs, batchesPerSecond }: FollowedLoad,
+    { streams, values, warmUpMs, batchesPerSecond }: ConsumerLoad,
     { sentMs, latency }: { readonly sentMs: readonly number[]; readonly latency: LatencyHistogram },
-  ): Promise<Follower> {
-    const reader = new PlaceReader();
+  ): Promise<Consumer> {
+    const reader = new OffsetReader();
     const subscribed = Promise.withResolvers<void>();
     const firstMeasured = (warmUpMs / 1000) * batchesPerSecond;
     const callback = (length: number): boolean => {
       const nowMs = performance.now();
       const until = ((reader.push(received.subarray(0, length)) ?? 1) - 1) / values.length;
-      for (; follower.batches < until; follower.batches++) {
-        const batch = follower.batches * streams.length + stream;
+      for (; consumer.batches < until; consumer.batches++) {
+        const batch = consumer.batches * streams.length + stream;
         if (batch >= firstMeasured) latency.record(nowMs - (sentMs[batch] ?? nowMs));
       }
       subscribed.resolve();
       return true;
     };
     const socket = connect({ port, host, onread: { buffer: received, callback } });
-    const follower = new Follower(socket);
+    const consumer = new Consumer(socket);
     await once(socket, 'connect');
     socket.on('error', subscribed.reject);
     socket.write(`GET /streams/${streams[stream]}?offset=-1&live=sse HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
     await subscribed.promise;
-    return follower;
+    return consumer;
   }
 
   async close(): Promise<void> {

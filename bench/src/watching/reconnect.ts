@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { memoryOf } from '../machine/memory.ts';
-import { giveOwnCore } from '../machine/own-core.ts';
+import { reserveCore } from '../machine/own-core.ts';
 import { Visitor, visitorThread } from '../redirects/visitors.ts';
 import { median } from '../report/rounds.ts';
 import { sendJson } from '../shortlink/http-api.ts';
 import type { IdleClients } from './idle-clients.ts';
 
-export interface ComeBackTimes {
+export interface ReconnectTimes {
   /** Time from the reconnect until every client has received a bookmark. */
   readonly markedMs: number;
   /** Redirect latency while the clients are idle, and while they disconnect and reconnect. */
@@ -19,10 +19,10 @@ export interface ComeBackTimes {
 }
 
 /** Times are medians. */
-export interface ComeBack {
-  readonly onSharedCores: ComeBackTimes;
+export interface Reconnects {
+  readonly onSharedCores: ReconnectTimes;
   /** With a core reserved for the redirect threads and the visitor; undefined if no core can be reserved. */
-  readonly onOwnCore: ComeBackTimes | undefined;
+  readonly onOwnCore: ReconnectTimes | undefined;
   /** The node's memory after an idle minute, before the first reconnect and after the last. */
   readonly bytesBefore: number;
   readonly bytesAfter: number;
@@ -36,29 +36,29 @@ const settleMs = 1000;
 const beforeMs = 5000;
 
 /** `clients` must be connected. */
-export async function measureComeBack(node: TestNode, clients: IdleClients, times: number): Promise<ComeBack> {
+export async function measureReconnects(node: TestNode, clients: IdleClients, times: number): Promise<Reconnects> {
   const pid = node.pid();
   const bytesBefore = await bytesAtRest(pid);
   await sendJson(node, 'POST', 'links', { url: 'https://example.com/', code });
   const visitor = await Visitor.start(`${node.redirect}/${code}`);
   const onSharedCores = await measureTimes(visitor, clients, times);
-  const hasOwnCore = giveOwnCore([pid, process.pid], ['redirect', visitorThread]);
+  const hasOwnCore = reserveCore([pid, process.pid], ['redirect', visitorThread]);
   const onOwnCore = hasOwnCore ? await measureTimes(visitor, clients, times) : undefined;
   await visitor.stop();
   return { onSharedCores, onOwnCore, bytesBefore, bytesAfter: await bytesAtRest(pid) };
 }
 
-async function measureTimes(visitor: Visitor, clients: IdleClients, times: number): Promise<ComeBackTimes> {
-  const rounds: ComeBackTimes[] = [];
+async function measureTimes(visitor: Visitor, clients: IdleClients, times: number): Promise<ReconnectTimes> {
+  const rounds: ReconnectTimes[] = [];
   while (rounds.length < times) {
     await sleep(settleMs);
     await visitor.take();
     await sleep(beforeMs);
     const p99BeforeMs = (await visitor.take()).p99Ms;
-    const markedMs = await clients.comeBack();
+    const markedMs = await clients.reconnect();
     rounds.push({ markedMs, p99BeforeMs, p99MeanwhileMs: (await visitor.take()).p99Ms });
   }
-  const of = (name: keyof ComeBackTimes): number => median(rounds.map((round) => round[name]));
+  const of = (name: keyof ReconnectTimes): number => median(rounds.map((round) => round[name]));
   return { markedMs: of('markedMs'), p99BeforeMs: of('p99BeforeMs'), p99MeanwhileMs: of('p99MeanwhileMs') };
 }
 
