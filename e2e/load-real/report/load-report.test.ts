@@ -30,7 +30,7 @@ describe('report', () => {
   test('shows link counts, timings, and disk and memory usage', () => {
     const text = renderReport(report);
     expect(text).toContain('created    1,000 links in 2 s, 500/s');
-    expect(text).toContain('7 duplicates, 3 refused');
+    expect(text).toContain('7 duplicates, 3 rejected');
     expect(text).toContain('node0      disk 3 MiB, 3145.7 B/link');
     expect(text).toContain('ready again 0.90 s after its start');
     expect(text).toMatch(/^every redirect was right$/m);

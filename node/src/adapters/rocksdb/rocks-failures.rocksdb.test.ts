@@ -98,7 +98,7 @@ describe('a store whose disk is full', () => {
   it('fails the write and every later call', async () => {
     // A file size limit, in units of 512 bytes, makes the WAL write fail as on a full disk.
     const shell = `ulimit -f 400; exec "${process.execPath}" "${writerScript}" "${path}" 100000 1000`;
-    const output = await runWriter('/bin/sh', ['-c', shell], /refuses|reads/);
+    const output = await runWriter('/bin/sh', ['-c', shell], /rejects|reads/);
     expect(output).toContain('failed StoreFailedError');
     expect(output).toContain('rejects StoreFailedError');
     expect(Number(/written (\d+)\nfailed/.exec(output)?.[1])).toBeGreaterThan(100);

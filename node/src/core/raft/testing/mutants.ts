@@ -222,7 +222,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a heartbeat response that confirms more reads than its heartbeat carried',
-    violates: /^reads: 1 answers r2/,
+    violates: /^reads: 1 serves r2/,
     voters: 3,
     options: () => ({
       faults: {
@@ -236,7 +236,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a follower that vouches for a leader whose term it has left',
-    violates: /^reads: 3 answers r1/,
+    violates: /^reads: 3 serves r1/,
     voters: 3,
     options: () => ({
       config: { vouchedReads: true },
@@ -251,7 +251,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'a leader that reads under a lease that may have expired',
-    violates: /^reads: 1 answers/,
+    violates: /^reads: 1 serves/,
     voters: 3,
     options: () => ({ config: { checkQuorum: true, readOnlyOption: 'leaseBased' } }),
     run: isolatedLeaderReads,

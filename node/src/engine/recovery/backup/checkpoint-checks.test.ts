@@ -15,13 +15,13 @@ const dayMinutes = 24 * 60;
 const damages = {
   changed: (bucket: MemoryBucket, name: string): void => bucket.corrupt(name, 20),
   missing: (bucket: MemoryBucket, name: string): void => bucket.delete(name),
-  'cut off': (bucket: MemoryBucket, name: string): void => {
+  truncated: (bucket: MemoryBucket, name: string): void => {
     const bytes = defined(bucket.get(name), name);
     bucket.delete(name);
     bucket.put(name, bytes.subarray(0, -1), 0);
   },
 };
-const kinds = ['changed', 'missing', 'cut off'] as const;
+const kinds = ['changed', 'missing', 'truncated'] as const;
 
 /** Starts a cluster whose first checkpoint has one part, with all rows of a sealed generation that is not uploaded. */
 async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkCluster; part: string }> {
@@ -87,7 +87,7 @@ it('a restore uses an older checkpoint if a part of the newest one is truncated'
   const { chunks } = await withSealedPart();
   const { parts } = await checkpointWith(chunks, 'later');
   const { name } = defined(parts.at(-1), 'part').object;
-  damages['cut off'](chunks.bucket, name);
+  damages.truncated(chunks.bucket, name);
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [expect.stringContaining(name)] });
 });
 
