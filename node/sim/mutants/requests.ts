@@ -88,6 +88,19 @@ export const requestMutants: readonly Mutant[] = [
     mutation: { profile: busyShard(['disconnect', 'crash']) },
   },
   {
+    name: 'a batch ignores the idempotency keys of its links',
+    knownFrom: 'invariant S-I5: a retry returns the original result and has no effect',
+    breaks: 'batches',
+    source: [
+      {
+        file: 'core/statemachine/commands/links/create-links.ts',
+        from: 'const dedup = linkDedups?.[row];',
+        to: 'const dedup = undefined;',
+      },
+    ],
+    mutation: { profile: busyShard([]) },
+  },
+  {
     name: 'a key has the revision of its shard',
     knownFrom: 'the API: a key reports the revision of its own last change, separately from the shard revision',
     breaks: 'revisions',

@@ -182,9 +182,9 @@ export class Gateway {
     return this.links.routingHint();
   }
 
-  /** Creates links in one request. The gateway chooses the idempotency key. */
-  async createBatch(links: readonly NewLink[]): Promise<readonly CreateOutcome[]> {
-    return this.links.createBatch(links, { timeoutMs: this.timeoutMs });
+  /** Creates links in one request. Without an idempotency key, the gateway generates one. */
+  async createBatch(links: readonly NewLink[], idempotencyKey?: string): Promise<readonly CreateOutcome[]> {
+    return this.links.createBatch(links, { timeoutMs: this.timeoutMs, idempotencyKey });
   }
 
   async listLinks(creatorId: string): Promise<readonly Link[]> {

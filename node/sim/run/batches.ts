@@ -3,18 +3,18 @@ import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { NewLink } from '../../src/services/links/link-fields.ts';
 import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 
-/**
- * Holds links that a client creates in one request without an idempotency key, and checks that retries created none
- * twice.
- */
+/** Holds links that a client creates in one request, and checks that retries created none twice. */
 export class Batch {
   /** Unique to each batch, so that its links can be listed even if the request got no response. */
   readonly creatorId: string;
+  /** Every second batch has a key. */
+  readonly idempotencyKey: string | undefined;
   readonly links: readonly NewLink[];
   readonly #codeByUrl = new Map<string, string>();
 
   constructor(number: number, size: number) {
     this.creatorId = `batch ${number}`;
+    this.idempotencyKey = number % 2 === 0 ? undefined : this.creatorId;
     this.links = Array.from({ length: size }, (_, i) => ({
       url: `https://example.com/batch/${number}/${i}`,
       creatorId: this.creatorId,

@@ -245,16 +245,20 @@ export class Workload {
   }
 
   /**
-   * Creates links without an idempotency key, so the client cannot retry. Batches without a response are checked at the
-   * end.
+   * Creates links in one request. If it has an idempotency key, the client sends it again through any node, as if the
+   * first response had been lost. Batches without a response are checked at the end.
    */
   async #createBatch(node: SimNode, random: SimRandom): Promise<boolean> {
     const batch = new Batch(this.#batches.length, 1 + random.int(batchMaxLinks));
     this.#batches.push(batch);
-    const outcomes = await this.#request(node, (gateway) => gateway.createBatch(batch.links));
-    if (outcomes === undefined) return false;
-    batch.recordOutcomes(outcomes);
-    return outcomes.every(({ ok }) => ok);
+    const send = async (to: SimNode): Promise<boolean> => {
+      const outcomes = await this.#request(to, (gateway) => gateway.createBatch(batch.links, batch.idempotencyKey));
+      batch.recordOutcomes(outcomes ?? []);
+      return outcomes?.every(({ ok }) => ok) ?? false;
+    };
+    const isCreated = await send(node);
+    if (batch.idempotencyKey !== undefined) await send(await this.#atAnyNode(random).next(node));
+    return isCreated;
   }
 
   /** Checks the links of all batches, as one node lists them. */
