@@ -5,7 +5,7 @@ export interface FaultsReport {
   readonly trials: readonly Trial[];
   /** The number of links that were rechecked at the end of the run. */
   readonly links: number;
-  /** The problems found by that check. */
+  /** The problems found by the final check of the links. */
   readonly problems: readonly string[];
 }
 

@@ -27,7 +27,7 @@ export async function runFaults(flags: FaultFlags, hooks: LoadHooks): Promise<Fa
     const known = new KnownLinks();
     let isHealthy = true;
     while (isHealthy && performance.now() < endMs) {
-      // Each trial has its own seed, so that another run can start with that trial.
+      // Each trial has its own seed, so that a later run can start at any given trial.
       const seed = flags.seed + trials.length;
       const fault = faultOf(kinds, seed);
       const stage = { cluster, random: seededRandom(seed), lastsMs: flags.seconds * 1000 };

@@ -13,7 +13,7 @@ import type { FaultyCluster } from './cluster/faulty-cluster.ts';
 import type { Fault, FaultContext } from './kinds/fault.ts';
 import type { KnownLinks } from './known-links.ts';
 
-/** A healed cluster must accept writes within this time. It is generous, because the machine may be busy. */
+/** A healed cluster must accept writes within this time. The limit is generous, because the machine may be busy. */
 const acceptsWithinMs = 120_000;
 const lightLoad = { clients: 5, pauseMs: 60, createPauseMs: 120, apiReads: 0.3, visitors: 2 };
 
@@ -38,7 +38,10 @@ export interface Histories {
   readonly kv: readonly HistoryEvent<KeyInput, KvOutput>[];
 }
 
-/** Runs one trial. It also verifies the links of earlier trials in `known`, and then adds its own links to them. */
+/**
+ * Runs one trial. It also verifies the links that earlier trials recorded in `known`, and then adds its own links to
+ * `known`.
+ */
 export async function tryFault(
   fault: Fault,
   stage: FaultContext,

@@ -13,7 +13,10 @@ const team = { name: 'legal', members: ['cy'] };
 const creatorId = `team:${team.name}`;
 const patienceMs = 60_000;
 
-/** A team, its blocked links at both ends of the key space, their events, and a webhook that receives the blocks. */
+/**
+ * Test data that consists of a team, its blocked links at both ends of the key space, their audit events, and a webhook
+ * that receives the `link.blocked` events.
+ */
 export class AuditedData implements Disposable {
   readonly #receiver: Receiver;
   readonly #webhookId: string;
@@ -39,7 +42,10 @@ export class AuditedData implements Disposable {
     return data;
   }
 
-  /** Checks the stored data, and that the webhook still delivers with its secret. A restore pauses it. */
+  /**
+   * Checks that the data is still stored and that the webhook still signs deliveries with its secret. The webhook is
+   * expected to be paused after a restore.
+   */
   async expectStored(api: Api.Methods, { isRestored = false } = {}): Promise<void> {
     const { teams } = await api.listTeams();
     assert.deepEqual([teams.length, teams[0]?.name, teams[0]?.members], [1, team.name, team.members]);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts Chromium. It uses the CHROMIUM variable, then the PATH, and otherwise downloads the Linux distribution's
-// package.
+// Starts Chromium. The executable is taken from the CHROMIUM variable or the PATH, and otherwise downloaded as a
+// package of the Linux distribution.
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';

@@ -9,7 +9,10 @@ export function buildBundledProgram(directory: string): string {
   return join(directory, 'bin', 'shortlink');
 }
 
-/** The global setup of the Vitest project `bundles`, whose `E2E_PROGRAM` points at the result. */
+/**
+ * The global setup of the Vitest project `bundles`. That project sets `E2E_PROGRAM` to the executable that is built
+ * here.
+ */
 export function setup(): void {
   buildBundledProgram(join(root, '.data', 'bundles'));
 }

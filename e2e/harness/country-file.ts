@@ -14,7 +14,10 @@ const types = { string: 2, uint32: 6, map: 7 };
 const separatorBytes = 16;
 const metadataMarker = Buffer.from('\u00AB\u00CD\u00EFMaxMind.com', 'latin1');
 
-/** Maps disjoint CIDR ranges to records. A string is a country code, which gets the layout of GeoLite2. */
+/**
+ * Builds a database that maps disjoint CIDR ranges to records. A record given as a string is a country code, and is
+ * stored in the GeoLite2 layout.
+ */
 export function countryFile(ranges: Readonly<Record<string, string | Fields>>): Buffer {
   const nodes: Branch[] = [{ children: [] }];
   let data = Buffer.alloc(0);
@@ -48,7 +51,7 @@ export function countryFile(ranges: Readonly<Record<string, string | Fields>>): 
   return Buffer.concat([tree, Buffer.alloc(separatorBytes), data, metadataMarker, encode(metadata)]);
 }
 
-/** Supports strings and maps with fewer than 29 elements. */
+/** Encodes a value. Strings must have fewer than 29 characters, and maps fewer than 29 entries. */
 function encode(value: Fields[string]): Buffer {
   const field = (type: number, size: number, ...parts: readonly Buffer[]): Buffer =>
     Buffer.concat([Buffer.of((type << 5) | size), ...parts]);

@@ -54,7 +54,10 @@ export class EveryKind {
     await Promise.all(this.#clients);
   }
 
-  /** Checks the stored data. A restored cluster remembers no idempotency keys or cursors. */
+  /**
+   * Checks the stored data. Idempotency keys and cursors are not checked in a restored cluster, because they do not
+   * survive a restore.
+   */
   async expectStored(client: Shortlink, as: (token: string) => Shortlink, { isRestored = false } = {}): Promise<void> {
     const { link, page, apiKey } = this.#first ?? assert.fail('nothing was written');
     const { api, links, keys } = client;
@@ -90,7 +93,10 @@ export class EveryKind {
     assert.deepEqual([...codesOf(page.links), ...(await this.#listFrom(page.cursor))].sort(), all);
   }
 
-  /** Checks that the subscribers receive new writes, each message once. */
+  /**
+   * Checks that the stream consumers and the watcher receive new writes, and that each message is delivered exactly
+   * once.
+   */
   async expectSubscribersCurrent(): Promise<void> {
     const tick = this.#ticks + 2;
     for (const [name, received] of this.#followed) {
@@ -101,7 +107,10 @@ export class EveryKind {
       await eventually(`a change of ${key}`, () => Number(this.#watched.get(key)) >= tick, timeoutMs);
   }
 
-  /** Makes buffered additions while `work` runs, and checks that each is counted once. A killed node would lose some. */
+  /**
+   * Makes buffered additions to series while `work` runs, and checks that each is counted exactly once. `work` must not
+   * kill a node, because that would lose buffered additions.
+   */
   async countDuring(work: () => Promise<void>): Promise<void> {
     const { api } = this.#client;
     const names = this.#names(`count-${this.#ticks}`);

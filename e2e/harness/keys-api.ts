@@ -9,7 +9,7 @@ import type { KvInput, KvOutput } from '../checkers/models/kv.ts';
 
 const callTimeoutMs = 10_000;
 
-/** The operations of the key-value model that the service supports. It has no appends. */
+/** The operations of the key-value model that the service supports, which excludes appends. */
 export type KeyInput = Extract<KvInput, { readonly f: 'get' | 'put' | 'delete' }>;
 
 /** Reads and writes keys through one node, over gRPC. */

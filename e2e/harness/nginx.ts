@@ -11,13 +11,13 @@ import { root } from './program.ts';
 import { eventually } from './wait.ts';
 
 export interface Nginx extends AsyncDisposable {
-  /** Includes the prefix. */
+  /** The proxy's URL, including the path prefix. */
   readonly url: string;
   readonly accessLog: () => string;
 }
 
 interface NginxOptions {
-  /** Contains shortlink.pem and shortlink.key. */
+  /** The directory that contains shortlink.pem and shortlink.key. */
   readonly folder: string;
   /** The base port of a three-node cluster. */
   readonly basePort: number;
@@ -49,7 +49,8 @@ export async function startNginx(
     .replace('location / {', `location ${prefix}/ {`)
     .replace('prefix "";', `prefix "${prefix}";`);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
-  // When nginx starts as root, its workers would otherwise switch to a user that cannot read the directory.
+  // If nginx starts as root, keep its workers running as root. By default, they switch to a user that cannot read the
+  // directory.
   const user = userInfo().uid === 0 ? 'user root;' : '';
   writeFileSync(
     join(work, 'nginx.conf'),

@@ -26,7 +26,7 @@ export function directoryStore(): TestStore {
   };
 }
 
-/** Starts a real S3 server, which keeps its objects as files, and returns a bucket in it. */
+/** Starts a real S3 server that stores its objects as files, and returns a bucket on that server. */
 export async function s3Store(): Promise<TestStore> {
   const server = await startS3Server('versitygw');
   const { bucket, prefix, endpoint, region, credentialsFile } = server.place('shortlink');

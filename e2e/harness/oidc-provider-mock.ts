@@ -31,7 +31,7 @@ export async function installProviderMock(): Promise<string | undefined> {
   }
 }
 
-/** The provider accepts any client. Its sign-in page has a button for each subject. */
+/** Starts the provider, which accepts any client. Its sign-in page has a button for each subject. */
 export async function startProviderMock(
   accounts: Readonly<Record<string, object>>,
 ): Promise<AsyncDisposable & { readonly issuer: string }> {

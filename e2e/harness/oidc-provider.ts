@@ -22,7 +22,10 @@ interface ProviderOptions {
 
 export interface TestProvider extends AsyncDisposable {
   readonly issuer: string;
-  /** Overrides claims of the ID tokens. Otherwise they identify only the subject, and the rest is in UserInfo. */
+  /**
+   * Claims to override in ID tokens. By default, an ID token identifies only the subject, and the UserInfo endpoint
+   * returns the other claims.
+   */
   idTokenClaims: Claims;
   isAvailable: boolean;
 }
@@ -74,7 +77,7 @@ function configuration({ redirectUri, accounts }: ProviderOptions): Configuratio
     features: { devInteractions: { enabled: false } },
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
     findAccount: (_context, sub) => ({ accountId: sub, claims: () => ({ ...accounts[sub], sub }) }),
-    // The default page loads a font from the internet.
+    // Replaces the default error page, which loads a font from the internet.
     renderError: (context, { error }) => void (context.body = error),
   };
 }

@@ -21,7 +21,7 @@ export async function startOperator(): Promise<OperatorProcess> {
   const lines = createInterface({ input: child.stdout });
   const ended = once(child, 'exit');
   const first = await Promise.race([once(lines, 'line'), ended.then(() => undefined)]);
-  if (first === undefined) throw new Error('the operator ended while it started');
+  if (first === undefined) throw new Error('the operator exited during startup');
   return {
     ops: String(first[0]),
     [Symbol.asyncDispose]: async () => {

@@ -13,8 +13,8 @@ const stepPorts = 700;
 let given = 0;
 
 /**
- * Returns a base port that this process has not used recently, and for which all ports of `nodes` nodes are currently
- * free.
+ * Returns a base port for a cluster of `nodes` nodes. All of the cluster's ports are currently free, and this process
+ * has not used the base port recently.
  */
 export async function freeBasePort(nodes: number): Promise<number> {
   const start = process.pid + given;

@@ -89,9 +89,9 @@ export class PrometheusServer implements AsyncDisposable {
   }
 
   /**
-   * Waits for and returns an instant after this call around which all `targets` targets were scraped successfully. This
-   * is needed because a scrape fails if it takes longer than its interval, which hides the target's series until the
-   * next scrape. Calls `meanwhile` repeatedly while waiting.
+   * Waits for a period in which all `targets` targets are scraped successfully, and returns an instant in that period
+   * that is later than this call. This is needed because a scrape fails if it takes longer than its interval, which
+   * hides the target's series until the next scrape. Calls `meanwhile` repeatedly while waiting.
    */
   async wellScrapedInstant(targets: number, meanwhile: () => Promise<unknown>): Promise<Date> {
     // Successful scrapes in the 4 s before the instant ensure that the rules have seen the data. Successful scrapes in

@@ -17,7 +17,7 @@ interface Member {
 export class RegionNetwork implements Disposable {
   readonly #members: readonly Member[];
   readonly #oneWayMs: number;
-  /** Both directions of the open connections between regions. */
+  /** The delay lines of the open connections between regions, one for each direction. */
   readonly #lines = new Set<DelayLine>();
   readonly #cleanup = new DisposableStack();
   #isPartitioned = false;
@@ -46,7 +46,7 @@ export class RegionNetwork implements Disposable {
     return network;
   }
 
-  /** Holds back all bytes between regions, like lost packets, so that no node is notified. */
+  /** Holds back all traffic between regions. As with packet loss, the nodes see no connection error. */
   partition(): void {
     this.#isPartitioned = true;
     for (const line of this.#lines) line.hold();

@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
-/** A bulk string is its content, and an aggregate is a list. Other types keep their first byte, as in `+OK` and `:1`. */
+/**
+ * A decoded reply. A bulk string is represented by its content, and an aggregate by an array. Other types keep their
+ * type prefix, as in `+OK` and `:1`.
+ */
 export type RawReply = string | null | readonly RawReply[];
 
 /** A minimal Redis client that never reconnects or retries. */

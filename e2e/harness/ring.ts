@@ -43,8 +43,8 @@ export function hasTwoCopies({ nodes, chunks }: RingView, atLeast: number): bool
 }
 
 /**
- * Runs `ring hasten` for a dead node. A leader that was just elected or paused initially considers every node ALIVE, so
- * the command is retried on that error only.
+ * Runs `ring hasten` for a dead node, and retries only if the command reports that the node is ALIVE. A leader that was
+ * just elected, or has just resumed after a pause, initially considers every node ALIVE.
  */
 export async function hasten(cluster: CommandTarget, node: TestNode): Promise<CommandResult | undefined> {
   let result: CommandResult | undefined;

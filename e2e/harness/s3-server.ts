@@ -12,10 +12,13 @@ import { eventually } from './wait.ts';
 
 const bucket = 'chunks';
 const region = 'us-east-1';
-/** The servers listen on the loopback interface only. */
+/** Fixed credentials are safe, because the servers listen only on the loopback interface. */
 const credentials = { AWS_ACCESS_KEY_ID: 'shortlink-tests', AWS_SECRET_ACCESS_KEY: 'for-tests-only' } as const;
 const startTimeoutMs = 120_000;
-/** Stops the server when its standard input closes, which also happens if the tests are killed. */
+/**
+ * A shell script that runs the server and stops it when standard input closes, which also happens if the tests are
+ * killed.
+ */
 const supervisor = '"$@" & read -r _; kill $!; wait';
 
 /** Returns why no S3 server can be started here, or undefined if one can. */
@@ -35,7 +38,7 @@ export interface S3Location {
 }
 
 export interface S3Server {
-  /** The access key, keyed by the names of the AWS environment variables. */
+  /** The access key ID and secret, under the names of their AWS environment variables. */
   readonly credentials: { readonly AWS_ACCESS_KEY_ID: string; readonly AWS_SECRET_ACCESS_KEY: string };
   /** The directory in which the server stores its objects as files. */
   readonly folder: string;
@@ -47,7 +50,7 @@ export interface S3Server {
   stop(): Promise<void>;
 }
 
-/** Starts a real server with an empty bucket on a free port. The first call compiles it. */
+/** Starts a real S3 server with an empty bucket on a free port. The first call compiles the server. */
 export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
   const program = await buildS3Server(kind);
   const data = mkdtempSync(join(tmpdir(), `${kind}-`));
@@ -105,7 +108,7 @@ interface Invocation {
 
 function invocationOf(kind: S3ServerKind, address: string, directory: string): Invocation {
   const { AWS_ACCESS_KEY_ID: user, AWS_SECRET_ACCESS_KEY: password } = credentials;
-  // Without --iam-dir, versitygw does not reject an unknown access key as AWS does.
+  // versitygw needs --iam-dir to reject an unknown access key in the same way as AWS.
   if (kind === 'versitygw')
     return {
       args: ['--port', address, '--region', region, '--quiet', '--iam-dir', dirname(directory), 'posix', directory],

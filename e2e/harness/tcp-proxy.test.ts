@@ -47,7 +47,7 @@ it('forwards bytes in order after the delay, and passes them to the observer', a
   socket.destroy();
 });
 
-it('breaks open and new connections until it is healed', async () => {
+it('closes open and new connections until the proxy is healed', async () => {
   using server = await echoServer();
   await using proxy = await TcpProxy.open({ host: '127.0.0.1', port: server.port });
   const socket = await connect(proxy.port);
@@ -63,7 +63,7 @@ it('breaks open and new connections until it is healed', async () => {
   again.destroy();
 });
 
-it('forwards everything to a slow reader, even after the server has closed', async () => {
+it('forwards all data to a slow reader, even after the server has closed its connection', async () => {
   const bytes = Buffer.alloc(16 * 1024 * 1024, 'y');
   const server = createServer((socket) => socket.on('error', () => {}).end(bytes));
   server.listen(0, '127.0.0.1');
