@@ -84,7 +84,10 @@ interface Report {
   readonly text: string;
 }
 
-/** Runs a workload that renders its own report. Returns undefined if the workload printed a note that it cannot run. */
+/**
+ * Runs a workload that renders its own report. Returns undefined if the workload cannot run, in which case it has
+ * printed the reason.
+ */
 async function reportOf(
   workload: Exclude<Invocation['workload'], Compared>,
   { flags }: Invocation,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A minimal replica that acknowledges a put once it is on its own disk and on one follower's. It measures the baseline
-// cost of a replicated write with Node.js, grpc-js and RocksDB: one thread, no Raft, no validation and no state
-// machine. Arguments: directory, address and, for the leader, the follower's address.
+// A minimal replica that acknowledges a put once the put is on the disks of the leader and one follower. It measures
+// the baseline cost of a replicated write with Node.js, grpc-js and RocksDB: one thread, no Raft, no validation and no
+// state machine. Arguments: directory, address and, for the leader, the follower's address.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js';

@@ -8,7 +8,7 @@ import { putTarget } from '../shortlink/targets.ts';
 
 export interface BarePlan {
   readonly directory: string;
-  /** The leader listens here, and the follower on the next port. */
+  /** The leader's port. The follower listens on the next port. */
   readonly port: number;
   readonly seed: number;
 }

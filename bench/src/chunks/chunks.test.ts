@@ -36,13 +36,13 @@ describe('benchmark links', () => {
 });
 
 describe('a measured chunk', () => {
-  it('has section sizes that add up, and serves lookups', { tags: ['slow'] }, async () => {
+  it('has section sizes that add up to its file size, and serves lookups', { tags: ['slow'] }, async () => {
     const path = join(directory, 'links.chunk');
     const built = buildChunk(links, path);
     const sizes = sizesOf(links, built.summary);
     expect(sizes.chunkBytes).toBe(statSync(path).size);
     const parts = sizes.data + sizes.secondary + sizes.filter + sizes.index + sizes.model;
-    // The rest is properties and footer.
+    // The remaining bytes are the chunk's properties and footer.
     expect(sizes.chunkBytes - parts * links.length).toBeGreaterThan(100);
     expect(sizes.chunkBytes - parts * links.length).toBeLessThan(600);
     const speed = await measureSpeed(links, path, built);

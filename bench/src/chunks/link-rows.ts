@@ -20,7 +20,7 @@ export function* sortedRows(links: readonly Link[], batch: number): Generator<re
   }));
 }
 
-/** Sorts shorter names first, because the length of the name is in the key. */
+/** Sorts shorter creator IDs first, because the index key starts with the length of the ID. */
 function byCreator(links: readonly Link[]): Link[] {
   return links.toSorted((a, b) => {
     if (a.creatorId.length !== b.creatorId.length) return a.creatorId.length - b.creatorId.length;

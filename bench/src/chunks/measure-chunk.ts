@@ -19,7 +19,7 @@ import { linkKey, sortedRows } from './link-rows.ts';
 export interface ChunkSizes {
   readonly links: number;
   readonly urlBytes: number;
-  /** Bytes per link. The fields through `secondary` use the same unit. */
+  /** Bytes per link, as are `filter`, `index`, `model` and `secondary`. */
   readonly data: number;
   readonly filter: number;
   readonly index: number;
@@ -40,7 +40,7 @@ export interface Speed {
 }
 
 export interface ChunkSpeed {
-  /** Writing of rows, with checksums, digests and the filter. */
+  /** The speed of writing rows, including checksums, digests and the filter. */
   readonly build: Speed;
   readonly verify: Speed;
   /** Average size of the key and value of a row. */

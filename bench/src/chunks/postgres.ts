@@ -41,7 +41,10 @@ interface Binaries {
   readonly psql: string;
 }
 
-/** Prints a note and returns undefined if PostgreSQL is not installed or no user can run it. */
+/**
+ * Measures the size of the links in PostgreSQL. Prints a note and returns undefined if PostgreSQL is not installed or
+ * there is no non-root user to run it as.
+ */
 export async function postgresSizes(
   links: readonly Link[],
   processes: Processes,

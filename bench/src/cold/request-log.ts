@@ -3,7 +3,7 @@
 export interface SeenRequest {
   readonly method: string;
   readonly path: string;
-  /** Size of the Range header in bytes; undefined without one. */
+  /** The number of bytes that the Range header requests, or undefined if the request has no such header. */
   readonly rangeBytes: number | undefined;
 }
 

@@ -28,7 +28,7 @@ const leaderPollMs = 100;
 
 /**
  * Starts three members on the loopback interface with etcd's defaults, which fsync the WAL before each acknowledgement.
- * Only the quota is larger, so that a long run does not exceed it.
+ * The only exception is a larger storage quota, so that a long run does not exceed it.
  */
 export async function startEtcd(processes: Processes, plan: EtcdPlan): Promise<EtcdCluster> {
   const client = (i: number): string => `${host}:${plan.basePort + i}`;

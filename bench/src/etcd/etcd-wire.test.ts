@@ -8,7 +8,7 @@ describe('etcd wire format', () => {
     expect(toHex(encodePut('ab', 'xyz'))).toBe('0a026162120378797a');
   });
 
-  test('reads the revision of a put after other fields', () => {
+  test('decodes the revision of a put response, skipping the header fields that precede it', () => {
     // header { cluster_id: 5, member_id: 2^64 - 1, revision: 300, raft_term: 2 }
     expect(decodePutRevision(fromHex('0a12080510ffffffffffffffffff0118ac022002'))).toBe(300n);
   });

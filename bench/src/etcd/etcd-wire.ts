@@ -20,8 +20,10 @@ export function encodePut(key: string, value: string): Uint8Array {
 }
 
 /**
- * Returns the revision of a put. Schema: PutResponse { ResponseHeader header = 1; }, ResponseHeader { int64 revision =
- * 3; }
+ * Returns the revision of a put. The schema is:
+ *
+ *     PutResponse { ResponseHeader header = 1; }
+ *     ResponseHeader { int64 revision = 3; }
  */
 export function decodePutRevision(response: Uint8Array): bigint {
   return numberField(bytesField(response, 1), 3);

@@ -23,7 +23,7 @@ export function threadCpuSeconds(pid: number): ReadonlyMap<string, number> {
   try {
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
       const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8');
-      // The first thread has the id of the process and the name of the program.
+      // The main thread has the process ID as its thread ID, and is named after the program.
       const name = thread === String(pid) ? 'main' : nameIn(stat);
       seconds.set(name, (seconds.get(name) ?? 0) + ticksIn(stat) / ticksPerSecond);
     }
@@ -33,7 +33,7 @@ export function threadCpuSeconds(pid: number): ReadonlyMap<string, number> {
   return seconds;
 }
 
-/** Returns the name in parentheses of proc_pid_stat(5). */
+/** Returns the parenthesized name (`comm`) from a line in the format of proc_pid_stat(5). */
 export function nameIn(stat: string): string {
   return stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
 }

@@ -34,7 +34,7 @@ describe('the latency histogram', () => {
     for (const percent of [1, 50, 99, 100]) expect(a.percentileMs(percent)).toBe(both.percentileMs(percent));
   });
 
-  test('returns 0 when nothing was recorded, and counts values beyond its scale in the last bucket', () => {
+  test('returns 0 when nothing was recorded, and counts out-of-range values in the last bucket', () => {
     const histogram = new LatencyHistogram();
     expect(histogram.percentileMs(99)).toBe(0);
     histogram.record(1e9);

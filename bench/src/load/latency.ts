@@ -43,7 +43,10 @@ export class LatencyHistogram {
   }
 }
 
-/** Up to 2 × subBuckets, each microsecond has its own bucket. Above that, the first seven bits select the bucket. */
+/**
+ * Below 2 × subBuckets microseconds, each value has its own bucket. For larger values, the seven most significant bits
+ * select the bucket.
+ */
 function bucketOf(micros: number): number {
   if (micros < subBuckets * 2) return micros;
   const shift = Math.floor(Math.log2(micros)) - subBucketBits;

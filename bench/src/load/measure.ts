@@ -29,8 +29,8 @@ export async function measure(target: Target, plan: LoadPlan): Promise<Round> {
 }
 
 /**
- * Starts measuring the CPU use of processes, or only of their threads named `thread`. The returned function reports the
- * average number of cores used since then.
+ * Starts measuring the CPU use of the processes. If `thread` is given, only threads with that name are counted. The
+ * returned function reports the average number of cores used since the start.
  */
 export function coresUsedBy(pids: readonly number[], thread?: string): () => number | undefined {
   const seconds = (): number | undefined =>

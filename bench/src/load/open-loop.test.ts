@@ -5,7 +5,7 @@ import { runOpenLoop } from './open-loop.ts';
 const plan = { perSecond: 500, warmUpMs: 100, measureMs: 200 };
 
 describe('the open loop', () => {
-  test('sends every due request once, and counts those after the warm-up', async () => {
+  test('sends every scheduled request once, and excludes warm-up requests from the result', async () => {
     const numbers: number[] = [];
     const result = await runOpenLoop(async (number) => void numbers.push(number), plan);
     expect(numbers).toEqual(Array.from({ length: 150 }, (_, i) => i));

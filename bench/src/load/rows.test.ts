@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { rowSource } from './rows.ts';
 
 describe('rows', () => {
-  test('are the same for the same seed, and differ for another one', () => {
+  test('are identical for the same seed, and differ between seeds', () => {
     const take = (seed: number) => Array.from({ length: 20 }, rowSource(seed));
     expect(take(7)).toEqual(take(7));
     expect(take(7)).not.toEqual(take(8));

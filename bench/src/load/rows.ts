@@ -19,7 +19,8 @@ const textLength = 65_536;
 const prefix = 'https://www.example.com/';
 
 /**
- * Returns an endless row generator, which must be much cheaper than a request. Codes rarely repeat, as there are 36^8.
+ * Returns an endless row generator. Generating a row must be much cheaper than sending a request. Codes rarely repeat,
+ * because there are 36^8 possible codes.
  */
 export function rowSource(seed: number): () => Row {
   const random = seededRandom(seed);

@@ -20,7 +20,7 @@ export function memoryOf(pid: number): ProcessMemory | undefined {
   }
 }
 
-/** Reads smaps_rollup of proc_pid_smaps(5). */
+/** Parses the contents of /proc/PID/smaps_rollup; see proc_pid_smaps(5). */
 export function parseRollup(text: string): ProcessMemory {
   const bytes = (name: string): number =>
     Number(new RegExp(String.raw`^${name}:\s+(\d+) kB$`, 'm').exec(text)?.[1] ?? 0) * 1024;

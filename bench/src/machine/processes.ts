@@ -33,7 +33,8 @@ export class Processes {
 
   start(program: ProgramToStart): ChildProcess {
     const log = openSync(program.logFile, 'w');
-    // Give each program its own session, as `shortlink dev` does, because Linux divides CPU time among sessions first.
+    // Give each program its own session, as `shortlink dev` does, because Linux divides CPU time among sessions before
+    // it divides a session's share among processes.
     const child = spawn(program.command, program.args, {
       stdio: ['ignore', log, log],
       detached: true,

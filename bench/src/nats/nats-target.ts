@@ -5,7 +5,7 @@ import { natsStream } from './nats-cluster.ts';
 import type { NatsCluster } from './nats-cluster.ts';
 import { NatsConnection } from './nats-connection.ts';
 
-/** All connections go to the leader, so that no server need forward a message. */
+/** All connections go to the leader, so that no server has to forward messages. */
 const connections = 3;
 
 /** Publishes messages, and waits for the acknowledgement of each. */

@@ -64,7 +64,7 @@ export async function startNginx(processes: Processes, plan: NginxPlan): Promise
   return { url, pids: child.pid === undefined ? [] : [child.pid] };
 }
 
-/** Returns whether a server redirects. */
+/** Returns whether the server responds with a redirect. */
 export async function isResponding(url: string): Promise<boolean> {
   try {
     const response = await fetch(`${url}/probe`, { redirect: 'manual' });

@@ -3,11 +3,11 @@
 /** The fields of a .cpuprofile (the Profile type of the DevTools protocol) that are used here. */
 export interface CpuProfile {
   readonly nodes: readonly ProfileNode[];
-  /** Microseconds of the monotonic clock of the system. */
+  /** The start time in microseconds on the system's monotonic clock. */
   readonly startTime: number;
   /** IDs of call tree nodes. */
   readonly samples: readonly number[];
-  /** Microseconds between each sample and the one before; the first one counts from startTime. */
+  /** Microseconds between each sample and the previous sample. The first delta is relative to startTime. */
   readonly timeDeltas: readonly number[];
 }
 

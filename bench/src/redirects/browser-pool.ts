@@ -49,7 +49,10 @@ export class BrowserPool implements Disposable {
     return new BrowserPool(sockets);
   }
 
-  /** Uses the connection `number` modulo the pool size, and pipelines if it is busy. Rejects unless it is redirected. */
+  /**
+   * Requests a link on the connection with index `number` modulo the pool size. If that connection is busy, the request
+   * is pipelined. Rejects if the response is not a redirect.
+   */
   async visit(code: string, number: number): Promise<void> {
     const { socket, waiting } = defined(this.#connections[number % this.#connections.length], 'a connection');
     if (socket.destroyed) throw new Error('the connection is closed');
@@ -68,7 +71,7 @@ export class BrowserPool implements Disposable {
     let rest = '';
     socket.setEncoding('latin1');
     socket.on('data', (text: string) => {
-      // The body of an error page ends up in front of the next head.
+      // The body of an error response is not parsed, so it becomes a prefix of the next response's headers.
       const heads = (rest + text).split('\r\n\r\n');
       rest = heads.pop() ?? '';
       for (const head of heads) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends one round of redirects per message, and empties the visit queue as the clicks thread does (capture-cost.ts).
+// The client thread of capture-cost.ts. It sends one round of requests for each message from its parent, and drains the
+// visit queue as the clicks thread does.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures what counting adds to the CPU time of a redirect thread. One server alternates between short rounds with
-// counting off and on, so that both see the same machine load and compiled code. Links come from memory, which makes
-// a redirect as cheap as it can be, and the share of counting as large.
+// Measures how much CPU time click counting adds to a redirect thread. One server alternates between short rounds with
+// counting off and on, so that both see the same machine load and compiled code. Links are served from memory, which
+// minimizes the cost of a redirect and therefore maximizes the relative overhead of counting.
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { systemClock } from '../../../node/src/adapters/system/system-clock.ts';
@@ -49,8 +49,8 @@ const linksWithRules = new Map(
 );
 
 /**
- * Returns the microseconds of CPU time per redirect in each round: with counting off, on, and off again as a control,
- * and for links with rules.
+ * Returns the CPU microseconds per redirect of each round, for four configurations: counting off, counting on, counting
+ * off again (as a control), and links with rules.
  */
 export async function measureCapture(rounds: number): Promise<readonly (readonly number[])[]> {
   const visits = newVisitMemory(queueBytes);
