@@ -18,7 +18,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
   const list = async () => (await scene.kubectl.list(pods, {}, never)).items as readonly PodObject[];
   const runningSince = new Map<string, number>();
 
-  /** Opens the gate of pods whose containers have been ready for long enough. */
+  /** Sets the readiness gate to True on each pod whose containers have been ready for `registrationMs`. */
   const register = async (): Promise<void> => {
     for (const { apiVersion, kind, metadata, status } of await list()) {
       const { name, namespace, uid = '' } = metadata;
@@ -46,14 +46,14 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
       const isNew = now.every((one) => one.metadata.annotations?.['shortlink.dev/restarted-at'] === at);
       if (isNew && targets === 3) return fewest;
     }
-    throw new Error(`no end: ${JSON.stringify((await scene.cluster()).status?.plan)}`);
+    throw new Error(`the restart did not finish: ${JSON.stringify((await scene.cluster()).status?.plan)}`);
   };
 
   await restart('first');
   expect(await restart('second')).toBe(2);
 });
 
-it('an existing load balancer gets the plain-text live port only on request, and keeps it', async () => {
+it('an existing load balancer gains the plain-text live port only with publishLivePort, and keeps it afterwards', async () => {
   const scene = new Scene();
   const hasLivePort = async (services: object) => {
     await scene.want({ services: { api: { type: 'LoadBalancer' }, ...services } });

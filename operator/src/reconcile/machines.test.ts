@@ -21,7 +21,7 @@ test.each([
   expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'PodsSpread', status: 'True' }));
 });
 
-test('a condition names the pods that share a machine', async () => {
+test('the PodsSpread condition names the pods that share a machine', async () => {
   const scene = new Scene(1, { nodes: { 'node-1': undefined, 'node-2': undefined } });
   await scene.want({});
   const { status } = await scene.settle();
@@ -30,7 +30,7 @@ test('a condition names the pods that share a machine', async () => {
   expect(condition?.message).toMatch(/^links-\d and links-\d run on machine node-\d/);
 });
 
-test('a pod without a zone is annotated immediately, and updated when its machine gets one', async () => {
+test('a pod is annotated without waiting for a zone label, and is updated once its machine is labelled', async () => {
   const scene = new Scene(1, { nodes: unlabelled });
   await scene.want({});
   await scene.settle();

@@ -42,7 +42,7 @@ describe('pods that are members of another cluster', () => {
     expect(await statusSoon()).toMatchObject(whole);
   });
 
-  it("do not make this cluster's map look stale afterwards", async () => {
+  it("do not make this cluster's map look stale after the pods return to this cluster", async () => {
     foreignPods = ['links-0', 'links-1', 'links-2'];
     hasQuorum = true;
     expect(await statusSoon()).toMatchObject({ id: 'old' });

@@ -26,7 +26,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
   await scene.want(spec);
   await scene.settle();
   const report = scene.nodes.report.bind(scene.nodes);
-  /** Distorts the reports of the pods, in the order of their ordinals, and returns the resulting status. */
+  /** Applies one fault to each pod's report, in ordinal order, and returns the resulting status. */
   const injectFaults = async (...faults: readonly Fault[]) => {
     scene.nodes.report = async (address) => {
       const real = await report(address);
@@ -40,7 +40,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
 }
 
 describe('the status in an outage', () => {
-  it('names lost quorum, the lost volumes and the volume to keep, and drops outdated figures', async () => {
+  it('reports the loss of quorum, lists the lost volumes and the volume to keep, and omits outdated figures', async () => {
     const { suffer } = await running();
     const { status, conditions } = await suffer(leaderless, empty, empty);
     const message =
@@ -55,7 +55,7 @@ describe('the status in an outage', () => {
     expect((await suffer()).conditions).toMatchObject({ Ready: { status: 'True' }, Degraded: { status: 'False' } });
   });
 
-  it('names the salvage command for a new object that finds a minority of the old volumes', async () => {
+  it('suggests the salvage command if a recreated ShortLinkCluster finds only a minority of the old volumes', async () => {
     const scene = new Scene();
     const report = scene.nodes.report.bind(scene.nodes);
     scene.nodes.report = async (address) => {

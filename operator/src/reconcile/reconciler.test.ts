@@ -78,7 +78,7 @@ const scenarios: readonly Scenario[] = [
     replicas: 3,
   },
   {
-    name: 'drain a node and take it back',
+    name: 'drain a node and cancel the drain',
     before: async (scene) => {
       await scene.want({ replicas: 4 });
       await scene.settle();
@@ -102,14 +102,14 @@ const scenarios: readonly Scenario[] = [
   },
 ];
 
-/** Asserts that every shard keeps its quorum, except in scenarios without pods. */
+/** Returns a check that every shard has a quorum. The check is skipped in scenarios that start without pods. */
 function checkOf(scene: Scene, { name }: Scenario): () => void {
   return name === 'create' || name === 'suspend and resume'
     ? () => {}
     : () => scene.nodes.model.assertQuorums(`while ${name}`);
 }
 
-/** Asserts the final state that a user cares about. */
+/** Asserts that the pods, volumes, members and status match the spec. */
 async function expectConverged(scene: Scene, { replicas, requestsUpload }: Scenario): Promise<void> {
   const { status, spec } = await scene.cluster();
   const names = Array.from({ length: replicas }, (_each, i) => `links-${i}`);
@@ -139,20 +139,29 @@ async function play(scenario: Scenario, crash?: CrashPoint): Promise<Scene> {
 }
 
 describe('a cluster', () => {
-  it('is created from the minimal object, after which the operator writes nothing', { tags: ['slow'] }, async () => {
-    const scene = new Scene();
-    await scene.want({});
-    const { status } = await scene.settle();
-    expect(scene.errors).toEqual([]);
-    expect(status).toMatchObject({ replicas: 3, readyReplicas: 3, clusterID: 'cluster', image: 'shortlink/node:dev' });
-    expect(status?.conditions?.find(({ type }) => type === 'Ready')).toMatchObject({
-      status: 'True',
-      reason: 'Serving',
-    });
-    const writes = scene.operator.gateway.writes.length;
-    for (let i = 0; i < 50; i++) await scene.round();
-    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
-  });
+  it(
+    'is created from a minimal spec, and causes no further writes once it has converged',
+    { tags: ['slow'] },
+    async () => {
+      const scene = new Scene();
+      await scene.want({});
+      const { status } = await scene.settle();
+      expect(scene.errors).toEqual([]);
+      expect(status).toMatchObject({
+        replicas: 3,
+        readyReplicas: 3,
+        clusterID: 'cluster',
+        image: 'shortlink/node:dev',
+      });
+      expect(status?.conditions?.find(({ type }) => type === 'Ready')).toMatchObject({
+        status: 'True',
+        reason: 'Serving',
+      });
+      const writes = scene.operator.gateway.writes.length;
+      for (let i = 0; i < 50; i++) await scene.round();
+      expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
+    },
+  );
 
   it('gets new Secrets when it is deleted and recreated', async () => {
     const scene = new Scene();
@@ -170,7 +179,7 @@ describe('a cluster', () => {
 
   it.each([
     ['IfNotPresent', 'IfNotPresent'],
-    // The policy is derived from the image name.
+    // If no pull policy is set, it is derived from the image name.
     [undefined, 'Never'],
   ] as const)(
     'keeps the default image and pull policy of the operator that created it',
@@ -227,12 +236,13 @@ describe('a cluster', () => {
     },
   );
 
-  it('continues with steps independent of a rejected step, and reports the rejection', { tags: ['slow'] }, async () => {
+  it('reports a rejected step, and continues with the steps that do not depend on it', { tags: ['slow'] }, async () => {
     const scene = new Scene();
     await formed(scene);
     const isNew = (pod: object): boolean => JSON.stringify(pod).includes('"image":"shortlink/node:next"');
     const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
-    // The upload fails twice, as on nodes that were started before the cluster had an object store.
+    // Uploads are rejected until all three pods are updated, as on nodes that were started before the cluster had an
+    // object store.
     let news = 0;
     scene.nodes.rejects = ({ kind }) => kind === 'upload' && news < 3;
     const secret = { name: 'bucket-credentials' };
@@ -252,7 +262,7 @@ describe('a cluster', () => {
     expect((await all()).every(isNew)).toBe(true);
   });
 
-  it('runs safe steps while the nodes reject admin commands, and reports why', async () => {
+  it('expands its volumes but restarts no pod while the nodes reject admin commands, and reports the error', async () => {
     const scene = new Scene();
     await formed(scene);
     scene.replaceOperator();
@@ -269,7 +279,7 @@ describe('a cluster', () => {
     expect(conditions.find(({ type }) => type === 'Degraded')?.message).toContain('no leader of the meta group');
   });
 
-  it('has a PodMonitor while its spec enables one', async () => {
+  it('has a PodMonitor only while spec.monitoring.podMonitor is enabled', async () => {
     const scene = new Scene();
     const monitors = async () =>
       (await scene.kubectl.list(resources.podMonitor, { namespace: 'default' }, never)).items;
@@ -291,7 +301,7 @@ describe.each(scenarios)('$name', (scenario) => {
     await play(scenario, { index: Math.floor(whole.operator.points.passed.length / 2), when: 'after' });
   });
 
-  it('converges after a crash before or after any effect', { tags: ['slow'] }, async () => {
+  it('converges if the operator crashes before or after any write or admin command', { tags: ['slow'] }, async () => {
     const effects = (await play(scenario)).operator.points.passed;
     expect(effects.length).toBeGreaterThan(0);
     for (const crash of allCrashPoints(effects.length)) {
@@ -302,24 +312,28 @@ describe.each(scenarios)('$name', (scenario) => {
 });
 
 describe('a drain', () => {
-  it('removes the node and keeps its volume, after a crash at any effect', { tags: ['slow'] }, async () => {
-    const drain = async (crash?: CrashPoint): Promise<Scene> => {
-      const scene = new Scene();
-      await scene.want({ replicas: 4 });
-      await scene.settle();
-      scene.replaceOperator(crash);
-      const volumes = await scene.kubectl.list(claims, { namespace: 'default' }, never);
-      await scene.want({ drainedNodes: ['links-3'] });
-      await scene.settle(() => scene.nodes.model.assertQuorums('while a node is drained'));
-      expect(scene.nodes.model.nodes.map(({ name }) => name).toSorted()).toEqual(['links-0', 'links-1', 'links-2']);
-      const uids = ({ items }: typeof volumes) => items.map(({ metadata }) => metadata.uid);
-      expect(uids(await scene.kubectl.list(claims, { namespace: 'default' }, never))).toEqual(uids(volumes));
-      return scene;
-    };
-    const effects = (await drain()).operator.points.passed;
-    expect(effects.length).toBeGreaterThan(0);
-    for (const crash of allCrashPoints(effects.length)) await drain(crash);
-  });
+  it(
+    'removes the node and keeps its volume, even if the operator crashes at any write or admin command',
+    { tags: ['slow'] },
+    async () => {
+      const drain = async (crash?: CrashPoint): Promise<Scene> => {
+        const scene = new Scene();
+        await scene.want({ replicas: 4 });
+        await scene.settle();
+        scene.replaceOperator(crash);
+        const volumes = await scene.kubectl.list(claims, { namespace: 'default' }, never);
+        await scene.want({ drainedNodes: ['links-3'] });
+        await scene.settle(() => scene.nodes.model.assertQuorums('while a node is drained'));
+        expect(scene.nodes.model.nodes.map(({ name }) => name).toSorted()).toEqual(['links-0', 'links-1', 'links-2']);
+        const uids = ({ items }: typeof volumes) => items.map(({ metadata }) => metadata.uid);
+        expect(uids(await scene.kubectl.list(claims, { namespace: 'default' }, never))).toEqual(uids(volumes));
+        return scene;
+      };
+      const effects = (await drain()).operator.points.passed;
+      expect(effects.length).toBeGreaterThan(0);
+      for (const crash of allCrashPoints(effects.length)) await drain(crash);
+    },
+  );
 
   it('allows the eviction of exactly one other pod', async () => {
     const scene = new Scene();
@@ -332,18 +346,22 @@ describe('a drain', () => {
     }
   });
 
-  it('stops counting toward the disruption budget once its pod is scaled away', { tags: ['slow'] }, async () => {
-    const scene = new Scene();
-    await scene.want({ replicas: 4, drainedNodes: ['links-3'] });
-    await scene.settle();
-    const key = { namespace: 'default', name: 'links' };
-    await scene.want({ replicas: 3 });
-    for (let round = 0; round < 30; round++) {
-      await scene.round();
-      const set = await scene.kubectl.get(resources.statefulSet, key, never);
-      const budget = await scene.kubectl.get(resources.disruptionBudget, key, never);
-      expect([set, budget]).not.toMatchObject([{ spec: { replicas: 3 } }, { spec: { maxUnavailable: 2 } }]);
-    }
-    expect(await scene.kubectl.get(resources.statefulSet, key, never)).toMatchObject({ spec: { replicas: 3 } });
-  });
+  it(
+    'no longer raises the disruption budget once a scale-down has removed the drained pod',
+    { tags: ['slow'] },
+    async () => {
+      const scene = new Scene();
+      await scene.want({ replicas: 4, drainedNodes: ['links-3'] });
+      await scene.settle();
+      const key = { namespace: 'default', name: 'links' };
+      await scene.want({ replicas: 3 });
+      for (let round = 0; round < 30; round++) {
+        await scene.round();
+        const set = await scene.kubectl.get(resources.statefulSet, key, never);
+        const budget = await scene.kubectl.get(resources.disruptionBudget, key, never);
+        expect([set, budget]).not.toMatchObject([{ spec: { replicas: 3 } }, { spec: { maxUnavailable: 2 } }]);
+      }
+      expect(await scene.kubectl.get(resources.statefulSet, key, never)).toMatchObject({ spec: { replicas: 3 } });
+    },
+  );
 });

@@ -25,7 +25,7 @@ function isolateSecond({ scene: { nodes } }: TwoRegions): void {
 }
 
 describe('one operator in each region (K-I15)', () => {
-  it('a cluster without a region gains one and drops it again', slow, async () => {
+  it('a cluster created without a region can add a second region and remove it again', slow, async () => {
     const regions = await TwoRegions.start({});
     const { scene } = regions;
     expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toBeUndefined();
@@ -51,27 +51,31 @@ describe('one operator in each region (K-I15)', () => {
     expect(scene.errors).toEqual([]);
   });
 
-  it.each([1, 2, 3])('two homes roll at once and lose no quorum (seed %i)', slow, async (seed) => {
-    const regions = await withTwoHomes(seed);
-    const { scene } = regions;
-    const { model } = scene.nodes;
-    expect((await regions.second()).status?.shards?.map(({ home }) => home)).toEqual(['us', 'eu', 'us']);
-    const names = model.nodes.map(({ name }) => name);
-    const before = await Promise.all(names.map(async (name) => regions.podUid(name)));
-    await scene.want(next);
-    await regions.wantSecond(next);
-    let mostHeld = 0;
-    await regions.settle(() => {
-      const held = model.nodes.filter(({ isHeld }) => isHeld).map(({ region }) => region);
-      expect(new Set(held).size).toBe(held.length);
-      mostHeld = Math.max(mostHeld, held.length);
-    });
-    expect(mostHeld).toBe(2);
-    for (const name of names) expect(before).not.toContain(await regions.podUid(name));
-    expect(scene.errors).toEqual([]);
-  });
+  it.each([1, 2, 3])(
+    'two home regions run rolling updates concurrently without losing quorum (seed %i)',
+    slow,
+    async (seed) => {
+      const regions = await withTwoHomes(seed);
+      const { scene } = regions;
+      const { model } = scene.nodes;
+      expect((await regions.second()).status?.shards?.map(({ home }) => home)).toEqual(['us', 'eu', 'us']);
+      const names = model.nodes.map(({ name }) => name);
+      const before = await Promise.all(names.map(async (name) => regions.podUid(name)));
+      await scene.want(next);
+      await regions.wantSecond(next);
+      let mostHeld = 0;
+      await regions.settle(() => {
+        const held = model.nodes.filter(({ isHeld }) => isHeld).map(({ region }) => region);
+        expect(new Set(held).size).toBe(held.length);
+        mostHeld = Math.max(mostHeld, held.length);
+      });
+      expect(mostHeld).toBe(2);
+      for (const name of names) expect(before).not.toContain(await regions.podUid(name));
+      expect(scene.errors).toEqual([]);
+    },
+  );
 
-  it('one operator that manages both regions has an epoch for each', slow, async () => {
+  it('a single operator that manages both regions uses a separate epoch for each region', slow, async () => {
     const regions = await TwoRegions.start();
     regions.operator = regions.scene.operator;
     await regions.wantSecond();
@@ -81,7 +85,7 @@ describe('one operator in each region (K-I15)', () => {
     expect(regions.scene.errors).toEqual([]);
   });
 
-  it('restores the first home after it was changed with the CLI', slow, async () => {
+  it('the operator restores the first home region after it was changed with the CLI', slow, async () => {
     const regions = await withTwoHomes();
     const { model } = regions.scene.nodes;
     model.setRegions({ homes: ['us', 'eu'], readers: 2 });
@@ -132,7 +136,7 @@ describe('one operator in each region (K-I15)', () => {
     expect((await regions.second()).status).toMatchObject({ replicas: 1, nodes: [{ pod: 'links-us-0' }] });
   });
 
-  it('a home neither shrinks below its voters nor leaves before its shards have moved', slow, async () => {
+  it('a home region cannot scale below the number of voters, or leave before its shards have moved', slow, async () => {
     const regions = await withTwoHomes();
     await regions.wantSecond({ replicas: 2 });
     await regions.settle();
@@ -190,32 +194,40 @@ describe('a misconfigured region', () => {
     expect(conditionOf(await scene.cluster(), 'RegionsHealthy')?.reason).toBe('Connected');
   });
 
-  it('does not become a home with too few nodes, and a mistyped home removes no other', slow, async () => {
-    const regions = await withReaders();
-    const { scene } = regions;
-    await scene.want({ regions: { homes: ['eu', 'us'] } });
-    await regions.settle();
-    expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toMatchObject({
-      reason: 'TooFewNodes',
-      message: expect.stringContaining('region us has 2 nodes, and a home needs 3'),
-    });
-    await regions.wantSecond({ replicas: 3 });
-    await regions.settle();
-    await scene.want({ regions: { homes: ['eu', 'usa'] } });
-    await regions.settle();
-    expect(conditionOf(await scene.cluster(), 'Degraded')?.message).toContain('region usa has 0 nodes');
-    expect(scene.nodes.model.regions?.homes).toEqual(['eu', 'us']);
-  });
+  it(
+    'does not become a home if it has too few nodes, and a mistyped home name removes no existing home',
+    slow,
+    async () => {
+      const regions = await withReaders();
+      const { scene } = regions;
+      await scene.want({ regions: { homes: ['eu', 'us'] } });
+      await regions.settle();
+      expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toMatchObject({
+        reason: 'TooFewNodes',
+        message: expect.stringContaining('region us has 2 nodes, and a home needs 3'),
+      });
+      await regions.wantSecond({ replicas: 3 });
+      await regions.settle();
+      await scene.want({ regions: { homes: ['eu', 'usa'] } });
+      await regions.settle();
+      expect(conditionOf(await scene.cluster(), 'Degraded')?.message).toContain('region usa has 0 nodes');
+      expect(scene.nodes.model.regions?.homes).toEqual(['eu', 'us']);
+    },
+  );
 
-  it('is named if it has the name of another region, whose operator keeps its epoch', slow, async () => {
-    const regions = await TwoRegions.start();
-    const { model } = regions.scene.nodes;
-    const before = model.operatorEpoch;
-    await regions.wantSecond({ region: { ...secondRegion, name: 'eu' } });
-    await regions.settle();
-    for (const cluster of [await regions.scene.cluster(), await regions.second()])
-      expect(conditionOf(cluster, 'RegionsHealthy')?.reason).toBe('DuplicateName');
-    expect(before).toBeGreaterThan(0);
-    expect(model.operatorEpoch).toBe(before);
-  });
+  it(
+    "reports DuplicateName if it reuses another region's name, and leaves that region's operator epoch unchanged",
+    slow,
+    async () => {
+      const regions = await TwoRegions.start();
+      const { model } = regions.scene.nodes;
+      const before = model.operatorEpoch;
+      await regions.wantSecond({ region: { ...secondRegion, name: 'eu' } });
+      await regions.settle();
+      for (const cluster of [await regions.scene.cluster(), await regions.second()])
+        expect(conditionOf(cluster, 'RegionsHealthy')?.reason).toBe('DuplicateName');
+      expect(before).toBeGreaterThan(0);
+      expect(model.operatorEpoch).toBe(before);
+    },
+  );
 });

@@ -60,7 +60,7 @@ it('passes spec.balancing to the nodes', async () => {
 });
 
 describe('kubectl shortlink shard', () => {
-  it('splits, shows the progress, rejects a second operation, and cancels', async () => {
+  it('starts a split, shows its progress, rejects a concurrent merge, and cancels the split', async () => {
     const rig = new PluginRig(scene);
     expect(await rig.run('shard split 1 --at m --force')).toMatchObject({ exitCode: 0 });
     expect(scene.nodes.resharding.requests).toEqual([{ ...split, at: Uint8Array.of(0x6d), force: true }]);
@@ -75,7 +75,7 @@ describe('kubectl shortlink shard', () => {
   it.each([
     ['completed', 0],
     ['abandoned', 1],
-  ] as const)('with --wait, exits according to whether the merge is %s', async (kind, exitCode) => {
+  ] as const)('with --wait, sets the exit code from the outcome of the merge: %s', async (kind, exitCode) => {
     const { nodes } = scene;
     const reshard = nodes.reshard.bind(nodes);
     nodes.reshard = async (...args) => reshard(...args).finally(() => nodes.resharding.end(kind));

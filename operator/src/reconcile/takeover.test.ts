@@ -40,7 +40,7 @@ async function released(): Promise<Scene> {
   return scene;
 }
 
-it('a cluster of the released operator is taken over without restarting a pod', async () => {
+it('the operator takes over a cluster created by release 0.1 without restarting any pod', async () => {
   const scene = await released();
   const uids = async () => {
     const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);

@@ -39,7 +39,7 @@ describe('the helm test pod', () => {
     expect(status).toMatchObject({ replicas: 3, readyReplicas: 3 });
   });
 
-  it('runs the image that a webhook gave the nodes', async () => {
+  it("runs the nodes' actual image if an admission webhook has rewritten it", async () => {
     const spec = { containers: [{ name: 'node', image: 'mirror/node:dev' }] };
     for (const name of ['links-0', 'links-1', 'links-2']) {
       const mirrored = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'default', name }, ...{ spec } };
@@ -49,7 +49,7 @@ describe('the helm test pod', () => {
     expect(await found()).toEqual({ images: ['proxy:1', 'mirror/node:dev'], phase: 'Running' });
   });
 
-  it('is left alone while the operator is paused', async () => {
+  it('is not modified while spec.paused is set', async () => {
     await scene.want({ paused: true });
     await runTest(labelsOfTest);
     expect(await found()).toEqual({ images: ['proxy:1', 'shortlink/node:0.2.0'], phase: 'Pending' });

@@ -65,7 +65,7 @@ describe('mergeReports', () => {
     expect(versions).toEqual([undefined, '0.1.0', undefined]);
   });
 
-  it('returns nothing without a meta group leader or with a stale map', () => {
+  it('returns undefined if the meta group has no leader, or if the cluster map is stale or missing', () => {
     expect(mergeReports([])).toBeUndefined();
     expect(mergeReports([report('a', { ring: undefined })])).toBeUndefined();
     expect(mergeReports([report('a')], seen(8))).toBeUndefined();
@@ -91,7 +91,7 @@ describe('mergeReports', () => {
     expect(mergeReports(none)?.shards[0]?.leaderNodeId).toBeUndefined();
   });
 
-  it("ignores a node's cached leader for shards of which it has no replica", () => {
+  it('ignores the leader that a node reports for a shard if the node has no replica of that shard', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
     const on = (id: number, of: readonly string[]) => ({
       id,

@@ -48,8 +48,8 @@ function seen(cached: Partial<CachedObjects>, waits: ReadonlyMap<string, string>
   });
 }
 
-describe('observed state', () => {
-  it('of pods: whether a service mesh has injected a proxy or init container', () => {
+describe('the observed state', () => {
+  it('shows whether a service mesh has injected a proxy or init container into a pod', () => {
     const { pods } = seen({
       pods: [
         pod('links-0', { containerStatuses: [{ name: 'node' }, { name: 'linkerd-proxy' }] }),
@@ -60,7 +60,7 @@ describe('observed state', () => {
     expect(pods.map(({ isInMesh }) => isInMesh)).toEqual([true, true, false]);
   });
 
-  it('of pods: readiness, template, zone, and why they do not run', () => {
+  it("includes each pod's readiness, template hash and zone, and the reason why it is not running", () => {
     const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
     const annotations = { 'shortlink.dev/pod-hash': 'h', 'shortlink.dev/zone': 'z1' };
     const waiting = { name: 'node', state: { waiting: { reason: 'ImagePullBackOff', message: 'no such image' } } };
@@ -98,7 +98,7 @@ describe('observed state', () => {
     expect(pods[0]).toMatchObject({ templateHash: 'h', zone: 'z1', kubeNode: 'm1', uid: 'uid-links-0' });
   });
 
-  it('of pods: whether the node container has failed or is only waiting', () => {
+  it('distinguishes a node container that has failed from a container that is still starting', () => {
     const waitingFor = (reason: string) => ({ containerStatuses: [{ name: 'node', state: { waiting: { reason } } }] });
     const { pods } = seen({
       pods: [
@@ -111,7 +111,7 @@ describe('observed state', () => {
     expect(pods.map(({ isWaiting }) => isWaiting)).toEqual([false, true, true]);
   });
 
-  it("of crash-looping pods: the node's termination message", () => {
+  it("includes the node's termination message for a crash-looping pod", () => {
     const message = '{"level":50,"msg":"x"}\nshortlink: the volume belongs to another node\n{"level":30}\n';
     const ended = { reason: 'Error', exitCode: 1, message };
     const backOff = { reason: 'CrashLoopBackOff', message: 'back-off 10s restarting failed container' };
@@ -142,19 +142,22 @@ describe('observed state', () => {
     ['node', 'Error', 137, 'a warning from long ago', ''],
     ['node', 'Error', 1, fragment, ''],
     ['node', 'Error', 1, trace, ': Error: no space'],
-  ])('of pods: no log fragments after %s exited with %s and code %i', (name, reason, exitCode, message, words) => {
-    const state = { terminated: { reason, exitCode, message } };
-    const { pods } = seen({ pods: [pod('links-0', { containerStatuses: [{ name, state }] })] });
-    expect(pods[0]?.problem).toBe(`${reason}, exit code ${exitCode}${words}`);
-  });
+  ])(
+    "omits log fragments from a pod's problem after container %s exits with %s and code %i",
+    (name, reason, exitCode, message, words) => {
+      const state = { terminated: { reason, exitCode, message } };
+      const { pods } = seen({ pods: [pod('links-0', { containerStatuses: [{ name, state }] })] });
+      expect(pods[0]?.problem).toBe(`${reason}, exit code ${exitCode}${words}`);
+    },
+  );
 
-  it('of nodes: what they wait for', () => {
+  it('includes what each node is waiting for', () => {
     const waits = new Map([['links-1', 'a member that lets this node join']]);
     const { pods } = seen({ pods: [pod('links-0', {}), pod('links-1', {})] }, waits);
     expect(pods.map(({ waitsFor }) => waitsFor)).toEqual([undefined, 'a member that lets this node join']);
   });
 
-  it('of volumes: size, expandability, recorded node and loss', () => {
+  it("includes each volume's size and node ID, and whether it is expandable or lost", () => {
     const fast = {
       apiVersion: 'storage.k8s.io/v1',
       kind: 'StorageClass',
@@ -199,7 +202,7 @@ describe('observed state', () => {
     expect([unread[0]?.canGrow, fixed[0]?.canGrow]).toEqual([undefined, false]);
   });
 
-  it('of the StatefulSet: whether its spec was observed, and its claim size', () => {
+  it("includes the StatefulSet's claim size, and whether its controller has observed the current generation", () => {
     const set = {
       apiVersion: 'apps/v1',
       kind: 'StatefulSet',

@@ -32,7 +32,7 @@ function event(reason: string, message: string): EventObject {
   };
 }
 
-/** Reads warnings, given the event for each object UID. */
+/** Runs a `WarningReader` against a mock API. `events` maps each object's UID to its event. */
 async function warnings(events: Readonly<Record<string, EventObject>>, cached: Partial<CachedObjects>) {
   const requests: string[] = [];
   const api = kubeApiWith(new MemoryKubeApi(), {
@@ -47,14 +47,14 @@ async function warnings(events: Readonly<Record<string, EventObject>>, cached: P
   return { found: Object.fromEntries(found), requests };
 }
 
-describe('warnings', () => {
-  it('are found for a later pod when the first is merely slow', async () => {
+describe('the warning reader', () => {
+  it('finds the warning of the third pod when the first two pods are pending without a warning', async () => {
     const attach = event('FailedAttachVolume', 'Multi-Attach error for volume "pvc-1"');
     const { found } = await warnings({ 'pod-2': attach }, { pods: [pod(0), pod(1), pod(2)] });
     expect(found).toEqual({ 'links-2': 'FailedAttachVolume: Multi-Attach error for volume "pvc-1"' });
   });
 
-  it('are found for a later claim', async () => {
+  it('finds the warning of the second claim when the first claim has no warning', async () => {
     const claims = [0, 1].map((i): ClaimObject => {
       const metadata = { ...old, name: `data-links-${i}`, uid: `claim-${i}` };
       return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata };
@@ -63,17 +63,17 @@ describe('warnings', () => {
     expect(found).toEqual({ 'data-links-1': 'ProvisioningFailed: no capacity in zone b' });
   });
 
-  it('omit failed startup probes, because the node reports what it is waiting for', async () => {
+  it('omits failed startup probes, because the node itself reports what it is waiting for', async () => {
     const rejected = event('Unhealthy', 'Startup probe failed: dial tcp 10.244.2.30:9090: connect: connection refused');
     expect((await warnings({ 'pod-0': rejected }, { pods: [pod(0)] })).found).toEqual({});
   });
 
-  it('cost few requests in a large cluster', async () => {
+  it('sends only 5 requests when 100 pods are pending', async () => {
     const { requests } = await warnings({}, { pods: Array.from({ length: 100 }, (_, i) => pod(i)) });
     expect(requests).toHaveLength(5);
   });
 
-  it('about a rejected pod are cleared once that pod has been created', async () => {
+  it('clears a FailedCreate warning once the rejected pod has been created', async () => {
     const rejection = event(
       'FailedCreate',
       'create Pod links-0 in StatefulSet links failed error: exceeded quota: team',
@@ -95,7 +95,7 @@ describe('warnings', () => {
     expect(await rejected([])).toEqual(['FailedCreate: exceeded quota: team']);
   });
 
-  it('delay a round by at most two seconds if events hang, and are not retried immediately', async () => {
+  it('times out after two seconds if listing events hangs, and does not retry immediately', async () => {
     const requests: string[] = [];
     const api = kubeApiWith(new MemoryKubeApi(), {
       list: async (_resource, { fields = {} }, signal) => {
@@ -119,7 +119,7 @@ describe('warnings', () => {
     expect(requests).toEqual(['pod-0', 'pod-1']);
   });
 
-  it('contain only the cause, even from combined events', async () => {
+  it('reports only the cause of a FailedCreate event, even if Kubernetes combined similar events', async () => {
     const metadata = { ...old, name: 'links', uid: 'set' };
     const statefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { replicas: 1 } };
     const words =

@@ -6,7 +6,7 @@ import { clusterMetrics, publishClusters } from './cluster-metrics.ts';
 
 const labels = 'cluster_namespace="default",shortlink_cluster="links"';
 
-test('metrics of a cluster follow its status, and disappear with it', async () => {
+test("a cluster's metrics reflect its status, and are removed when the cluster is deleted", async () => {
   const scene = new Scene();
   await scene.want({ replicas: 3 });
   const cluster = await scene.settle();

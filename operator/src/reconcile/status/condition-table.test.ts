@@ -19,12 +19,12 @@ const sources = globSync('src/{plan,ports,reconcile}/**/*.ts', { cwd: operator }
   .join('\n');
 
 describe('the table of conditions', () => {
-  it('has no type and no reason that the code never sets', () => {
+  it('lists only types and reasons that the code sets', () => {
     const words = Object.entries(conditionTable).flatMap(([type, { reasons }]) => [type, ...Object.keys(reasons)]);
     expect(words.filter((word) => !sources.includes(`'${word}'`))).toEqual([]);
   });
 
-  it('has the types that the CustomResourceDefinition names, and no other', () => {
+  it('lists exactly the types that the CustomResourceDefinition documents', () => {
     const named = /The types are: ([A-Za-z, ]+)\./.exec(readFileSync(crd, 'utf8'))?.[1];
     expect(named?.split(', ').toSorted()).toEqual(Object.keys(conditionTable).toSorted());
   });
@@ -42,7 +42,7 @@ describe('the table of conditions', () => {
 });
 
 describe('the table of events', () => {
-  it('has no action that is never planned', () => {
+  it('lists only actions that the planner produces', () => {
     expect(Object.keys(eventTable).filter((kind) => !sources.includes(`kind: '${kind}'`))).toEqual([]);
   });
 });

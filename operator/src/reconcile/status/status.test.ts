@@ -104,7 +104,7 @@ function status(change: Partial<StatusInput> = {}): ShortLinkClusterStatus {
 const condition = (of: ShortLinkClusterStatus, type: string) => of.conditions?.find((one) => one.type === type);
 
 describe('the status', () => {
-  it('has the feature level and what blocks the next, and keeps the last known level', () => {
+  it('reports the feature level and what blocks the next level, and keeps the last value if no node responds', () => {
     const later = 'Level 2 follows.';
     const level = { current: 1, possible: 2, message: later };
     expect(status({ plan: { ...idle, later } }).level).toEqual(level);
@@ -134,7 +134,7 @@ describe('the status', () => {
     });
   });
 
-  it('keeps the members, in an unknown state, while no node responds', () => {
+  it('lists the members with the state UNKNOWN while no node responds', () => {
     const before = status();
     const after = status({ cluster: cluster({}, before), observed: { ...observed, clusterState: undefined } });
     expect(after.nodes).toMatchObject(['a', 'b'].map((id) => ({ id, state: 'UNKNOWN' })));
@@ -191,7 +191,7 @@ describe('conditions', () => {
     expect(degraded?.message).toContain(words);
   });
 
-  it('report whether a PodMonitor exists, and why not', () => {
+  it('report whether a PodMonitor exists, and the reason if it is missing', () => {
     const withPodMonitor = cluster({ monitoring: { podMonitor: { enabled: true } } });
     const monitored = (change: Partial<StatusInput>) => condition(status(change), 'Monitored');
     expect(monitored({})).toBeUndefined();
@@ -252,7 +252,7 @@ describe('conditions', () => {
     ['with many waiting', objectStore, undefined, waiting(4), 'False', 'Behind'],
     ['long after it was requested', objectStore, requested('2026-01-01T22:59:00Z'), waiting(1), 'False', 'Late'],
     [
-      'long after it was requested, of what was written since',
+      'long after a request, if only newer data is waiting',
       objectStore,
       requested('2026-01-01T22:59:00Z'),
       waiting(1, Date.parse('2026-01-01T23:30:00Z')),
@@ -266,7 +266,7 @@ describe('conditions', () => {
     expect(message).toMatchObject({ status: wanted, reason });
   });
 
-  it("quote a node's object store error, unless uploads are too far behind", () => {
+  it("quote a node's object store error, but report Behind instead if too many uploads are waiting", () => {
     const message = 'export of generation 3 of shard 1: connect ECONNREFUSED';
     const nodes = clusterState.nodes.map((node) => (node.id === 'b' ? { ...node, objectStoreProblem: message } : node));
     const uploads = (count: number) =>
@@ -283,7 +283,7 @@ describe('conditions', () => {
     expect(condition(uploads(4), 'UploadsHealthy')).toMatchObject({ status: 'False', reason: 'Behind' });
   });
 
-  it('distinguish a shard without a leader from a serving cluster', () => {
+  it('report leaderless shards, unreachable nodes, unready pods and fenced nodes', () => {
     const pods = [
       {
         uid: 'u',
@@ -327,7 +327,7 @@ describe('conditions', () => {
       reason: 'PodNotReady',
       message: expect.stringContaining(`Pod links-0 is not ready: it is waiting for ${waitsFor}.`),
     });
-    // A node that was drained through the spec waits indefinitely.
+    // A node listed in `spec.drainedNodes` waits indefinitely, so its pod is not reported as PodNotReady.
     const drained = cluster({ drainedNodes: ['links-0'] });
     const late = { ...observed, pods: starting, nowMs: observed.nowMs + 90_000 };
     expect(condition(status({ cluster: drained, observed: late }), 'Degraded')).not.toMatchObject({

@@ -38,15 +38,18 @@ describe('after a machine with two pods has failed', () => {
     ['NodeNotAlive', undefined, undefined],
     ['PodNotReady', 'Unschedulable: no machine fits', undefined],
     ['StepFailed', undefined, 'could not apply Service links-api: quota exceeded'],
-  ])('Degraded names both nodes and the brake with the reason %s', (reason, problem, failure) => {
-    const seen = status(lostMachine('down', '2 of 5 nodes are DOWN', problem), {}, { failure });
-    expect(seen.condition('Degraded')?.reason).toBe(reason);
-    expect(seen.condition('Degraded')?.message).toContain(
-      'Node links-3 (n3) is down. Node links-4 (n4) is down. The rebalancing brake is on: 2 of 5 nodes are DOWN.',
-    );
-    expect(seen.condition('RingBalanced')?.message).toContain('The rebalancing brake is on');
-    for (const { message } of seen.conditions ?? []) expect(message).toMatch(/^([A-Z\d]|spec\.).*\.$/);
-  });
+  ])(
+    'Degraded has the reason %s, and its message names both nodes and the rebalancing brake',
+    (reason, problem, failure) => {
+      const seen = status(lostMachine('down', '2 of 5 nodes are DOWN', problem), {}, { failure });
+      expect(seen.condition('Degraded')?.reason).toBe(reason);
+      expect(seen.condition('Degraded')?.message).toContain(
+        'Node links-3 (n3) is down. Node links-4 (n4) is down. The rebalancing brake is on: 2 of 5 nodes are DOWN.',
+      );
+      expect(seen.condition('RingBalanced')?.message).toContain('The rebalancing brake is on');
+      for (const { message } of seen.conditions ?? []) expect(message).toMatch(/^([A-Z\d]|spec\.).*\.$/);
+    },
+  );
 });
 
 describe('the columns of kubectl get', () => {

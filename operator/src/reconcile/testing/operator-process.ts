@@ -37,7 +37,7 @@ const usual: Installation = { defaultImage: 'shortlink/node:dev', defaultPullPol
 export class OperatorProcess {
   readonly gateway: Gateway;
   readonly reported: string[] = [];
-  /** All requests to the API server, in the form of `askedText`. */
+  /** All requests that were sent to the API server, formatted by `askedText`. */
   readonly requested = new Set<string>();
   readonly points: CrashPoints;
   readonly #reconcile: Reconcile;
@@ -118,7 +118,7 @@ export class OperatorProcess {
   }
 }
 
-/** Counts admin commands as effects, so that the operator can crash before and after each one. */
+/** Wraps admin commands in crash points, so that the operator can crash before and after each command. */
 function crashable(nodes: ClusterDouble, points: CrashPoints): ClusterApi {
   return {
     report: (address) => nodes.report(address),

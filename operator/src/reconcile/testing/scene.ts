@@ -66,13 +66,13 @@ export class Scene {
     return found as ShortLinkCluster;
   }
 
-  /** Starts another operator, as after a crash. */
+  /** Replaces the operator with a new process, as after a crash. */
   replaceOperator(crash?: CrashPoint, installation?: Installation): void {
     this.operator.end();
     this.operator = new OperatorProcess(this.double, this.nodes, new CrashPoints(crash), installation);
   }
 
-  /** Runs every part of the system once. */
+  /** Runs the Kubernetes double, the nodes and the operator for one step each. */
   async round(check: () => void = () => {}): Promise<void> {
     await this.double.settle();
     this.nodes.step();
@@ -97,7 +97,7 @@ export class Scene {
     }
     const { status } = await this.cluster();
     throw new Error(
-      `no end: ${JSON.stringify(status?.plan)} ${String(this.errors.at(-1))} ${JSON.stringify(this.operator.reported)}`,
+      `not settled: ${JSON.stringify(status?.plan)} ${String(this.errors.at(-1))} ${JSON.stringify(this.operator.reported)}`,
     );
   }
 }

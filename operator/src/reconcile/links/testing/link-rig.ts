@@ -25,8 +25,9 @@ const never = new AbortController().signal;
 export const clusterKey = { namespace: 'platform', name: 'links' };
 
 /**
- * Runs the link controller with the operator's permissions against the API server double. All three pods of the
- * cluster lead to one real gRPC server. Resources are in the namespace `web`, which the cluster admits.
+ * Runs the link controller with the operator's permissions against the API server double. Calls to all three pods of
+ * the cluster reach the same real gRPC server. ShortLink resources are created in the namespace `web`, which the
+ * cluster lists in `spec.linkResources.namespaces`.
  */
 export async function startLinkRig() {
   const node = await startGrpc();
@@ -44,7 +45,7 @@ export async function startLinkRig() {
     async () => adminToken,
     async () => route,
   );
-  /** `down` lists the IP addresses that fail. `wrap` intercepts the calls to the others. */
+  /** Connections to the IP addresses in `down` fail. `wrap` intercepts calls to all other addresses. */
   const faults = { down: new Set<string>(), wrap: (links: LinkApi) => links };
   const linkApiOf = (_: unknown, address: string): LinkApi => {
     if (faults.down.has(address.split(':')[0] ?? '')) throw new ClusterError(`${address}: no connection`, false);
