@@ -35,7 +35,7 @@ interface Falsification {
   readonly blocks?: (actual: BlockIndexEntry[]) => BlockIndexEntry[];
 }
 
-/** Returns the same blocks with a changed tail that has correct checksums. */
+/** Returns the test chunk with the same blocks, but with a falsified tail whose checksums are valid. */
 function withFalsification({
   properties = (actual) => actual,
   blocks = (actual) => actual,
@@ -74,7 +74,7 @@ function firstBlock(change: (actual: BlockIndexEntry) => Partial<BlockIndexEntry
   return { blocks: (actual) => actual.map((entry, i) => (i === 0 ? { ...entry, ...change(entry) } : entry)) };
 }
 
-describe('verifying a chunk whose checksums are right', () => {
+describe('verifying a chunk whose checksums are valid', () => {
   it('accepts a correct chunk', async () => {
     expect(withFalsification({})).toEqual(bytes);
     await expect(verifyBytes(bytes)).resolves.toBeUndefined();
@@ -106,7 +106,7 @@ describe('verifying a chunk whose checksums are right', () => {
     },
   };
 
-  it.each(Object.keys(falsifications))('detects %s', async (name) => {
+  it.each(Object.keys(falsifications))('detects a falsified tail that declares %s', async (name) => {
     const falsified = withFalsification(falsifications[name] ?? {});
     expect(falsified).not.toEqual(bytes);
     await expect(verifyBytes(falsified)).rejects.toThrow(ChunkCorruptError);
@@ -117,8 +117,8 @@ describe('verifying a chunk whose checksums are right', () => {
   });
 });
 
-describe('a few bytes that expand to many', () => {
-  it('are rejected if shared key prefixes exceed the declared size', () => {
+describe('a small block that expands to many bytes when decoded', () => {
+  it('is rejected if its rows exceed the declared size once shared key prefixes are expanded', () => {
     const group = new ByteWriter().bytes(new Uint8Array(8000).fill(1)).bytes(new Uint8Array(0));
     for (let i = 1; i < 16; i++) group.varint(8000).bytes(Uint8Array.of(i)).bytes(new Uint8Array(0));
     const payload = new ByteWriter().varint(group.length).raw(group.view()).finish();
@@ -127,7 +127,7 @@ describe('a few bytes that expand to many', () => {
     expect(() => new RowBlock(payload, { rowCount: 16, rawBytes: valid - 1 }).rows()).toThrow(DecodeError);
   });
 
-  it('are rejected if the rows of a run share an overlong head', () => {
+  it('is rejected if a run of index rows shares a key head longer than 256 bytes', () => {
     const blockWith = (headBytes: number): Uint8Array => {
       const text = new ByteWriter().bytes(new Uint8Array(headBytes).fill(1)).finish();
       const columns = [[0, 0], [2], [1], [1], [5, 6]].map(encodeNumbers);

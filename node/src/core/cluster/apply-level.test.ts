@@ -23,7 +23,7 @@ describe('raising the feature level', () => {
     expect(applyMetaCommand(raised, { type: 'raiseLevel', to: 2, members }).state).toBe(raised);
   });
 
-  it('stops a node that does not support the level, but only if it takes effect', () => {
+  it('stops a node that does not support the new level, unless the command is rejected', () => {
     const to = newestLevel + 1;
     expect(applyMetaCommand(state, { type: 'raiseLevel', to, members: [] }).result.ok).toBe(false);
     expect(() => applyMetaCommand(state, { type: 'raiseLevel', to, members })).toThrow(
@@ -32,7 +32,7 @@ describe('raising the feature level', () => {
   });
 });
 
-it('rejects a new node that was admitted before the level was raised', () => {
+it('rejects a joining node that does not declare support for the raised feature level', () => {
   const addresses = { peer: 'x:1', redirect: 'x:2', api: 'x:3', grpc: 'x:4' };
   const node = { id: 'late', name: 'late', zone: '', weight: 100, addresses };
   const rejected = applyMetaCommand(raised, { type: 'putNode', node });

@@ -10,8 +10,8 @@ import { formed, mapOf, nodeInfo, run } from './testing/maps.ts';
 
 const ids = (state: MetaState): string[] => ringMembers(mapOf(state).nodes).map(({ id }) => id);
 
-describe('a node that is OUT', () => {
-  it('leaves the ring, stays in the map under its id, and is a member of the ring again when it returns', () => {
+describe('marking a node OUT', () => {
+  it('removes the node from the ring but keeps it in the map, and the node rejoins the ring when it returns', () => {
     const state = formed({ nodes: 3, shards: 1 });
     const out = run(state, { type: 'markOut', nodeId: 'n1', ringEpoch: 1, reason: 'silent' });
     expect(ids(out)).toEqual(['n0', 'n2']);
@@ -26,14 +26,14 @@ describe('a node that is OUT', () => {
     ]);
   });
 
-  it('cannot be marked so for an earlier ring epoch, which serializes decisions (P-I4)', () => {
+  it('is rejected with a stale ring epoch, so that ring changes are serialized (P-I4)', () => {
     const first = run(formed({ nodes: 5, shards: 1 }), { type: 'markOut', nodeId: 'n1', ringEpoch: 1 });
     const second = applyMetaCommand(first, { type: 'markOut', nodeId: 'n2', ringEpoch: 1 });
     expect(second.result).toEqual({ ok: false, message: 'the ring has changed: its epoch is 2, not 1' });
     expect(ids(second.state)).toHaveLength(4);
   });
 
-  it('is never the last node that can store data', () => {
+  it('is rejected for the last node that can store data', () => {
     let state = run(formed({ nodes: 2, shards: 1 }), { type: 'markOut', nodeId: 'n0', ringEpoch: 1 });
     expect(applyMetaCommand(state, { type: 'markOut', nodeId: 'n1', ringEpoch: 2 }).result.ok).toBe(false);
     expect(applyMetaCommand(state, { type: 'setNodeState', nodeId: 'n1', state: 'draining' }).result.ok).toBe(false);
@@ -41,7 +41,7 @@ describe('a node that is OUT', () => {
     expect(applyMetaCommand(state, { type: 'markOut', nodeId: 'n1', ringEpoch: 2 }).result.ok).toBe(false);
   });
 
-  it('stays OUT when it announces another address', () => {
+  it('remains in effect when the node announces a new weight', () => {
     const out = run(formed({ nodes: 3, shards: 1 }), { type: 'markOut', nodeId: 'n1', ringEpoch: 1 });
     const moved = run(out, { type: 'putNode', node: { ...nodeInfo('n1'), weight: 50 } });
     expect(mapOf(moved).nodes.find(({ id }) => id === 'n1')).toMatchObject({ isOut: true, weight: 50 });
@@ -50,7 +50,7 @@ describe('a node that is OUT', () => {
 });
 
 describe('the ring epoch', () => {
-  it('rises if and only if members, zones or weights change (P-I5)', () => {
+  it('increases if and only if members, zones or weights change (P-I5)', () => {
     const node = fc.integer({ min: 0, max: 5 }).map((i) => `n${i}`);
     const command: fc.Arbitrary<MetaCommand> = fc.oneof(
       fc
@@ -99,7 +99,7 @@ describe('the event log', () => {
     });
   });
 
-  it('keeps a limited number of events, and their ids continue', () => {
+  it('keeps a limited number of events, and continues their ID sequence after dropping the oldest', () => {
     let state = formed({ nodes: 3, shards: 1 });
     for (let i = 0; i < maxEvents; i++) {
       state = run(state, { type: 'setNodeState', nodeId: 'n1', state: i % 2 === 0 ? 'draining' : 'active' });
@@ -127,7 +127,7 @@ describe('the event log', () => {
     expect(same.events).toEqual(state.events);
   });
 
-  it('records that a node is drained because another one has taken its name', () => {
+  it('records that a node is draining because a new node has taken its name', () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('new'), name: 'n2' } });
     expect(state.events.slice(-2)).toMatchObject([
       { kind: 'nodeJoined', nodeId: 'new' },

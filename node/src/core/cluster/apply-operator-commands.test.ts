@@ -31,12 +31,12 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(applyCommand(second.state, 2, { type: 'hold', nodeId: 'n1', durationMs: 1 }).result.ok).toBe(true);
   });
 
-  it('need no epoch if there never was an operator', () => {
+  it('are accepted with epoch 0 if no operator has ever taken an epoch', () => {
     const { result } = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'hasten', nodeId: 'n2' });
     expect(result.ok).toBe(true);
   });
 
-  it('hold a node: it is not marked OUT before the hold ends', () => {
+  it('hold: prevents a node from being marked OUT until the hold expires', () => {
     const held = applyCommand(
       formed({ nodes: 3, shards: 1 }),
       0,
@@ -51,7 +51,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(applyMetaCommand(held.state, out, 1000 + minuteMs).result.ok).toBe(true);
   });
 
-  it('replace an earlier hold of the same node, and release it', () => {
+  it("hold and release: a new hold replaces the node's earlier hold, and a release removes it", () => {
     let state = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'hold', nodeId: 'n1', durationMs: 5 }).state;
     state = applyCommand(state, 0, { type: 'hold', nodeId: 'n1', durationMs: minuteMs }, 100).state;
     expect(state.holds).toEqual([{ nodeId: 'n1', untilMs: 100 + minuteMs }]);
@@ -60,7 +60,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(state.events.map(({ kind }) => kind).slice(-3)).toEqual(['held', 'held', 'released']);
   });
 
-  it('hasten: mark a node OUT at once, even if it was held', () => {
+  it('hasten: marks a node OUT immediately, even if the node is held', () => {
     const held = applyCommand(formed({ nodes: 3, shards: 1 }), 0, {
       type: 'hold',
       nodeId: 'n1',
@@ -72,7 +72,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(state.events.at(-1)).toMatchObject({ kind: 'nodeOut', reason: 'operator 0: gone for good' });
   });
 
-  it('drain a node, and cancel the drain while the node is a member', () => {
+  it('drain and keep: start and cancel the drain of a member node', () => {
     const drained = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'drain', nodeId: 'n1' }).state;
     expect(mapOf(drained).nodes.find(({ id }) => id === 'n1')?.state).toBe('draining');
     expect(drained.events.at(-1)).toMatchObject({ kind: 'nodeDraining', reason: 'operator 0: is to leave' });
@@ -80,7 +80,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(mapOf(kept).nodes.find(({ id }) => id === 'n1')?.state).toBe('active');
   });
 
-  it('cannot cancel the drain of a node whose name was taken over', () => {
+  it('keep: cannot cancel the drain of a node whose name a new node has taken', () => {
     const state = formed({ nodes: 3, shards: 1 });
     const replaced = run(state, { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     expect(applyCommand(replaced, 0, { type: 'keep', nodeId: 'n1' }).result).toEqual({
@@ -97,7 +97,7 @@ describe('admin commands from the operator (P-I6)', () => {
       expect(applyCommand(state, 0, { type: 'hold', nodeId: 'n0', durationMs }).result.ok).toBe(false);
   });
 
-  it('delete the hold of a node that is removed', () => {
+  it('hold: is deleted when the held node is removed', () => {
     let state = formed({ nodes: 4, shards: 1 });
     state = applyCommand(state, 0, { type: 'hold', nodeId: 'n3', durationMs: minuteMs }).state;
     for (const { id } of mapOf(state).meta.filter(({ nodeId }) => nodeId === 'n3'))
@@ -107,7 +107,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(state.holds).toEqual([]);
   });
 
-  it("use the entries' time, which never decreases", () => {
+  it('use the latest timestamp of any log entry, so that time never moves backwards', () => {
     const state = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'release', nodeId: 'n1' }, 5000).state;
     const later = applyCommand(state, 0, { type: 'hold', nodeId: 'n1', durationMs: 10 }, 100).state;
     expect(later.timeMs).toBe(5000);

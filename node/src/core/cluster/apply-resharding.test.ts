@@ -41,14 +41,14 @@ describe('a split or merge in the cluster map', () => {
     expect(idsOf(mapAfter(split, abandon, complete))).toEqual([1]);
   });
 
-  it('never reuses the IDs of an abandoned one, and ignores its late completion', () => {
+  it('never reuses the shard IDs of an abandoned split, and ignores a late completion of that split', () => {
     const map = mapAfter(split, abandon, { type: 'cleanUpShard', shard: 2, step: 'forget' }, split, complete);
     expect(idsOf(map)).toEqual([1]);
     expect(map.succession?.into.map(({ id }) => id)).toEqual([4, 5]);
     expect(decodeMap(encodeJson(map))).toEqual(map);
   });
 
-  it('is rejected while another one runs, or while a host is being removed', () => {
+  it('is rejected while another split or merge is running, or while a node of the shard is being removed', () => {
     const plan = { kind: 'split', shard: 1, at: utf8('x') } as const;
     expect(validateResharding(mapAfter(split), plan)).toContain('split of shard 1 into 2 and 3 is still running');
     const draining = mapAfter({ type: 'setNodeState', nodeId: 'b', state: 'draining' });

@@ -21,7 +21,7 @@ function revoke(state: MetaState, ids: readonly string[], nowMs = 0, entryMs = n
   return { ...outcome, lists: mapOf(outcome.state).deniedTokens ?? [] };
 }
 
-it('a revocation changes the map once, and neither the ring nor the events', () => {
+it('revoking a token twice changes the map once, and leaves the ring and the event log unchanged', () => {
   const { state, lists } = revoke(revoke(empty, idsOf(1, 1)).state, [...idsOf(1, 1), 'no id']);
   expect(lists).toMatchObject([{ ids: idsOf(1, 1), issuedUpToMs: 0 }]);
   expect(mapOf(state)).toEqual({ ...mapOf(empty), epoch: mapOf(empty).epoch + 1, deniedTokens: lists });
@@ -33,7 +33,7 @@ it('a revocation is rejected below the feature level for signed tokens', () => {
   expect(revoke(old, idsOf(1, 1))).toMatchObject({ result: { ok: false }, lists: [] });
 });
 
-it('a revocation is dropped once the leader and gateway are both well past its expiry', () => {
+it("a revocation is dropped once both the leader's and the gateway's clocks pass the token's expiry plus a margin", () => {
   const { state } = revoke(empty, idsOf(1, 1));
   const overMs = endsAtMs + revocationLimits.marginMs;
   expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
@@ -41,7 +41,7 @@ it('a revocation is dropped once the leader and gateway are both well past its e
   expect(revoke(state, [], overMs).lists).toEqual([]);
 });
 
-it('a full list replaces its oldest IDs with a cutoff time, sparing other issuers', () => {
+it("an issuer's full revocation list replaces its oldest IDs with a cutoff time, and other lists are unchanged", () => {
   const many = idsOf(2, revocationLimits.idsOfIssuer + 10);
   expect(revoke(empty, [...idsOf(1, 200), ...many.toReversed()]).lists).toMatchObject([
     { ids: idsOf(1, 200), issuedUpToMs: 0 },
@@ -49,7 +49,7 @@ it('a full list replaces its oldest IDs with a cutoff time, sparing other issuer
   ]);
 });
 
-it('the longest lists are shortened when the total exceeds the limit', () => {
+it('the longest revocation lists are shortened when the total number of IDs exceeds the limit', () => {
   const { lists } = revoke(
     empty,
     [24, 250, 250, 250, 250, 250].flatMap((count, i) => idsOf(i, count)),
@@ -58,7 +58,7 @@ it('the longest lists are shortened when the total exceeds the limit', () => {
   expect(lists.map(({ issuedUpToMs }) => issuedUpToMs)).toEqual([0, 50, 50, 50, 50, 50]);
 });
 
-it('rejects an issuer beyond the limit, and keeps the existing ones', () => {
+it('a revocation for a new issuer is rejected at the issuer limit, and the existing lists are kept', () => {
   const full = revoke(empty, Array.from({ length: revocationLimits.issuers }, (_, i) => idsOf(i, 1)).flat());
   expect(full.lists.filter(({ issuedUpToMs }) => issuedUpToMs === 1)).toHaveLength(revocationLimits.issuers);
   expect(revoke(full.state, idsOf(revocationLimits.issuers, 1))).toMatchObject({

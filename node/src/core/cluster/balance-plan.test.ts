@@ -15,7 +15,7 @@ function zoneCounts(cluster: FakeGroups): number[] {
   return cluster.shards().map((shard) => new Set(nodesOf(cluster, shard).map((id) => cluster.zoneOf(id))).size);
 }
 
-/** Settles the cluster with learners that take some rounds to catch up, in which other steps are planned. */
+/** Runs the plan to completion. Learners take several rounds to catch up, and other steps are planned meanwhile. */
 function settleSlowly(cluster: FakeGroups, afterRound?: () => void): void {
   for (let round = 0; round < 2_000; round++) {
     const observations = cluster.observe().map((group) => {
@@ -27,11 +27,11 @@ function settleSlowly(cluster: FakeGroups, afterRound?: () => void): void {
     for (const { action } of actions) cluster.act(action);
     afterRound?.();
   }
-  throw new Error(`no end: ${cluster.history.slice(-6).join(' ')}`);
+  throw new Error(`the plan did not converge; last actions: ${cluster.history.slice(-6).join(' ')}`);
 }
 
 describe('replicas that share a zone (P-I16)', () => {
-  it('are spread again when a zone returns, those of the meta group too', () => {
+  it("are spread over all zones again when a lost zone returns, including the meta group's replicas", () => {
     const cluster = new FakeGroups(formed({ nodes: 6, shards: 2, zones: ['a', 'b', 'c', 'a', 'b', 'c'] }));
     for (const id of ['n2', 'n5']) cluster.lose(id);
     cluster.settle();
@@ -43,7 +43,7 @@ describe('replicas that share a zone (P-I16)', () => {
     cluster.expectVoters(3);
   });
 
-  it('stay while the free zone has no node that is ALIVE, and while the brake is on', () => {
+  it('are not moved while the unused zone has no ALIVE node, or while the brake is on', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 1, zones: ['a', 'a', 'b'] }));
     cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo('n3', 'c') });
     cluster.unheard.add('n3');
@@ -99,7 +99,7 @@ describe('replicas that share a machine (P-I16)', () => {
   );
   const machines = (minLength: number) => fc.array(fc.nat(4), { minLength, maxLength: 6 });
 
-  it('move apart once machines are known, and stay apart during a scale-up', () => {
+  it('move to separate machines once nodes report their machines, and stay apart during a scale-up', () => {
     fc.assert(
       fc.property(
         machineZones,
@@ -133,7 +133,7 @@ describe('replicas that share a machine (P-I16)', () => {
           expectBestSpread();
         },
       ),
-      // Five nodes on three machines without zones: after a scale-up, and as an existing cluster.
+      // Five nodes on three machines without zones: first as the result of a scale-up, then as an existing cluster.
       {
         examples: [
           [[], [0, 1, 2], [0, 1], 4],
@@ -172,7 +172,7 @@ describe('a shard with a learner', () => {
     expect(nodesOf(cluster, 1).toSorted()).toEqual(['n1', 'n2', 'n3']);
   });
 
-  it('keeps its leader while others move to balance the load', () => {
+  it('keeps its leader while the leaders of other shards move to balance the load', () => {
     const cluster = moving();
     cluster.stalled.add('n3');
     for (const shard of [1, 2, 3]) lead(cluster, shard, 'n1');

@@ -32,14 +32,14 @@ describe('caches in the cluster map', () => {
     expect(decodeMap(encodeJson(map))?.caches).toEqual(map.caches);
   });
 
-  it('are rejected below their level, beyond the limit, and with a database that is in use', () => {
+  it('are rejected below feature level 4, beyond the limit of 64 caches, or if the database number is in use', () => {
     const full = run(empty, ...Array.from({ length: cacheLimits.count }, (_, i) => put(`c${i}`, 1, i)));
     expect(problemOf(old, put('a'))).toBe('caches require feature level 4');
     expect(problemOf(full, put('a'))).toMatch(/limit of 64 caches/);
     expect(problemOf(full, put('c0', 1, 1))).toBe('database 1 is already assigned to cache c1');
   });
 
-  it('accept only one of two claims, and none from before the cache was recreated', () => {
+  it('accept only the first of two competing ownership claims, and no claim made before the cache was recreated', () => {
     const state = run(empty, put('a'));
     expect(problemOf(run(state, claim(state, 'n1')), claim(state, 'n2'))).toMatch(/new owner/);
     expect(problemOf(run(state, { type: 'deleteCache', name: 'a' }, put('a')), claim(state, 'n1'))).toMatch(
@@ -47,7 +47,7 @@ describe('caches in the cluster map', () => {
     );
   });
 
-  it('keep their owner from being removed', () => {
+  it('prevent the removal of the node that owns them', () => {
     const state = run(empty, put('a'), { type: 'putNode', node: nodeInfo('n3'), supportedLevel: cacheLevel });
     expect(problemOf(run(state, claim(state, 'n3')), { type: 'removeNode', nodeId: 'n3' })).toMatch(/its caches/);
   });
@@ -57,15 +57,18 @@ describe('caches in the cluster map', () => {
     [3000, true, []],
     [3000, false, ['n2']],
     [5000, true, ['n2']],
-  ])('after %i ms of silence (connected: %s), are assigned to %j', (silentMs, isConnected, owners) => {
-    const map = mapOf(run(empty, put('a'), put('b')));
-    const settings = { suspectAfterMs: 5000, downAfterMs: 15_000, outAfterMs: 60_000, brakePercent: 50 };
-    const heartbeatsOf = (id: string) => ({ silentMs: id === 'n0' ? silentMs : 0, hasHeartbeat: true, steadyMs: 0 });
-    const commands = planCacheOwners(
-      map,
-      assessLiveness(map.nodes, heartbeatsOf, settings),
-      (id) => id !== 'n0' || isConnected,
-    );
-    expect(commands).toMatchObject(owners.map((nodeId) => ({ type: 'assignCache', name: 'a', nodeId })));
-  });
+  ])(
+    'after the owner is silent for %i ms (connected: %s), get these new owners: %j',
+    (silentMs, isConnected, owners) => {
+      const map = mapOf(run(empty, put('a'), put('b')));
+      const settings = { suspectAfterMs: 5000, downAfterMs: 15_000, outAfterMs: 60_000, brakePercent: 50 };
+      const heartbeatsOf = (id: string) => ({ silentMs: id === 'n0' ? silentMs : 0, hasHeartbeat: true, steadyMs: 0 });
+      const commands = planCacheOwners(
+        map,
+        assessLiveness(map.nodes, heartbeatsOf, settings),
+        (id) => id !== 'n0' || isConnected,
+      );
+      expect(commands).toMatchObject(owners.map((nodeId) => ({ type: 'assignCache', name: 'a', nodeId })));
+    },
+  );
 });

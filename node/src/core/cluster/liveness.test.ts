@@ -25,7 +25,7 @@ function nodes(count: number, changes: Readonly<Record<number, Partial<NodeInfo>
 const states = ({ nodes: assessed }: ClusterLiveness): string[] => assessed.map(({ state }) => state);
 
 describe('a node', () => {
-  it('is ALIVE, SUSPECT or DOWN depending on its silence, and OUT only by a decision', () => {
+  it('is ALIVE, SUSPECT or DOWN depending on the time since its last heartbeat, and OUT only if marked OUT', () => {
     const assessed = assessLiveness(
       nodes(6, { 5: { isOut: true } }),
       silence(0, 4_999, 5_000, 14_999, 15_000, 0),
@@ -40,7 +40,7 @@ describe('the brake (P-I7)', () => {
   const isPaused = (list: readonly NodeInfo[], historyOf: (id: string) => HeartbeatHistory): boolean =>
     assessLiveness(list, historyOf, settings).brake !== undefined;
 
-  it('permits repair after the loss of one node of three or of five, and names the DOWN nodes when it is on', () => {
+  it('stays off when one of three or five nodes is DOWN, and lists the DOWN nodes when it is on', () => {
     expect(isPaused(nodes(3), silence(0, 0, 20_000))).toBe(false);
     expect(isPaused(nodes(5), silence(0, 0, 20_000))).toBe(false);
     expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
@@ -70,7 +70,7 @@ describe('the brake (P-I7)', () => {
 });
 
 describe('the brake, with several nodes on a machine', () => {
-  /** `layout` has the machine of each node. Nodes on a machine in upper case are DOWN. */
+  /** Each letter of `layout` names the machine of one node. An upper-case letter means that the node is DOWN. */
   function isBraked(layout: string, brakePercent = settings.brakePercent): boolean {
     const machines = layout.split('');
     const list = nodes(machines.length, Object.fromEntries(machines.map((m, i) => [i, { machine: m.toLowerCase() }])));
@@ -97,7 +97,7 @@ describe('the brake, with several nodes on a machine', () => {
     expect(isBraked(layout)).toBe(true);
   });
 
-  it('is on for one machine if the limit permits no failure', () => {
+  it('is on after a single machine fails if brakePercent is 0', () => {
     expect(isBraked('AAbbc', 0)).toBe(true);
   });
 });
@@ -124,7 +124,7 @@ describe('planRing', () => {
     expect(plan(silence(0, 700_000, 20_000))).toBeUndefined();
   });
 
-  it('does not mark a held node OUT, and no held node at all while the clock is not trusted', () => {
+  it('does not mark a held node OUT before the hold expires, or while the clock is not trusted', () => {
     const holds = [{ nodeId: 'n1', untilMs: 2000 }];
     expect(plan(silence(0, 700_000), { holds })).toBeUndefined();
     expect(plan(silence(0, 700_000), { holds, nowMs: 0 })).toBeUndefined();

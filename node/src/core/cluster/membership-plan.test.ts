@@ -8,7 +8,7 @@ import { FakeGroups } from './testing/fake-groups.ts';
 import { formed, nodeInfo, run } from './testing/maps.ts';
 
 describe('the membership plan', () => {
-  it('plans nothing for a complete cluster once its leaders are spread', () => {
+  it('plans nothing for a fully replicated cluster once its leaders are balanced', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 3 }));
     cluster.settle();
     expect(cluster.plan()).toEqual([]);
@@ -49,7 +49,7 @@ describe('the membership plan', () => {
     expect(swap.length).toBe(5);
   });
 
-  it('drains to fewer voters if there is no other node, but never below the number of active nodes', () => {
+  it('reduces the number of voters to the number of active nodes if a draining node has no replacement', () => {
     const cluster = new FakeGroups(
       applyMetaCommand(formed({ nodes: 3, shards: 2 }), { type: 'setNodeState', nodeId: 'n2', state: 'draining' })
         .state,
@@ -60,7 +60,7 @@ describe('the membership plan', () => {
   });
 
   it.each(['stalled', 'unheard', 'silent'] as const)(
-    'keeps a draining voter if the rest lack a quorum because one is %s (P-I15)',
+    'keeps a draining voter if the other voters lack a quorum because one of their nodes is %s (P-I15)',
     (absence) => {
       const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
       cluster[absence].add('n1');
@@ -76,7 +76,7 @@ describe('the membership plan', () => {
   it.each([
     ['n1', 'n2'],
     ['n2', 'n1'],
-  ])('removes the dead %s first when the living %s is drained, too', (dead, living) => {
+  ])('removes the failed node %s before the live node %s when both are draining', (dead, living) => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
     cluster.silent.add(dead);
     for (const nodeId of [dead, living])
@@ -107,7 +107,7 @@ describe('the membership plan', () => {
     cluster.expectVoters(1);
   });
 
-  it('stops if the drain is cancelled halfway', () => {
+  it('leaves three voters in each group if a drain is cancelled halfway', () => {
     const state = applyMetaCommand(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: nodeInfo('n3') }).state;
     const cluster = new FakeGroups(
       applyMetaCommand(state, { type: 'setNodeState', nodeId: 'n0', state: 'draining' }).state,
@@ -119,7 +119,7 @@ describe('the membership plan', () => {
     for (const shard of cluster.shards()) expect(cluster.voters.get(shard)?.length).toBe(3);
   });
 
-  it('places replicas in zones that have none yet', () => {
+  it('places new replicas in zones where the shard has no replica yet', () => {
     let state = formed({ nodes: 2, shards: 1, zones: ['a', 'b'] });
     for (const node of [nodeInfo('m', 'a'), nodeInfo('z', 'c')])
       state = applyMetaCommand(state, { type: 'putNode', node }).state;
@@ -131,7 +131,7 @@ describe('the membership plan', () => {
     expect(new Set(zones)).toEqual(new Set(['a', 'b', 'c']));
   });
 
-  it('waits until a joint configuration is left and learners have caught up', () => {
+  it('changes no joint configuration, and promotes no learner that has not caught up', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
     const joint = cluster.observe().map((o) => ({ ...o, confState: { ...o.confState, votersOutgoing: [1] } }));
     expect(
@@ -147,7 +147,7 @@ describe('the membership plan', () => {
     expect(promoted).toBe(false);
   });
 
-  it('moves replicas to a new node while another node has at least two more', () => {
+  it('moves replicas to a new node while another node has at least two more replicas', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 4 }));
     cluster.settle();
     cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo('n3') });
@@ -235,7 +235,7 @@ describe('repair', () => {
     cluster.expectVoters(3);
   });
 
-  it('moves only leaderships off a DOWN node, and assigns it no new replicas', () => {
+  it('transfers leadership away from a DOWN node, but neither moves its replicas nor assigns it new ones', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 5 }));
     cluster.settle();
     cluster.silent.add('n2');
@@ -251,7 +251,7 @@ describe('repair', () => {
     expect(other.replicasOn('n4')).toBe(2);
   });
 
-  it('chooses another node if the learner’s node falls silent', () => {
+  it('chooses another node if the learner’s node stops sending heartbeats', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 1 }));
     cluster.lose('n0');
     for (let i = 0; i < 2; i++) for (const { action } of cluster.plan()) cluster.act(action);

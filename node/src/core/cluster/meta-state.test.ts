@@ -18,7 +18,7 @@ function withoutEnd(shard: ShardInfo): Omit<ShardInfo, 'end'> {
 }
 
 describe('the meta group’s state', () => {
-  it('is formed once: a second formation changes nothing', () => {
+  it('is initialized once: a second initialization is rejected and changes nothing', () => {
     const state = formed({ nodes: 3, shards: 2 });
     const again = applyMetaCommand(state, {
       type: 'initialize',
@@ -121,7 +121,7 @@ describe('the meta group’s state', () => {
     expect(applyMetaCommand(drained, { type: 'setNodeState', nodeId: 'n1', state: 'draining' }).result.ok).toBe(false);
   });
 
-  it('drains the node whose name a new node takes, because its volume is lost', () => {
+  it("drains a node when a new node takes its name, because the old node's volume is lost", () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     const map = mapOf(state);
     expect(map.nodes.find((node) => node.id === 'n1')?.state).toBe('draining');
@@ -161,7 +161,7 @@ describe('initial shards', () => {
     }
   });
 
-  it('for streams divide the streams evenly, and hold no links', () => {
+  it('that are reserved for streams divide the streams evenly and hold no links', () => {
     const ranges = initialRanges({ links: 3, streams: 4 });
     const shardOfKey = (key: Uint8Array) => ranges.findLast(({ start }) => compareBytes(start, key) <= 0)?.id;
     const counts = new Map<number | undefined, number>();

@@ -21,7 +21,7 @@ function drain(nodeId: string): MetaCommand {
   return { type: 'setNodeState', nodeId, state: 'draining' };
 }
 
-/** Nodes n0 to n2 without a region, and nodes us0… in region us. */
+/** Creates a cluster with nodes n0 to n2, which have no region, and `nodes` more nodes (us0, us1, …) in region us. */
 function withUs(nodes: number, shards = 4): MetaState {
   const raised = run(formed({ nodes: 3, shards }), { type: 'raiseLevel', to: 4, members: ['n0', 'n1', 'n2'] });
   return run(raised, ...Array.from({ length: nodes }, (_, i) => put(`us${i}`, 'us')));
@@ -62,7 +62,7 @@ describe('readers (RG-I1)', () => {
     expect(decodeMap(encodeJson(groups.map))).toEqual(groups.map);
   });
 
-  it('follow the configured number, and move to a node that joins later', () => {
+  it('match the configured reader count, and are rebalanced onto nodes that join later', () => {
     const groups = settled(new FakeGroups(withUs(2)), { type: 'setRegions', readers: 1 });
     settled(groups, put('us2', 'us'), put('us3', 'us'));
     expect(['us0', 'us1', 'us2', 'us3'].map((id) => groups.replicasOn(id))).toEqual([1, 1, 1, 1]);
@@ -82,7 +82,7 @@ describe('readers (RG-I1)', () => {
     expect(settled(groups).map.nodes.map(({ id }) => id)).toEqual(['n0', 'n1', 'n2', 'us1']);
   });
 
-  it('are removed with a region that is unavailable', () => {
+  it('are removed once all nodes of their unavailable region are drained', () => {
     const groups = settled(new FakeGroups(withUs(2, 1)));
     groups.silent.add('us0').add('us1');
     expect(settled(groups, drain('us0')).map.nodes).toHaveLength(4);
@@ -98,7 +98,7 @@ describe('readers (RG-I1)', () => {
     expect(areHomesHealthy(groups.map, groups.liveness())).toBe(false);
   });
 
-  it('and the home are inherited by a split', () => {
+  it('are inherited in a split, as is the home region, and shards with different homes cannot be merged', () => {
     const groups = settled(settled(new FakeGroups(withUs(3, 2))), twoHomes);
     const plan = { kind: 'split', shard: 2, at: utf8('r') } as const;
     const map = mapOf(
@@ -113,8 +113,8 @@ describe('readers (RG-I1)', () => {
   });
 });
 
-describe('homes', () => {
-  it('get their share of the shards, and hand them back when they are dropped', () => {
+describe('home regions', () => {
+  it('each get a share of the shards, which move away again when the region is removed from the homes', () => {
     const groups = settled(settled(new FakeGroups(withUs(3))), twoHomes);
     expect(layout(groups.map)).toEqual(['3 eu voter', inEu, inEu, inUs, inUs]);
     expect(layout(settled(groups, { type: 'setShardHome', shard: 1, region: 'us' }).map)[1]).toBe(inUs);
@@ -127,7 +127,7 @@ describe('homes', () => {
     ]);
   });
 
-  it('can replace the first one, once all nodes have a region', () => {
+  it('the first home can be replaced by another region only once every node has a region', () => {
     const groups = settled(new FakeGroups(withUs(3, 1)), put('n0', 'eu'));
     const move: MetaCommand = { type: 'setRegions', homes: ['us'] };
     groups.state = run(groups.state, put('n1', 'eu'));
@@ -156,7 +156,7 @@ describe('homes', () => {
     expect(rejection(withUs(2), command)).toContain(message);
   });
 
-  it('need a shard each, a listing, and a last node', () => {
+  it('each need a shard, must be listed before a shard is assigned, and cannot drain their last node', () => {
     expect(rejection(withUs(3, 1), twoHomes)).toContain('too few shards');
     expect(rejection(withUs(3), { type: 'setShardHome', shard: 1, region: 'us' })).toContain('region us is not a home');
     expect(rejection(run(withUs(3), twoHomes, drain('us0'), drain('us1')), drain('us2'))).toContain(
@@ -171,13 +171,13 @@ describe('homes', () => {
     },
   );
 
-  it('a cache is owned in the first one', () => {
+  it('only nodes in the first home region can own a cache', () => {
     expect(ownerCandidates(mapOf(run(withUs(3), twoHomes)))).toEqual(['n0', 'n1', 'n2']);
   });
 });
 
-describe('each region has its own (RG-I5)', () => {
-  it('brake', () => {
+describe('isolation between regions (RG-I5)', () => {
+  it('the brake of one region does not stop a node in another region from being marked OUT', () => {
     const map = mapOf(withUs(3));
     const settings = { suspectAfterMs: 1, downAfterMs: 2, outAfterMs: 3, brakePercent: 34 };
     const plan = (isDown: (id: string) => boolean) => {
@@ -192,7 +192,7 @@ describe('each region has its own (RG-I5)', () => {
     expect(plan((id) => id === 'n1' || id === 'n2')).toBeUndefined();
   });
 
-  it('operator epoch', () => {
+  it('each region has its own operator epoch', () => {
     const us: MetaCommand = { type: 'takeOperatorEpoch', region: 'us' };
     const state = run(withUs(1), { type: 'takeOperatorEpoch' }, us, us);
     const hold = (nodeId: string, operatorEpoch: number) =>

@@ -13,7 +13,7 @@ function group(acked: Record<number, number>) {
   return { known, leases };
 }
 
-it('a change is clear of earlier leases once every member has acknowledged it or has none', () => {
+it('a new leader can release a change once every member has acknowledged it or reported that it holds no lease', () => {
   const { known, leases } = group({ 1: 9, 2: 8, 3: 0 });
   expect(leases.ackedByAll(laterMs)).toBe(0);
   known.set(3, 7);
@@ -25,7 +25,7 @@ it('a change is clear of earlier leases once every member has acknowledged it or
   expect(leases.ackedByAll(laterMs)).toBe(7);
 });
 
-it('reports no acknowledgement for one lease length after a removal, restart or snapshot', () => {
+it("a new leader releases no change for one lease duration after a restart, a member's removal or a snapshot", () => {
   const { known, leases } = group({ 1: 9, 2: 9 });
   expect(leases.ackedByAll(laterMs - 1)).toBe(0);
   expect(leases.ackedByAll(laterMs)).toBe(9);

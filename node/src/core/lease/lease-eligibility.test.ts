@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { LeaseEligibility } from './lease-eligibility.ts';
 
-/** One entry is released per millisecond. */
+/** Returns the state after one second in which the leader released one entry per millisecond. */
 function afterOneSecond(): LeaseEligibility {
   const eligibility = new LeaseEligibility();
   for (let nowMs = 100; nowMs <= 1000; nowMs += 100) eligibility.tick(nowMs, nowMs);
@@ -19,11 +19,14 @@ it.each([
   { acked: 1000, roundTripMs: 0, delayMs: 200, isAdmitted: false },
   { acked: 1000, roundTripMs: 300, delayMs: 499, isAdmitted: true },
   { acked: 1000, roundTripMs: 300, delayMs: 500, isAdmitted: false },
-])('allows a replica its round trip: %j', ({ isAdmitted, ...applicant }) => {
-  expect(afterOneSecond().admits({ id: 2, ...applicant }, leader)).toBe(isAdmitted);
-});
+])(
+  "adds a replica's round-trip time to the lag that it may have and still get a lease: %j",
+  ({ isAdmitted, ...applicant }) => {
+    expect(afterOneSecond().admits({ id: 2, ...applicant }, leader)).toBe(isAdmitted);
+  },
+);
 
-it('a replica that has lagged must first reach the index of that time', () => {
+it('a lagging replica gets no lease until it reaches the index that was released when it was rejected', () => {
   const eligibility = afterOneSecond();
   const admits = (acked: number) => eligibility.admits({ id: 2, acked, roundTripMs: 0, delayMs: undefined }, leader);
   expect([admits(1), admits(999), admits(1000)]).toEqual([false, false, true]);

@@ -5,7 +5,7 @@ import { LeaseGrantor } from './lease-grantor.ts';
 import type { LeaseRequest } from './lease-message.ts';
 import { leaseLengthMs } from './lease-times.ts';
 
-/** Creates the grantor of leader 1, and the indexes that the group's members have acknowledged. */
+/** Creates the lease grantor of leader 1, together with a map of the index that each member has acknowledged. */
 function leader(incoming: readonly number[], outgoing: readonly number[] = []) {
   const acked = new Map<number, number>();
   const grantor = new LeaseGrantor(1, {
@@ -19,7 +19,7 @@ function requestOf(from: number, round: number, requestId = 1): LeaseRequest {
   return { kind: 'ask', from, to: 1, term: 2, ask: requestId, round };
 }
 
-it('a leader grants nothing until a quorum has confirmed it', () => {
+it('a leader grants no lease until a quorum has confirmed its leadership', () => {
   const { grantor } = leader([1, 2, 3]);
   grantor.recordRequest(requestOf(2, 0));
   expect(grantor.grant(requestOf(2, 0), 1000)).toBe(0);
@@ -28,7 +28,7 @@ it('a leader grants nothing until a quorum has confirmed it', () => {
   expect(grantor.grant(requestOf(2, round), 1300)).toBe(leaseLengthMs - 300);
 });
 
-it('a lease ends one length after the latest quorum-confirmed round, despite renewals', () => {
+it('a lease expires one lease duration after the latest quorum-confirmed round, despite renewals', () => {
   const { grantor } = leader([1, 2, 3, 4, 5]);
   const round = grantor.newRound(1000);
   for (const id of [2, 3]) grantor.recordRequest(requestOf(id, round));
@@ -40,7 +40,7 @@ it('a lease ends one length after the latest quorum-confirmed round, despite ren
   expect(grantor.grant(requestOf(2, 0), 3000)).toBe(0);
 });
 
-it('a joint configuration needs confirmation from both halves', () => {
+it('a lease in a joint configuration needs confirmation from both the old and the new quorum', () => {
   const { grantor } = leader([1, 2, 3], [1, 4, 5]);
   const round = grantor.newRound(1000);
   grantor.recordRequest(requestOf(2, round));
@@ -49,7 +49,7 @@ it('a joint configuration needs confirmation from both halves', () => {
   expect(grantor.grant(requestOf(2, round), 1000)).toBe(leaseLengthMs);
 });
 
-it('changes wait for every lease holder until its lease expires, even after removal', () => {
+it('changes wait for every lease holder until its lease expires, even if the holder has left the group', () => {
   const { grantor, acked } = leader([1]);
   expect(grantor.ackedByHolders(1000)).toBe(Number.POSITIVE_INFINITY);
   grantor.grant(requestOf(2, 0), 1000);

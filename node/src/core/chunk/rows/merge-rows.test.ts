@@ -87,7 +87,7 @@ describe('a merge', () => {
     expect((await merge([[pair('a', 'new', 3)], [pair('a', 'old', 3)]])).rows).toEqual([pair('a', 'new', 3)]);
   });
 
-  it('drops only the tombstones that hide nothing any more', async () => {
+  it('drops a tombstone only if no older row of its key can exist outside the merge', async () => {
     const index = rowKey(namespaces.linkByCreator, creatorIndexSuffix(utf8('bob'), 4));
     const rows = sortedRows([pair('a', undefined, 2), pair('b', undefined, 3), { key: index, value: indexTombstone }]);
     const requested: Uint8Array[] = [];
@@ -100,13 +100,13 @@ describe('a merge', () => {
     expect(requested).toEqual(rows.map((row) => row.key));
   });
 
-  it('never drops the tombstone of a code', async () => {
+  it('never drops the tombstone of a link', async () => {
     const dead = deadRow('gone', 7, 1_000);
     const merged = await merge([[dead], [link('gone', 3)]], () => true);
     expect(merged).toEqual({ rows: [dead], dropped: [link('gone', 3)] });
   });
 
-  it('is balanced: the sum of the input equals that of the output and the dropped rows', async () => {
+  it('accounts for every row: the row sum of the input equals that of the output plus the dropped rows', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(stateRows, { maxLength: 5 }), fc.boolean(), async (sources, isOldest) => {
         const { rows, dropped } = await merge(sources, () => isOldest);

@@ -14,14 +14,14 @@ import { RetainedRows } from './retained-rows.ts';
 const producer = (name: string, incarnation: number): ChunkRow =>
   streamRow(streamProducerKey(name, 'p'), encodeProducer({ incarnation, epoch: 0, results: [] }));
 
-/** Returns the remainders of the rows; a row without changes is the same object. */
+/** Returns what remains of each row after retention. An unchanged row is returned as the same object. */
 function remainders(asOfMs: number, ...rows: readonly ChunkRow[]): (ChunkRow | undefined)[] {
   const retained = new RetainedRows(asOfMs);
   return rows.map((one) => retained.remainderOf(one));
 }
 
-describe('of a stream', () => {
-  it('batches before the first message are dropped, and the batch that contains it keeps the remaining messages', () => {
+describe('retention of stream rows in a merge', () => {
+  it('drops batches before the first retained message, and trims the batch that contains that message', () => {
     const rows = [
       headRow('s', { first: 5 }),
       batchRow('s', 1, 'a', 'b'),
@@ -44,22 +44,22 @@ describe('of a stream', () => {
     ).toBe(part);
   });
 
-  it('all rows are kept if the head is not in the merge, or belongs to another stream', () => {
+  it('keeps all rows of a stream whose head is not in the merge', () => {
     const rows = [batchRow('s', 1, 'a'), headRow('other', { first: 50 }), batchRow('s2', 1, 'a'), producer('s2', 1)];
     expect(remainders(9_000_000, ...rows)).toEqual(rows);
   });
 
-  it('all rows except the head are dropped after a deletion', () => {
+  it('drops all rows of a deleted stream except its head', () => {
     const rows = [headRow('s', { isDeleted: true }), batchRow('s', 99, 'a'), producer('s', 2)];
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, undefined]);
   });
 
-  it('producers of earlier streams of the same name are dropped', () => {
+  it('drops the producers of earlier streams with the same name', () => {
     const rows = [headRow('s', {}), producer('s', 1), producer('s', 2)];
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, rows[2]]);
   });
 
-  it('a time limit is evaluated at the latest time for which the merge has all heads', () => {
+  it('evaluates age limits and TTLs at the latest time for which the merge has all stream heads', () => {
     const retention = { ...keepAll, seconds: 10 };
     const marks = [{ number: 3, timeMs: 1000, bytes: 9 }];
     const rows = [headRow('s', { retention, marks }), batchRow('s', 1, 'a', 'b'), batchRow('s', 3, 'c')];
@@ -71,7 +71,7 @@ describe('of a stream', () => {
     expect(remainders(11_000, ...ended)).toEqual([ended[0], undefined]);
   });
 
-  it('rows of unknown kinds, links and keys are kept', () => {
+  it('keeps rows of an unknown kind and rows of other namespaces', () => {
     const unknown = streamRow(Uint8Array.of(...streamHeadKey('s').slice(0, -1), 77, 1), utf8('x'));
     const rows = [headRow('s', { isDeleted: true }), unknown, kvRow(streamBatchKey('s', 1), utf8('v'), 3)];
     expect(remainders(0, ...rows)).toEqual(rows);

@@ -40,7 +40,7 @@ describe('a fuse filter', () => {
     );
   });
 
-  it('needs at most 10 bits per key and accepts at most 1 % of the absent keys', () => {
+  it('needs at most 10 bits per key and has a false-positive rate of at most 1 %', () => {
     const builder = new FilterBuilder();
     const keys = Array.from({ length: 150_000 }, (_, i) => utf8(`present-${i}`));
     for (const [i, key] of keys.entries()) {
@@ -55,11 +55,11 @@ describe('a fuse filter', () => {
     const absent = Array.from({ length: 50_000 }, (_, i) => hashKey(utf8(`absent-${i}`)));
     const passed = absent.filter((hash) => filters[0]?.mayContain(hash)).length;
     expect(passed / absent.length).toBeLessThanOrEqual(0.01);
-    // About one of 256 absent keys should be accepted; a much lower rate would mean that keys are missing.
+    // About one in 256 absent keys should be a false positive. A much lower rate would mean that keys are missing.
     expect(passed / absent.length).toBeGreaterThan(0.002);
   });
 
-  it.each([4000, 12_000, 40_000])('for only %d keys needs at most 10 bits per key as well', (count) => {
+  it.each([4000, 12_000, 40_000])('needs at most 10 bits per key even with as few as %d keys', (count) => {
     const keys = Array.from({ length: count }, (_, i) => utf8(`key-${i}`));
     const filter = filterOf(keys);
     expect((filter.encode().length * 8) / count).toBeLessThanOrEqual(10);
@@ -81,7 +81,7 @@ describe('a fuse filter', () => {
 });
 
 describe('the segments of a filter', () => {
-  it('end at block boundaries, and only a single segment may be small', () => {
+  it('end at block boundaries, and each holds more than 32,000 keys unless the filter has a single segment', () => {
     for (const blocks of [1, 3, 170, 200, 256, 300, 420]) {
       const builder = new FilterBuilder();
       for (let block = 0; block < blocks; block++) {

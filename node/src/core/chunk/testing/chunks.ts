@@ -25,7 +25,7 @@ export const testOrigin: ChunkOrigin = {
   term: 5,
 };
 
-/** Blocks are so small that a few rows fill several. */
+/** Parameters with blocks so small that a few rows span several blocks. */
 export const smallBlocks: ChunkParameters = { ...defaultChunkParameters, blockMaxBytes: 400, sampleBytes: 1000 };
 
 export interface BuiltChunk {

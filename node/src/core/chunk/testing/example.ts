@@ -10,7 +10,10 @@ import { deadRow, kvRow, linkRow, rowKey } from './state-rows.ts';
 
 const createdAtMs = Date.UTC(2026, 0, 1);
 
-/** The rows of the worked example in docs/spec/chunk-format.md: a link, a dead one, an index row and a kv pair. */
+/**
+ * The rows of the worked example in docs/spec/chunk-format.md: a link, a link tombstone, an index row and a key-value
+ * pair.
+ */
 export const exampleRows: readonly ChunkRow[] = [
   linkRow({
     code: '0000000a',

@@ -5,15 +5,20 @@ import type { ChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { batchRow } from './stream-rows.ts';
 
-/** Parameters with which each block holds one of these rows. */
+/** Chunk parameters with which each block holds exactly one row from `longKeyRows`. */
 export const longKeyBlocks: ChunkParameters = { ...defaultChunkParameters, blockMaxBytes: 2200, compressionLevel: 1 };
 
-/** Returns up to 255 messages of a stream with the longest name. The separator of each is its whole key. */
+/**
+ * Returns up to 255 message rows of a stream whose name has the maximum length. Each row's separator is its whole key.
+ */
 export function longKeyRows(count: number): ChunkRow[] {
   return Array.from({ length: count }, (_, i) => batchRow(`{${'a'.repeat(1022)}}`, i + 1, 'text'));
 }
 
-/** Returns the limits at which the index is full with this many blocks of such rows. The first separator is empty. */
+/**
+ * Returns each index limit with the value at which `blocks` blocks of long-key rows fill the index. The first block's
+ * separator is empty.
+ */
 export function limitsFullAt(blocks: number) {
   const keyBytes = longKeyRows(1)[0]?.key.length ?? 0;
   return [

@@ -124,7 +124,7 @@ const link: fc.Arbitrary<Link> = fc
     revision: one.createRevision + changes,
   }));
 
-/** Generates rows of links, alive and dead. */
+/** Generates rows of live links and link tombstones. */
 export const linkRows: fc.Arbitrary<ChunkRow[]> = fc
   .array(
     fc.oneof(

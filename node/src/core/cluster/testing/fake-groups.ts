@@ -16,7 +16,7 @@ import { mapOf } from './maps.ts';
 
 const ringSettings = { suspectAfterMs: 1, downAfterMs: 2, outAfterMs: 3, brakePercent: 34 };
 
-/** Simulates groups that carry out each action at once, so that a test can follow a plan to its end. */
+/** Simulates Raft groups that apply each action immediately, so that a test can run a plan to completion. */
 export class FakeGroups {
   state: MetaState;
   readonly voters = new Map<number, number[]>();
@@ -142,10 +142,10 @@ export class FakeGroups {
       if (actions.length === 0) return round;
       for (const { action } of actions) this.act(action);
     }
-    throw new Error(`no end: ${this.history.slice(-6).join(' ')}`);
+    throw new Error(`the plan did not converge; last actions: ${this.history.slice(-6).join(' ')}`);
   }
 
-  /** Expects this many voters and no learner in each group, and the same in the map. */
+  /** Asserts that each group has `count` voters and no learner, and that the cluster map lists the same voters. */
   expectVoters(count: number): void {
     for (const shard of this.shards()) {
       const planned = (replicasOf(this.map, shard) ?? []).map(({ id }) => id).toSorted((a, b) => a - b);
