@@ -22,7 +22,7 @@ import { fakeServices, forApp, testTokens } from './testing/api-fixture.ts';
 
 const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
 
-/** Two signed tokens of one issuer for the stream `a`. */
+/** Starts a gRPC server and issues two signed tokens for the stream `a`, both from the same issuer. */
 async function start() {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());

@@ -34,7 +34,10 @@ const selected: Cases = ['own', 'team'];
 const belonging: Cases = [...selected, 'unselectedTeam', 'ownFromTeam'];
 const all: Cases = [...belonging, 'foreign', 'foreignFromTeam'];
 
-/** The cases that each role is allowed. No role may select a team that it does not belong to. */
+/**
+ * The cases in which each role may perform each kind of operation. No role may select a team that the caller does not
+ * belong to.
+ */
 const allowed: Record<Role, Partial<Record<LinkOperation['needs'], Cases>>> = {
   viewer: { read: all, watchCode: all },
   member: { read: selected, create: selected, write: selected, transfer: belonging },
@@ -70,7 +73,7 @@ async function start(role: Role) {
 }
 
 describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
-  test('reaches exactly its links, and changes nothing when it is denied', async () => {
+  test('can access exactly the permitted links, and a denied operation changes nothing', async () => {
     const { links, caller, newTarget } = await start(role);
     for (const { name, needs, run } of linkOperations) {
       const succeeded: string[] = [];
@@ -84,7 +87,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
     }
   });
 
-  test('has all other operations only if it is admin', async () => {
+  test('is denied all remaining HTTP and gRPC operations, unless it is admin', async () => {
     const { api, caller } = await start(role);
     const isCovered = (name: string): boolean =>
       forEveryone.has(name) || linkOperations.some((one) => one.name === name);
@@ -102,7 +105,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
     }
   });
 
-  test('has the streams, rooms and key watches of the live port only if it is admin', async () => {
+  test('is denied streams, rooms and key watches on the live port, unless it is admin', async () => {
     const { services, caller } = await start(role);
     const tools = {
       ...services,
@@ -143,7 +146,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
 
 const forEveryone = new Set(['getDestinationPolicy', 'LinksService.GetRoutingHint']);
 
-/** Permissions that depend on the request are checked only if it is valid and names a resource. */
+/** Some permissions depend on the request, and are checked only if the request is valid and names a resource. */
 const bodies: Record<string, unknown> = {
   addToSeries: { sums: { views: 1 } },
   configureSeries: { keepSeconds: 86_400 },
@@ -163,7 +166,7 @@ const requests: Record<string, Record<string, unknown>> = {
   'RoomService.Subscribe': { rooms: ['hall'] },
 };
 
-test('no role changes a blocked link through any API', async () => {
+test('even an admin cannot change or transfer a blocked link through any API', async () => {
   const { links, caller, newTarget } = await start('admin');
   const target = await newTarget('ann');
   await links.setBlocked(target.code, true, options);

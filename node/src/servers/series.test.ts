@@ -27,7 +27,7 @@ const cli = async (line: string) =>
     SHORTLINK_TOKEN: apiToken,
   });
 
-it('adds, reads and configures over HTTP', async () => {
+it('adds to, reads and configures a series over HTTP', async () => {
   const body = { sums: { items: 3, constructor: -1 }, time: '2029-12-31T23:30:00-01:00' };
   expect((await api.request('POST', path, { body })).body).toEqual({ state: 'buffered' });
   expect((await api.request('POST', path, { body: { ...body, wait: true } })).body).toEqual({ state: 'committed' });
@@ -60,7 +60,7 @@ it.each([
   expect([response.status < 500, JSON.stringify(response.body)]).toEqual([true, expect.stringContaining(cause)]);
 });
 
-it('series grants cover patterns, and append does not allow reading or configuring', async () => {
+it('series grants match name patterns, and an append grant does not allow reading or configuring', async () => {
   const body = { name: 'app', grants: ['append series=app.*', 'read series=public.>', 'write stream=>'] };
   const { token } = (await api.request('POST', '/api/v1/api-keys', { body, token: adminToken })).body as {
     token: string;
@@ -76,7 +76,7 @@ it('series grants cover patterns, and append does not allow reading or configuri
   ]).toEqual([403, 403, 403]);
 });
 
-it('the client and the CLI repeat an addition after a lost response only if it has a key', async () => {
+it('the client and the CLI retry an addition after a lost response only if it has an idempotency key', async () => {
   const realFetch = fetch;
   let losses = 0;
   vi.stubGlobal('fetch', async (...call: Parameters<typeof fetch>) => {
@@ -94,7 +94,7 @@ it('the client and the CLI repeat an addition after a lost response only if it h
   expect((await client.getSeries({ series: 's' })).totals).toEqual({ count: 111 });
 });
 
-it('adds, reads and configures with the CLI', async () => {
+it('adds to, reads and configures a series with the CLI', async () => {
   expect((await cli('series add s')).out).toBe('buffered');
   expect((await cli('series add s -5 a=2 a=+3 --time 2029-12-31 --wait')).out).toBe('committed');
   expect((await cli('series get s')).out).toMatch(/^a +5\ncount +-4$/m);
@@ -104,7 +104,7 @@ it('adds, reads and configures with the CLI', async () => {
     expect((await cli(line)).exitCode).toBe(exitCodes.usage.code);
 });
 
-it('adds, reads and configures over gRPC', async () => {
+it('adds to, reads and configures a series over gRPC', async () => {
   const fixture = await startGrpc();
   await using _ = { [Symbol.asyncDispose]: async () => fixture.close() };
   const client = serviceClient(proto.SeriesService, fixture.client);

@@ -4,23 +4,27 @@ import { startLive } from './live/testing/live-fixture.ts';
 
 const options = { timeoutMs: 5000, checkNew: async () => undefined };
 
-test('both owners’ watches report a transfer, and a removed member’s watch ends', { tags: ['slow'] }, async () => {
-  const live = await startLive();
-  onTestFinished(async () => live.server.close());
-  await live.teams.put({ name: 'ops', groups: [], members: ['ann'] }, options);
-  await live.links.create({ url: 'https://example.com/', code: 'plan', creatorId: 'ann' }, options);
-  const { token } = await live.apiKeys.create({ name: 'ann', role: 'member', creatorId: 'ann' }, options);
-  const authorization = `Bearer ${token}`;
-  using own = await live.watch('creatorId=ann', { authorization });
-  using team = await live.watch('creatorId=team:ops', { authorization, 'x-shortlink-team': 'ops' });
-  await Promise.all([own.untilMark(), team.untilMark()]);
+test(
+  'a transfer is reported to the old and new owners’ watches, and removing a team member closes their watch',
+  { tags: ['slow'] },
+  async () => {
+    const live = await startLive();
+    onTestFinished(async () => live.server.close());
+    await live.teams.put({ name: 'ops', groups: [], members: ['ann'] }, options);
+    await live.links.create({ url: 'https://example.com/', code: 'plan', creatorId: 'ann' }, options);
+    const { token } = await live.apiKeys.create({ name: 'ann', role: 'member', creatorId: 'ann' }, options);
+    const authorization = `Bearer ${token}`;
+    using own = await live.watch('creatorId=ann', { authorization });
+    using team = await live.watch('creatorId=team:ops', { authorization, 'x-shortlink-team': 'ops' });
+    await Promise.all([own.untilMark(), team.untilMark()]);
 
-  await live.links.transfer('plan', 'team:ops', options);
-  const [lost, gained] = (await Promise.all([own.untilMark(), team.untilMark()])).map((one) => JSON.stringify(one));
-  expect([lost, gained]).toEqual([expect.stringContaining('plan'), expect.stringContaining('example.com')]);
-  expect(lost).not.toContain('example.com');
+    await live.links.transfer('plan', 'team:ops', options);
+    const [lost, gained] = (await Promise.all([own.untilMark(), team.untilMark()])).map((one) => JSON.stringify(one));
+    expect([lost, gained]).toEqual([expect.stringContaining('plan'), expect.stringContaining('example.com')]);
+    expect(lost).not.toContain('example.com');
 
-  await live.teams.put({ name: 'ops', groups: [], members: [] }, options);
-  while ((await team.next()) !== undefined);
-  expect(team.text).toContain('was revoked');
-});
+    await live.teams.put({ name: 'ops', groups: [], members: [] }, options);
+    while ((await team.next()) !== undefined);
+    expect(team.text).toContain('was revoked');
+  },
+);

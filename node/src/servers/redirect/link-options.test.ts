@@ -29,7 +29,7 @@ let server: RedirectServer;
 let port: number;
 let counted: string[];
 let gate: LinkGate;
-/** Password checks wait for it. */
+/** Password checks wait until this promise resolves. */
 let hashing: Promise<unknown> | undefined;
 /** Makes every password wrong without spending time on scrypt. */
 let isHashFake: boolean;
@@ -110,7 +110,7 @@ it('does not use expiredUrl for a disabled or deleted link', async () => {
   expect([outcome(await get('/a')), outcome(await get('/b'))]).toEqual(['410', '410']);
 });
 
-it('keeps expiredUrl after the expired link is collected', async () => {
+it('still redirects to expiredUrl after the expired link is garbage collected', async () => {
   const expiresAtMs = shards.nowMs + 1;
   await create({ expiresAtMs, expiredUrl });
   shards.nowMs += 1;
@@ -121,19 +121,19 @@ it('keeps expiredUrl after the expired link is collected', async () => {
 });
 
 describe('password', () => {
-  it('reveals the destination only for the right password, with a 303', async () => {
+  it('redirects with 303 for the correct password, and never reveals the destination otherwise', async () => {
     await create({ password: 'é +&1', forwardQuery: true });
     const rejected = [await get(), await send(head('HEAD /a')), await get('/a?password=%C3%A9+%2B%261')];
     rejected.push(await post(''), await post('password=wrong'), await get('/a).'));
     expect(rejected.map(outcome)).toEqual(['200', '200', '200', '200', '403', '200']);
     expect(rejected.join('')).not.toContain('secret');
     expect(counted).toEqual([]);
-    // A decomposed accent without percent-encoding, and a trailing space.
+    // The submitted password has a decomposed accent without percent-encoding, and a trailing space.
     expect(outcome(await post('password=e\u0301+%2B%261+', '/a?x=1'))).toBe(`303 ${url}?x=1`);
     expect(counted).toEqual(['a']);
   });
 
-  it('stays in force when the URL changes, until it is removed', async () => {
+  it('is still required after the URL changes, until the password is removed', async () => {
     await create({ password: 'p' });
     await links.update('a', { url: expiredUrl }, options);
     expect(outcome(await get())).toBe('200');
@@ -142,7 +142,7 @@ describe('password', () => {
     expect(outcome(await post('password=p'))).toBe('405');
   });
 
-  it('limits wrong attempts, even concurrent ones, but not right ones', async () => {
+  it('rate-limits wrong passwords, even if they arrive concurrently, and does not count correct ones', async () => {
     await create({ password: 'p' });
     for (let i = 0; i < 12; i++) expect(outcome(await post('password=p'))).toBe(`303 ${url}`);
     const guesses = await Promise.all(Array.from({ length: 15 }, async (_, i) => outcome(await post(`password=${i}`))));
@@ -155,7 +155,7 @@ describe('password', () => {
   const from = async (address: string, password: string): Promise<string> =>
     outcome(await post(`password=${password}`, '/a', `X-Forwarded-For: ${address}`));
 
-  it('blocks only the network that guesses, however long it continues', async () => {
+  it('blocks a network that keeps guessing, without locking out visitors from other networks', async () => {
     await create({ password: 'p' });
     for (let i = 0; i < 120; i++) expect(await from(`192.0.2.${i}`, `${i}`)).toBe(i < 10 ? '403' : '429');
     expect(await from('198.51.100.1', 'p')).toBe(`303 ${url}`);
@@ -170,13 +170,13 @@ describe('password', () => {
     expect(await running).toBe(`303 ${url}`);
   });
 
-  it('limits the guesses of many networks together', async () => {
+  it('limits the total number of wrong passwords for a link across all networks', async () => {
     await create({ password: 'p' });
     isHashFake = true;
     for (let i = 0; i < 102; i++) expect(await from(`10.0.${i}.1`, `${i}`)).toBe(i < 100 ? '403' : '429');
   });
 
-  it('admits a crowd that submits the right password at once', async () => {
+  it('accepts 50 visitors who submit the correct password concurrently', async () => {
     await create({ password: 'p' });
     const passwords = [...Array<string>(50).fill('p'), 'q'];
     const decide = vi.spyOn(gate, 'decide');
@@ -193,7 +193,7 @@ describe('password', () => {
 });
 
 describe('maxVisits', () => {
-  it('admits exactly that many of concurrent visitors, and more once it is raised', async () => {
+  it('redirects exactly maxVisits concurrent visitors, and redirects more after the limit is raised', async () => {
     await create({ maxVisits: 3 });
     const outcomes = await Promise.all(Array.from({ length: 30 }, async () => outcome(await get())));
     expect(outcomes.toSorted()).toEqual([...Array(3).fill(`302 ${url}`), ...Array(27).fill('410')]);
@@ -201,7 +201,7 @@ describe('maxVisits', () => {
     expect([outcome(await get()), outcome(await get())]).toEqual([`302 ${url}`, `302 ${expiredUrl}`]);
   });
 
-  it('stays used up after a deletion is undone', async () => {
+  it('does not reset the visit count when a deleted link is restored', async () => {
     await create({ maxVisits: 1 });
     await get();
     await links.delete('a', options);
@@ -209,7 +209,7 @@ describe('maxVisits', () => {
     expect(outcome(await get())).toBe('410');
   });
 
-  it('is not used by previews, bots, prefetches, HEAD or a wrong password', async () => {
+  it('does not count previews, bots, prefetches, HEAD requests or wrong passwords as visits', async () => {
     await create({ maxVisits: 1 });
     await create({ code: 'b', maxVisits: 1, password: 'p' });
     const fields = ['User-Agent: Slackbot 1.0', 'User-Agent: Googlebot/2.1', 'Sec-Purpose: prefetch'];
@@ -229,7 +229,7 @@ describe('maxVisits', () => {
 });
 
 describe('confirmVisit', () => {
-  it('keeps a one-time link for the visitor who presses the button', async () => {
+  it('does not use up a one-time link until a visitor submits the confirmation form', async () => {
     await create({ maxVisits: 1, confirmVisit: true, forwardQuery: true });
     const agents = [windows, 'Go-http-client/1.1', 'python-requests/2.32.3', ''];
     const pages = await Promise.all(agents.map(async (agent) => get('/a', `User-Agent: ${agent}`)));
@@ -239,7 +239,7 @@ describe('confirmVisit', () => {
     expect(counted).toEqual(['a']);
   });
 
-  it('works without a limit, and adds no second page to a password', async () => {
+  it('works without maxVisits, and shows no separate confirmation page for a link with a password', async () => {
     await create({ confirmVisit: true });
     await create({ code: 'b', confirmVisit: true, password: 'p' });
     expect([await get(), await post(''), await post('', '/b')].map(outcome)).toEqual(['200', `303 ${url}`, '200']);
@@ -257,16 +257,19 @@ it.each([
   ['secret', ['Accept-Language: pt-BR;q=0, *']],
   ['swiss', ['X-Forwarded-For: 192.0.2.1']],
   ['secret', []],
-])('sends a visitor to %s by the first matching rule', async (path, fields) => {
-  const rules = [
-    { devices: ['iOS'], languages: ['de', 'fr'], url: 'https://example.org/ios-de' },
-    { devices: ['mobile'], url: 'https://example.org/mobile' },
-    { languages: ['pt_BR'], url: 'https://example.org/pt-br' },
-    { countries: ['ch'], url: 'https://example.org/swiss' },
-  ];
-  await create({ rules });
-  expect(outcome(await get('/a', ...fields))).toBe(`302 https://example.org/${path}`);
-});
+])(
+  'redirects a visitor to %s, the destination of the first matching rule or else of the link',
+  async (path, fields) => {
+    const rules = [
+      { devices: ['iOS'], languages: ['de', 'fr'], url: 'https://example.org/ios-de' },
+      { devices: ['mobile'], url: 'https://example.org/mobile' },
+      { languages: ['pt_BR'], url: 'https://example.org/pt-br' },
+      { countries: ['ch'], url: 'https://example.org/swiss' },
+    ];
+    await create({ rules });
+    expect(outcome(await get('/a', ...fields))).toBe(`302 https://example.org/${path}`);
+  },
+);
 
 it.each([
   ['', '?id=1%202#top'],
@@ -278,14 +281,14 @@ it.each([
   expect(outcome(await get(`/a${query}`))).toBe(`302 ${url}${expected}`);
 });
 
-describe('the limit on misses', () => {
+describe('the rate limit on requests for unknown codes', () => {
   const from = async (address: string, target: string): Promise<string> =>
     outcome(await get(target, `X-Forwarded-For: ${address}`));
 
   it.each([
     ['192.0.2.1', '198.51.100.9, 192.0.2.200', '192.0.3.1'],
     ['2001:db8:0:100::1', '2001:0DB8:0:1ff:1:2:3:4', '2001:db8::100:0:0:1'],
-  ])('blocks the network of %s, also for existing links, until it has a token again', async (one, near, far) => {
+  ])('blocks the network of %s, even for existing links, until its token bucket refills', async (one, near, far) => {
     await create({});
     for (const target of ['/', '/favicon.ico', '/a', '/a.']) await from(one, target);
     for (let i = 0; i < 6; i++) expect(await from(one, `/x${i}`)).toBe('404');

@@ -103,7 +103,7 @@ describe('responses', () => {
   test.each([
     ['soon', 'private, max-age=12'],
     ['now', 'private, no-store'],
-  ])("the max-age of %s does not exceed the link's expiry", async (code, cache) => {
+  ])('the max-age of the link "%s" does not extend past its expiry', async (code, cache) => {
     const { exchange } = await start();
     expect(await exchange(last(code))).toContain(`\r\nCache-Control: ${cache}\r\n`);
   });
@@ -120,7 +120,7 @@ describe('responses', () => {
     ['dead', 410],
     ['down', 503],
     ['evil', 404],
-  ])('%s returns a page with status %i', async (code, status) => {
+  ])('the code "%s" returns an error page with status %i', async (code, status) => {
     const { exchange } = await start();
     const response = await exchange(last(code));
     expect(response.startsWith(`HTTP/1.1 ${status} `)).toBe(true);
@@ -180,7 +180,7 @@ describe('responses', () => {
   });
 });
 
-test('servers share an address only with sharesAddress', async () => {
+test('two servers can listen on the same address only if sharesAddress is set', async () => {
   const first = await start({ sharesAddress: true });
   const second = await start({ sharesAddress: true }, first.port);
   expect(second.port).toBe(first.port);
@@ -191,7 +191,7 @@ test('servers share an address only with sharesAddress', async () => {
 });
 
 describe('connections', () => {
-  test('one connection serves many requests, split at every byte', async () => {
+  test('one connection serves several requests that arrive one byte at a time', async () => {
     const { open } = await start();
     const socket = open();
     for (const byte of Buffer.from(get('a') + get('none') + get('dead'))) {
@@ -257,7 +257,7 @@ describe('connections', () => {
     expect(await readAll(open())).toBe('');
   });
 
-  test('responds with 408 to an incomplete head and closes an idle connection silently', async () => {
+  test('responds with 408 to incomplete request headers, and closes an idle connection without a response', async () => {
     const limits = { headTimeoutMs: 10, idleTimeoutMs: 10 };
     const { open } = await start({ limits });
     const half = open();
@@ -291,34 +291,38 @@ describe('connections', () => {
 });
 
 describe('drain', () => {
-  test('completes in-flight requests, then closes, and rejects new connections', { tags: ['slow'] }, async () => {
-    const gate = Promise.withResolvers<void>();
-    const pendingRequest = Promise.withResolvers<void>();
-    const gated = {
-      groupOf: () => 0,
-      resolve: async (codes: readonly string[]) => {
-        pendingRequest.resolve();
-        await gate.promise;
-        return resolver.resolve(codes);
-      },
-    };
-    const { server, open } = await start({ resolver: gated });
-    const idle = open();
-    const busy = open();
-    busy.write(get('a'));
-    await pendingRequest.promise;
-    const drained = server.drain();
-    const rejected = open();
-    const failure = new Promise((resolve) => rejected.on('error', resolve));
-    expect(await readAll(idle)).toBe('');
-    gate.resolve();
-    expect(await readAll(busy)).toMatch(/^HTTP\/1\.1 302 /);
-    await drained;
-    expect(await failure).toMatchObject({ code: 'ECONNREFUSED' });
-  });
+  test(
+    'completes in-flight requests, closes existing connections and rejects new ones',
+    { tags: ['slow'] },
+    async () => {
+      const gate = Promise.withResolvers<void>();
+      const pendingRequest = Promise.withResolvers<void>();
+      const gated = {
+        groupOf: () => 0,
+        resolve: async (codes: readonly string[]) => {
+          pendingRequest.resolve();
+          await gate.promise;
+          return resolver.resolve(codes);
+        },
+      };
+      const { server, open } = await start({ resolver: gated });
+      const idle = open();
+      const busy = open();
+      busy.write(get('a'));
+      await pendingRequest.promise;
+      const drained = server.drain();
+      const rejected = open();
+      const failure = new Promise((resolve) => rejected.on('error', resolve));
+      expect(await readAll(idle)).toBe('');
+      gate.resolve();
+      expect(await readAll(busy)).toMatch(/^HTTP\/1\.1 302 /);
+      await drained;
+      expect(await failure).toMatchObject({ code: 'ECONNREFUSED' });
+    },
+  );
 });
 
-test('an impossible code gets the same response as an unknown code', async () => {
+test('a syntactically invalid code gets the same response as an unknown code', async () => {
   const { exchange } = await start();
   const responseTo = async (code: string): Promise<string> => exchange(`GET /${code} HTTP/1.1\r\nHost: x\r\n\r\n`);
   const response = await responseTo('impossible');
@@ -326,7 +330,7 @@ test('an impossible code gets the same response as an unknown code', async () =>
   expect(response).toBe(await responseTo('unknown'));
 });
 
-test('pasted links resolve like clean links, in request order', async () => {
+test('paths with stray characters from pasting resolve to the intended links, in request order', async () => {
   const { exchange } = await start();
   const paths = ['soon).', 'dead,', '/soon', 'missing.', 'soon%E2%80%8B', 'soon%C3%A9'];
   const text = await exchange(paths.map((path) => get(path)).join(''));
@@ -345,7 +349,7 @@ test.each([
   ['other.example', '/%C3%BC', '404 '],
   ['other.example', '/%C3%BC%40b.example', '404 '],
   ['other.example', '/a@default', '404 '],
-])('the host %s selects the domain of %s', async (host, target, expected) => {
+])('selects the domain for a request with Host %s and target %s', async (host, target, expected) => {
   const domains = new DomainTable();
   domains.update([
     {

@@ -17,7 +17,7 @@ function ends() {
   return { add, reader };
 }
 
-test('returns accepted visits intact and in order, and always accepts one when it is empty', () => {
+test('returns accepted visits intact and in order, and never rejects a visit while the queue is empty', () => {
   const visit = fc.record({
     code: fc.constantFrom('a', 'c'.repeat(255)),
     createRevision: fc.maxSafeNat(),
@@ -38,7 +38,7 @@ test('returns accepted visits intact and in order, and always accepts one when i
   );
 });
 
-test('rejects visits while it is full, and accepts them again after a read', () => {
+test('rejects visits while the queue is full, and accepts visits again after a read', () => {
   const { add, reader } = ends();
   const visit = { ...small, head: 'x'.repeat(1000) };
   const accepted = Array.from({ length: 100 }, () => add(visit)).filter(Boolean).length;

@@ -43,7 +43,7 @@ it('does not reveal that a disabled link exists', async () => {
   expect(await get('/a', ...browser)).toBe(unknown);
 });
 
-it('shows the organization and the contact link as text, with the correct length', async () => {
+it('HTML-escapes the organization and the contact URL, and sends the correct Content-Length', async () => {
   const branding = { organization: 'Müller & <Söhne> 🦊', contactUrl: 'mailto:a@example.org?subject="x"' };
   const [head, body = ''] = (await (await startRedirects({ branding })).get('/a', ...browser)).split('\r\n\r\n');
   expect(body).toContain('<header dir="auto">M&#252;ller &#38; &#60;S&#246;hne&#62; &#129418;</header>');
@@ -52,7 +52,7 @@ it('shows the organization and the contact link as text, with the correct length
   expect(await (await startRedirects()).get('/a', ...browser)).not.toMatch(/<header|<footer/);
 });
 
-it('does not repair the code of a blocked link into another link', async () => {
+it('reports a blocked link as blocked instead of stripping punctuation and redirecting to another link', async () => {
   const { create, get, links } = await startRedirects();
   for (const code of ['scam', 'scam.']) await create(code);
   await links.setBlocked('scam.', true, callOptions);

@@ -37,7 +37,7 @@ async function start(outputMaxBytes?: number) {
   return { rooms, setPageGrants, server, connect };
 }
 
-it('acknowledges each name in order, and delivers binary data once per matching subscription', async () => {
+it('acknowledges each subscribed channel in order, and delivers binary data once per matching subscription', async () => {
   const { connect } = await start();
   using subscriber = await connect();
   using publisher = await connect();
@@ -71,14 +71,14 @@ it('acknowledges each name in order, and delivers binary data once per matching 
   await expect.poll(async () => publisher.call('PUBSUB CHANNELS')).toEqual([]);
 });
 
-it('subscribes to no channel if one of them is invalid', async () => {
+it('subscribes to none of the requested channels if any channel name is invalid', async () => {
   const { connect } = await start();
   using client = await connect();
   expect(await client.call(['SUBSCRIBE', 'a', 'b'.repeat(513)])).toMatch(/^-ERR room must have 1 to 512 bytes/);
   expect(await client.call('PUBSUB CHANNELS')).toEqual([]);
 });
 
-it('closes the connection of an interrupted subscriber', async () => {
+it("closes a subscriber's connection when its subscription is interrupted", async () => {
   const { rooms, connect } = await start();
   using subscriber = await connect();
   using other = await connect();
@@ -102,14 +102,14 @@ it('requires room grants', async () => {
   expect(await client.call('PSUBSCRIBE chat.a*')).toEqual(['psubscribe', 'chat.a*', ':1']);
 });
 
-it('closes the connections that read slowest when all of them together hold too much output', async () => {
+it('closes the slowest connections when the buffered output of all connections exceeds the budget', async () => {
   const { server, connect } = await start(2 ** 20);
   using stalled = await connect();
   using publisher = await connect();
   await stalled.call('SUBSCRIBE a');
   stalled.socket.pause();
   const message = 'x'.repeat(2 ** 19);
-  // Less than the limit of one connection, but more than the kernel buffers.
+  // The total is below the output limit of a single connection, but more than the kernel can buffer.
   for (let i = 0; i < 60 && server.connectionCount === 2; i++) await publisher.call(['PUBLISH', 'a', message]);
   await expect.poll(() => server.connectionCount).toBe(1);
   expect(await publisher.call('PING')).toBe('+PONG');

@@ -37,7 +37,7 @@ async function start({
     ['private', undefined],
   ] as const)
     meta.apply({ type: 'putCache', cache: { name, database, sizeBytes: cacheLimits.defaultBytes } });
-  // The node learns of the caches only when it asks.
+  // The node's list of caches stays empty until `refresh` is called.
   let known: ReturnType<RespCaches['list']> = [];
   const caches: RespCaches = {
     list: () => known,
@@ -107,7 +107,7 @@ describe.each([
     expect(replies).toEqual([1, 2, 3, 4, 5].flatMap((n) => [value, `:${n}`]));
   });
 
-  it('executes a transaction as a whole, or not at all after a rejected command', async () => {
+  it('executes all commands of a transaction, or none if a command was rejected while being queued', async () => {
     const { client } = await start({ isOwner });
     const committed = await client.pipeline(['MULTI', 'SET a x', 'PING', 'INCR a', 'GET a', 'EXEC']);
     expect(committed.at(-1)).toEqual(['+OK', '+PONG', error(/^-ERR value is not an integer/), 'x']);
@@ -118,7 +118,7 @@ describe.each([
     expect(amplified[1]).toEqual(error(/not allowed inside a transaction/));
   });
 
-  it('replies to the commands before a protocol error, and then closes', async () => {
+  it('replies to the commands that precede a protocol error, and then closes the connection', async () => {
     const { client } = await start({ isOwner });
     client.socket.write('SET a "b c"\r\nGET a\r\n*1\r\n$x\r\nPING\r\n');
     const replies = await Promise.all([client.read(), client.read(), client.read()]);
@@ -126,7 +126,7 @@ describe.each([
     await expect(client.read()).rejects.toThrow('connection closed');
   });
 
-  it('replies to a client that has closed its side', async () => {
+  it('replies to a client that has half-closed the connection', async () => {
     const { client } = await start({ isOwner });
     client.socket.end('INCR n\nINCR n\n');
     expect([await client.read(), await client.read()]).toEqual([':1', ':2']);
@@ -174,7 +174,7 @@ describe('a RESP connection', () => {
     expect(replies.slice(-5)).toEqual([':1', '+OK', ':0', '+OK', ':0']);
   });
 
-  it('reports an unknown outcome for each forwarded command without repeating any', async () => {
+  it('returns TIMEOUT for each forwarded command whose outcome is unknown, and does not retry', async () => {
     const onForward = vi.fn<() => void>().mockImplementationOnce(() => {
       throw new ServiceError('timeout', 'no response');
     });
@@ -183,7 +183,7 @@ describe('a RESP connection', () => {
     expect(await client.call('GET n')).toBeNull();
   });
 
-  it('finishes its current command before a shutdown closes it', async () => {
+  it('finishes its current command before it is closed by a shutdown', async () => {
     const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const onForward = async (): Promise<void> => {
       arrived.resolve();
@@ -200,7 +200,7 @@ describe('a RESP connection', () => {
 });
 
 it('counts the unread replies of all listeners against one budget', async () => {
-  // A connection pauses at 16 MiB, so only two of them together exceed the budget.
+  // A connection pauses at 16 MiB of unread output, so it takes two connections to exceed the budget.
   const outputBudget = new OutputBudget(20 * 2 ** 20);
   const listeners = [await start({ outputBudget }), await start({ outputBudget })];
   for (const { client } of listeners) {
@@ -210,7 +210,7 @@ it('counts the unread replies of all listeners against one budget', async () => 
   await expect.poll(() => listeners.filter(({ server }) => server.connectionCount === 0)).toHaveLength(1);
 });
 
-it('rejects KEYS and shortens the pages of SCAN if a pattern is costly to match', async () => {
+it('rejects KEYS and returns shorter SCAN pages if a pattern is expensive to match', async () => {
   const { client } = await start();
   for (let i = 0; i < 100; i++) await client.call(['SET', `${'a'.repeat(4000)}${i}`, '']);
   const costly = `*${'?'.repeat(1000)}99`;
@@ -227,7 +227,7 @@ it('rejects KEYS and shortens the pages of SCAN if a pattern is costly to match'
   expect(pages.flat()).toHaveLength(1);
 });
 
-it('counts requests in a window that later requests do not extend, as the manual shows', async () => {
+it("supports the manual's rate limiter: INCR with EXPIRE NX counts requests without extending the window", async () => {
   const { client } = await start();
   const count = async (seconds: number) =>
     (await client.pipeline(['MULTI', 'INCR n', `EXPIRE n ${seconds} NX`, 'EXEC'])).at(-1);
@@ -238,7 +238,7 @@ it('counts requests in a window that later requests do not extend, as the manual
 });
 
 describe('RESP authentication', () => {
-  it('requires a valid token, and keeps it after a failed attempt', async () => {
+  it('requires a valid token, and stays authenticated after a later attempt fails', async () => {
     const { client } = await start({ tokens: () => testTokens });
     const commands = [
       'GET a',
@@ -252,7 +252,7 @@ describe('RESP authentication', () => {
     expect(await client.pipeline(commands)).toEqual([noAuth, noAuth, wrongPass, '+OK', wrongPass, null]);
   });
 
-  it.each([true, false])('applies cache grants (at the owner: %s)', async (isOwner) => {
+  it.each([true, false])('enforces cache grants (connected to the cache owner: %s)', async (isOwner) => {
     const { client } = await start({ isOwner, tokens: () => [pageEntry('write cache=main, read cache=second')] });
     await client.call(`AUTH ${pageToken}`);
     const revealing = ['GET a', 'SET a 2 GET', 'GETDEL a', 'INCR a', 'KEYS *'];
@@ -266,18 +266,21 @@ describe('RESP authentication', () => {
     ]);
   });
 
-  it.each([true, false])('counts each command once against the limit of a key (at the owner: %s)', async (isOwner) => {
-    const { server, apiKeys, authenticator } = await startApi();
-    onTestFinished(async () => server.close());
-    const key = { name: 'k', creatorId: 'k', role: 'admin', requestsPerMinute: 4 } as const;
-    const { token } = await apiKeys.create(key, { timeoutMs: 1000 });
-    const { client } = await start({ isOwner, authenticator });
-    await client.call(`AUTH ${token}`);
-    const commands = ['INCR a', 'PING', 'INCR a', 'INCR a', 'INCR a', 'MULTI', 'INCR a', 'EXEC'];
-    const limited = error(/^-TRYAGAIN this API key is limited to 4 requests/);
-    const replies = [':1', '+PONG', ':2', ':3', limited, '+OK', limited, error(/^-EXECABORT/)];
-    expect(await client.pipeline(commands)).toEqual(replies);
-  });
+  it.each([true, false])(
+    "counts each command once against an API key's rate limit (connected to the cache owner: %s)",
+    async (isOwner) => {
+      const { server, apiKeys, authenticator } = await startApi();
+      onTestFinished(async () => server.close());
+      const key = { name: 'k', creatorId: 'k', role: 'admin', requestsPerMinute: 4 } as const;
+      const { token } = await apiKeys.create(key, { timeoutMs: 1000 });
+      const { client } = await start({ isOwner, authenticator });
+      await client.call(`AUTH ${token}`);
+      const commands = ['INCR a', 'PING', 'INCR a', 'INCR a', 'INCR a', 'MULTI', 'INCR a', 'EXEC'];
+      const limited = error(/^-TRYAGAIN this API key is limited to 4 requests/);
+      const replies = [':1', '+PONG', ':2', ':3', limited, '+OK', limited, error(/^-EXECABORT/)];
+      expect(await client.pipeline(commands)).toEqual(replies);
+    },
+  );
 
   it('closes the connection when its token is revoked', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { contentEncodingProblem, decodeBody } from './body-encoding.ts';
 
-it('rejects compressed bodies only', () => {
+it('rejects a Content-Encoding header only if it names a compression format', () => {
   const headers = [undefined, '', 'Identity', 'UTF-8', 'gzip', 'identity, br'];
   expect(headers.filter((header) => contentEncodingProblem(header) !== undefined)).toEqual(['gzip', 'identity, br']);
 });

@@ -38,7 +38,7 @@ test('closes the connection of a client that stops sending its body', async () =
   await ended;
 });
 
-test('a drain closes the connection immediately', async () => {
+test('draining the server closes the connection immediately', async () => {
   const ended = once(client, 'end');
   draining.abort();
   await ended;

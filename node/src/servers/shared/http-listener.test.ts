@@ -50,8 +50,8 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
   }
 
   /**
-   * Stalls the server as the idle timeout starts after the first response, and sends `sentInStall` meanwhile. Returns
-   * everything that the client receives.
+   * Stalls the server just as the idle timeout starts after the first response, and sends `sentInStall` during the
+   * stall. Returns everything that the client receives.
    */
   async function responsesAround(sentInStall: string): Promise<string> {
     let requests = 0;
@@ -68,7 +68,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     return text(socket);
   }
 
-  it('is closed by a drain if unused (browser preconnect), but may finish a request', async () => {
+  it('is closed by a drain if it is unused (browser preconnect), but first finishes any in-flight request', async () => {
     const pendingRequest = Promise.withResolvers<ServerResponse>();
     const { listener, open } = await start(600_000, (_, response) => pendingRequest.resolve(response));
     const silent = await open();

@@ -36,7 +36,7 @@ test('serves a client that connects while the server is stalled', async () => {
   await waitUntilQuiet(server, 60_000, async () => {
     await sleep(0);
     response ??= visit();
-    // The client connects in the next tick, and the event loop reads nothing before the pause ends.
+    // The client connects in the next tick, and the event loop processes no I/O until the pause ends.
     await new Promise((resolve) => process.nextTick(resolve));
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
   });

@@ -11,7 +11,7 @@ export async function exhaustedKey(api: ApiFixture): Promise<string> {
   return token;
 }
 
-/** Makes the shards and the signing of tokens fail while `run` runs. */
+/** Makes all shard calls and token signing fail with `error` while `run` is running. */
 export async function failing(api: ApiFixture, error: Error, run: () => Promise<void>): Promise<void> {
   const spies = (['read', 'write', 'admin'] as const).map((name) =>
     vi.spyOn(api.shards, name).mockRejectedValue(error),

@@ -57,7 +57,7 @@ const linkPolicy = {
   backupKeepMs: 10 * 86_400_000,
 };
 
-/** Each role is granted to the group with its name in the plural. */
+/** Each role is granted to the group named after it, such as `admin` to the group `admins`. */
 export const userPolicy = {
   issuer: 'https://id.example.com',
   roles: roles.map((role) => `${role}s=${role}`),

@@ -2,7 +2,7 @@
 import type { ChunkMaintenance, MaintenanceJob, MaintenanceRequest } from '../../ports/chunk-maintenance.ts';
 import type { Shards } from '../../ports/shards.ts';
 
-/** Jobs that finish when the test completes them. */
+/** Maintenance jobs that keep running until the test calls `end`. */
 export class FakeMaintenance implements ChunkMaintenance {
   readonly #shards: Shards;
   readonly requests: MaintenanceRequest[] = [];

@@ -21,7 +21,10 @@ export interface Caller {
   readonly team: string | undefined;
 }
 
-/** A live link that has its code as a tag, and has been updated once. The same creator's `CODE-gone` is in the trash. */
+/**
+ * A live link that is tagged with its own code and has been updated once. A second link of the same creator,
+ * `CODE-gone`, is in the trash.
+ */
 interface Target {
   readonly code: string;
   readonly creatorId: string;
@@ -52,7 +55,10 @@ function http(name: keyof Api.Methods, needs: Needs, call: (api: Api.Methods, ta
   return { name, needs, run };
 }
 
-/** Sends one message to a method of any kind. Resolves to the first response as JSON, or else to the status. */
+/**
+ * Sends one message to a unary or streaming gRPC method. Resolves to the first response as JSON, or to the status if
+ * there is no response.
+ */
 export async function callOnce<M extends DescMethod>(
   { grpc: client, token, team }: Caller,
   method: M,

@@ -4,7 +4,7 @@ import { signIn } from '../../services/access/people.ts';
 import { userPolicy } from './api-fixture.ts';
 import type { ApiFixture, RequestOptions } from './api-fixture.ts';
 
-/** Returns the user's ID, and the options with which `request` uses their session. */
+/** Returns the user's ID and the `request` options that send the user's session cookie. */
 export async function signedIn(
   api: ApiFixture,
   name: string,
