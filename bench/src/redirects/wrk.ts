@@ -27,8 +27,8 @@ export interface WrkResult {
 }
 
 /**
- * All requests are built before the run, so that wrk only takes the next one while it measures. The connections share
- * one cursor, so that every code is requested before one is repeated.
+ * All requests are built before the run, so that wrk does no formatting during the measurement. The connections share
+ * one cursor, so that every code is requested before any code is repeated.
  */
 const wrkScript = `-- SPDX-License-Identifier: Apache-2.0
 local fields = { ${fieldSets.map((fields) => JSON.stringify(fields)).join(',\n')} }

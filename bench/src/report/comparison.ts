@@ -7,7 +7,10 @@ export interface Round {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly failures: number;
-  /** Number of cores that all processes of the server used; undefined when the system does not report it. */
+  /**
+   * Number of cores used by all server processes together, or undefined if the operating system does not report CPU
+   * time.
+   */
   readonly serverCores: number | undefined;
   readonly loadCores: number | undefined;
 }
@@ -21,7 +24,7 @@ export interface Contender {
   readonly rounds: readonly Round[];
 }
 
-/** The results of one workload with one number of clients: our nodes and another system. */
+/** The results of shortlink and a reference system for one workload and client count. */
 export interface Comparison {
   readonly workload: string;
   readonly clients: number;
@@ -32,7 +35,7 @@ export interface Comparison {
   readonly aim: number | undefined;
 }
 
-/** Returns the median of each figure over the rounds that have it. */
+/** Returns the median of each figure across rounds, ignoring undefined values. Failures are summed. */
 export function typicalRound(rounds: readonly Round[]): Round {
   const of = (pick: (round: Round) => number): number => median(rounds.map(pick));
   const ofKnown = (pick: (round: Round) => number | undefined): number | undefined => {
@@ -49,7 +52,7 @@ export function typicalRound(rounds: readonly Round[]): Round {
   };
 }
 
-/** Returns the ratio of the rates. */
+/** Returns shortlink's throughput divided by that of the reference system. */
 export function ratioOf(comparison: Comparison): number | undefined {
   return pairedRatio(comparison, ({ opsPerSecond }) => opsPerSecond);
 }

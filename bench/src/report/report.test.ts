@@ -48,7 +48,7 @@ describe('the report', () => {
     expect(cpuRatioOf({ ...comparison, ours, peer })).toBeCloseTo(1.5);
   });
 
-  test('names the build and every changed setting, but no credentials', () => {
+  test('names the build and every non-default setting, and redacts credentials', () => {
     expect(describeSetup('a build', [], { HOME: '/' })).toBe('a build, default settings');
     expect(describeSetup('a build', ['clicks.enabled=false'], { SHORTLINK_AUTH_TOKEN: 'a=b' })).toBe(
       'a build, default settings except clicks.enabled=false, SHORTLINK_AUTH_TOKEN=…',
@@ -62,7 +62,7 @@ describe('the report', () => {
     expect(text).toContain('etcd 3: acknowledged after fsync; streams');
   });
 
-  test('has no ratio without another system', () => {
+  test('has no ratio if there is no reference system', () => {
     const alone = { ...comparison, peer: undefined };
     expect(ratioOf(alone)).toBeUndefined();
     expect(renderComparisons([alone], machine)).not.toContain('etcd');

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { interleave, median } from './rounds.ts';
 
 describe('rounds', () => {
-  test('run the systems in turn, and reverse their order each time', async () => {
+  test('run the systems sequentially, in an order that is reversed after each round', async () => {
     const order: string[] = [];
     const contender = (name: string) => async () => {
       order.push(name);
@@ -17,7 +17,7 @@ describe('rounds', () => {
     ]);
   });
 
-  test('have the middle value as their median', () => {
+  test('are summarized by the median: the middle value, or the mean of the two middle values', () => {
     expect(median([9, 1, 5])).toBe(5);
     expect(median([4, 1, 10, 2])).toBe(3);
     expect(median([7])).toBe(7);

@@ -16,8 +16,8 @@ export function spread(values: readonly number[]): number {
 }
 
 /**
- * Runs every system once in each round, one after the other, so that a change in the speed of the machine affects all
- * of them. The order is reversed each time, so that no system always runs after the same one.
+ * Runs the systems sequentially, once per round, so that a change in the machine's speed affects all of them. The order
+ * is reversed after each round, so that no system always has the same predecessor.
  */
 export async function interleave<T>(
   contenders: readonly (() => Promise<T>)[],

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Nodes commit clicks up to 20 seconds after the redirect. A workload waits for that work, so that it is not charged to
-// the system that is measured next.
+// Nodes commit clicks up to 20 seconds after the redirect. A workload waits for these commits, so that their cost is
+// not attributed to the next system that it measures.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { metric } from '../../../e2e/harness/metric.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
@@ -31,7 +31,7 @@ export async function clickCounts(nodes: readonly TestNode[]): Promise<ClickCoun
   };
 }
 
-/** Polls the metrics until `isDone`, which by default requires that every click is committed or dropped. */
+/** Polls the metrics until `isDone` returns true. By default, waits until every click is committed or dropped. */
 export async function untilCounted(
   nodes: readonly TestNode[],
   isDone = ({ redirects, committed, dropped }: ClickCounts): boolean => committed + dropped >= redirects,

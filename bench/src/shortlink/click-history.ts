@@ -11,7 +11,7 @@ const dayMs = 86_400_000;
 const daysPerRequest = 20;
 const agents = [userAgents.chrome, userAgents.android, userAgents.iPad, userAgents.firefox];
 
-/** Returns clicks in every hour, from many countries and referrers. */
+/** Returns `historyDays` days of clicks, spread over all hours and over many countries and referrers. */
 export function historyVisits(firstMs: number) {
   return Array.from({ length: historyDays * breakdownSize }, (_, i) => {
     const [day, n] = [Math.floor(i / breakdownSize), i % breakdownSize];
@@ -25,7 +25,10 @@ export function historyVisits(firstMs: number) {
   });
 }
 
-/** Gives a link that history, and returns the duration of each of its reads. */
+/**
+ * Imports the clicks of `historyVisits` for a link, reads the link's statistics `reads` times, and returns the duration
+ * of each read.
+ */
 export async function timeHistoryReads(node: TestNode, code: string, reads: number): Promise<readonly number[]> {
   const firstMs = (Math.floor(Date.now() / dayMs) - historyDays) * dayMs;
   const visits = historyVisits(firstMs).map(({ atMs, ...visit }) => ({ at: new Date(atMs).toISOString(), ...visit }));
@@ -45,7 +48,7 @@ export async function timeHistoryReads(node: TestNode, code: string, reads: numb
   return durationsMs;
 }
 
-/** Returns the clicks in a period, of one link or of all. */
+/** Returns the number of clicks since `from`, for the link `code` or, if no code is given, for all links. */
 export async function clicksSince(node: TestNode, query: { code?: string; from?: string }): Promise<number> {
   const response = await fetch(`${node.api}/api/v1/clicks?${new URLSearchParams(query).toString()}`);
   if (!response.ok) throw new Error(`reading clicks failed: ${await response.text()}`);

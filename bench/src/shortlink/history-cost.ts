@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the CPU time of reading two years of one link, from the rows to the JSON text. The rows are in memory.
+// Measures the CPU time of reading two years of click statistics for one link, from decoding the rows to serializing
+// the JSON response. The rows are in memory.
 import { setImmediate } from 'node:timers/promises';
 import { assert } from '@shortlink/common/assert.ts';
 import { systemTimers } from '../../../node/src/adapters/system/system-timers.ts';

@@ -13,7 +13,7 @@ import { callUnary } from '../wire/grpc-unary.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
 
 const durable = 'fsync of the log on 2 of 3 nodes';
-/** As many as the etcd target uses. */
+/** The number of HTTP/2 connections, which is the same as for the etcd target. */
 const channels = 3;
 
 /** Creates links with unary gRPC calls to the first node. */
@@ -46,7 +46,7 @@ export function unaryCreateTarget(cluster: TestCluster, seed: number): Target {
 
 /**
  * Creates links with `POST /api/v1/links` to the first node. With `hasKeys`, each request has an idempotency key of 32
- * random hex digits, as those of the typed client do.
+ * random hex digits, like the requests of the typed client.
  */
 export function httpCreateTarget(
   cluster: Pick<TestCluster, 'nodes' | 'pids'>,
@@ -90,7 +90,10 @@ interface HttpConnection {
   close(): void;
 }
 
-/** The client of `node:http` would take as much CPU time from the nodes as they need for a request. */
+/**
+ * Opens a minimal HTTP/1.1 client connection. The `node:http` client would use as much CPU time per request as the
+ * nodes do, on the same cores.
+ */
 async function openConnection({ hostname: host, port }: URL): Promise<HttpConnection> {
   const socket = connect({ host, port: Number(port), noDelay: true }).setEncoding('latin1');
   await once(socket, 'connect');

@@ -56,8 +56,8 @@ export async function uploadOnce(node: TestNode): Promise<void> {
 }
 
 /**
- * Waits until no generation awaits retirement. The metric is updated at least once a second, so the initial wait of two
- * updates ensures that it includes a newly sealed generation.
+ * Waits until no generation awaits retirement. The metric is updated at least once a second, so the function first
+ * sleeps for two update intervals to ensure that the metric includes a newly sealed generation.
  */
 export async function untilRetired(node: TestNode): Promise<void> {
   let lowest = { waiting: Infinity, atMs: 0 };
@@ -72,7 +72,10 @@ export async function untilRetired(node: TestNode): Promise<void> {
   }
 }
 
-/** Returns the sum of a metric of the node over all series, or those with a label such as `result="ok"`. */
+/**
+ * Returns the sum of all series of a node's metric. If `label` is given, such as `result="ok"`, only series with that
+ * label are included.
+ */
 export async function gauge(node: TestNode, name: string, label = ''): Promise<number> {
   const text = await (await fetch(`${node.ops}/metrics`)).text();
   const values = text

@@ -33,7 +33,7 @@ const pollMs = 20;
 /** Number of connections opened concurrently. */
 const wave = 250;
 /**
- * The read buffer shared by all consumers. Allocating one per read would cost a quarter of a core in garbage
+ * The read buffer shared by all consumers. Allocating a buffer per read would cost a quarter of a core in garbage
  * collection.
  */
 const received = Buffer.alloc(2 ** 20);
@@ -88,7 +88,8 @@ export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad)
 }
 
 /**
- * Returns a function that appends the numbered batch or creates its stream. A producer's batches are applied in order.
+ * Returns a function that appends the batch with the given number, or creates that batch's stream. A producer's batches
+ * are applied in order.
  */
 function producerOf(
   connection: Http2Connection,

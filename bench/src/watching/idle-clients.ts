@@ -54,7 +54,7 @@ export class IdleClients {
     return performance.now() - startMs;
   }
 
-  /** Makes a change, and returns the time from its response until every client has been notified. */
+  /** Makes a change, and returns the time from the change's response until every client has been notified. */
   async fanOut(change: () => Promise<void>): Promise<number> {
     for (const client of this.#clients) client.changes = 0;
     await change();

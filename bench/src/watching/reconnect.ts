@@ -30,9 +30,9 @@ export interface Reconnects {
 
 const code = 'visited';
 const restMs = 60_000;
-/** Keeps garbage collection from the previous round out of the baseline. */
+/** A pause that keeps the previous round's garbage collection out of the baseline measurement. */
 const settleMs = 1000;
-/** Long enough for every client to receive a bookmark. */
+/** The duration of the baseline measurement, which is long enough for every client to receive a bookmark. */
 const beforeMs = 5000;
 
 /** `clients` must be connected. */

@@ -2,14 +2,14 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
-/** Connections that are opened at once. */
+/** Number of connections opened concurrently. */
 const wave = 250;
 
 /** Many HTTP subscribers, each with its own share of the rooms `room.0`, `room.1` and so on. */
 export class RoomSubscribers implements Disposable {
-  /** For each message received, the time since the `performance.now()` value that it starts with. */
+  /** The latency of each received message. A message starts with the `performance.now()` value at which it was sent. */
   readonly latenciesMs: number[] = [];
-  /** Includes connections that were closed. */
+  /** Number of `interrupted` events plus the number of closed connections. */
   interruptions = 0;
   readonly #sockets: Socket[] = [];
 

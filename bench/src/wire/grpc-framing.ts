@@ -18,7 +18,7 @@ export class MessageReader {
   /** The number of buffered bytes needed to complete the next message or its header. */
   #needed = messageHeaderBytes;
 
-  /** Returns all messages that these bytes complete, as views of the bytes. */
+  /** Appends a chunk and yields every message that is now complete. The messages are views of the input, not copies. */
   *push(chunk: Buffer): Generator<Buffer> {
     this.#parts.push(chunk);
     this.#length += chunk.length;

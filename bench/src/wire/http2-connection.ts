@@ -20,7 +20,7 @@ import {
 import type { Frame } from './http2-frames.ts';
 
 export interface StreamHandler {
-  /** Receives response bytes, which may be partial messages. The view stays valid. */
+  /** Receives response bytes, which may contain partial messages. The buffer remains valid after the call returns. */
   readonly onData: (bytes: Buffer) => void;
   /** Called when the server has ended the stream. */
   readonly onEnd: () => void;
@@ -103,7 +103,7 @@ export class Http2Connection {
     return encoded;
   }
 
-  /** Sends the waiting bytes of a stream, as far as both windows allow. */
+  /** Sends as many of a stream's queued bytes as the connection and stream flow-control windows allow. */
   #flush(stream: Http2Stream, id: number): void {
     for (;;) {
       const availableBytes = Math.min(this.#windowBytes, stream.windowBytes, dataMaxBytes);
@@ -236,7 +236,7 @@ export class Http2Stream {
     this.#flush();
   }
 
-  /** Returns the next part that fits into the window; undefined when there is none. */
+  /** Dequeues up to `maxBytes` of the queued bytes. Returns undefined if nothing can be sent. */
   takeWaiting(maxBytes: number): { readonly bytes: Buffer; readonly isLast: boolean } | undefined {
     const isAll = this.#waiting.length <= maxBytes;
     const isIdle = this.#waiting.length === 0 && (!this.#isEnded || this.#isEndSent);

@@ -51,7 +51,7 @@ export function settingsPayload(settings: readonly (readonly [id: number, value:
   return bytes;
 }
 
-/** Returns the initial window of new streams if the SETTINGS frame has it. */
+/** Returns the initial stream window size from a SETTINGS payload, or undefined if the payload does not set it. */
 export function initialWindowIn(payload: Buffer): number | undefined {
   let found: number | undefined;
   for (let at = 0; at + 6 <= payload.length; at += 6) {
@@ -70,7 +70,7 @@ export function uint32Payload(value: number): Buffer {
 export class FrameReader {
   #rest: Buffer = Buffer.alloc(0);
 
-  /** Returns all frames that these bytes complete. Their payloads are views of the bytes. */
+  /** Appends a chunk and yields every frame that is now complete. The payloads are views of the input, not copies. */
   *push(chunk: Buffer): Generator<Frame> {
     let bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     while (bytes.length >= headerBytes) {
@@ -101,7 +101,7 @@ export function encodeRequestHeaders(path: string, authority: string): Buffer {
     text(path),
     Buffer.from([staticName.authority]),
     text(authority),
-    // content-type is entry 31: 15 in the prefix, 16 after it.
+    // content-type is entry 31, encoded as 15 in the 4-bit prefix plus 16 in the next byte.
     Buffer.from([0x0f, 0x10]),
     text('application/grpc'),
     Buffer.from([0x00]),

@@ -63,7 +63,7 @@ afterEach(async () => {
 });
 
 describe('unary calls over plain HTTP/2', () => {
-  test('complete concurrently against a real gRPC server, beyond the connection window', async () => {
+  test('complete concurrently against a real gRPC server when their total size exceeds the connection window', async () => {
     const channel = await openChannel();
     const messages = Array.from({ length: 200 }, (_, i) => Buffer.alloc(2000, i));
     const responses = await Promise.all(messages.map((message) => callUnary(channel, path, message)));
@@ -77,7 +77,7 @@ describe('unary calls over plain HTTP/2', () => {
     expect(Buffer.from(await callUnary(channel, path, Buffer.from('still here'))).toString()).toBe('still here');
   });
 
-  test('reject when the connection closes, as do later calls', async () => {
+  test('are rejected if the connection closes while they are in flight, or has already closed', async () => {
     const channel = await openChannel();
     await callUnary(channel, path, Buffer.from('ready'));
     const inFlight = callUnary(channel, path, Buffer.from('lost'));
@@ -88,7 +88,7 @@ describe('unary calls over plain HTTP/2', () => {
 });
 
 describe('a stream over plain HTTP/2', () => {
-  test('transfers every message in both directions, beyond the flow-control windows', async () => {
+  test('transfers every message in both directions when the total size exceeds the flow-control windows', async () => {
     const connection = await openChannel();
     const url = `https://example.com/${'x'.repeat(1000)}`;
     const count = 1000;
@@ -109,7 +109,7 @@ describe('a stream over plain HTTP/2', () => {
     expect(completed.size).toBe(count);
   });
 
-  test('reports when the server closes it', async () => {
+  test('calls onEnd when the server shuts down', async () => {
     const connection = await openChannel();
     const end = new Promise<Error>((resolve) => {
       const stream = new GrpcStream(connection, LinksService.method.mutate, {

@@ -31,7 +31,7 @@ import type { BenchPlan } from './plan.ts';
 
 export interface BackupPlan extends BenchPlan {
   readonly links: number;
-  /** `option=value` for the nodes. Without objectStore.url and backup.url, both are directories. */
+  /** Node options as `option=value`. If objectStore.url or backup.url is not set, a local directory is used for it. */
   readonly settings: readonly string[];
 }
 
@@ -118,7 +118,7 @@ async function finish(
   }
 }
 
-/** Samples the processes while the work runs, because they may exit with it. */
+/** Samples the processes while `work` runs, because they may have exited by the time it completes. */
 async function measureStep(name: string, pids: readonly number[], work: () => Promise<unknown>): Promise<Step> {
   const [startMs, startCpu] = [performance.now(), cpuSeconds(pids) ?? 0];
   let [cpu, peakBytes] = [startCpu, 0];

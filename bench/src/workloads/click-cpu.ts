@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reports two CPU costs of click analytics, measured in this process so that other load distorts them little.
+// Reports the CPU cost of capturing a click and of reading statistics. Both are measured within this process, so that
+// other load on the machine has little effect on the results.
 import { measureCapture } from '../redirects/capture-cost.ts';
 import { median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the cost of click counting. Two followers of one cluster serve the same links, and only one of them counts.
-// A counted round lasts until its deferred commits are done. An uncounted round then idles as long, so that the nodes'
-// idle CPU time cancels out.
+// Measures the cost of click counting. Two followers of one cluster serve the same links, but only one of them counts
+// clicks. A round with counting lasts until its deferred commits complete. A round without counting idles for the same
+// extra time, so that the nodes' idle CPU time cancels out.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
@@ -39,10 +39,10 @@ interface Round {
   readonly clusterUs: number;
   readonly failed: number;
   readonly dropped: number;
-  /** Redirects that the statistics lack after the round. */
+  /** Number of redirects that are missing from the click statistics after the round. */
   readonly missing: number;
   readonly residentMib: number;
-  /** The time after the load that the CPU times include. */
+  /** How long CPU time measurement continued after the load stopped. */
   readonly waitMs: number;
 }
 
@@ -56,7 +56,7 @@ export interface ClicksReport {
   readonly comparisons: readonly Comparison[];
   /** The cluster's CPU time that counting adds to a redirect under the Zipf load. */
   readonly addedClusterUs: number;
-  /** The peak rate with counting, divided by that without. */
+  /** The peak redirect rate with counting, divided by the peak rate without counting. */
   readonly peakRatio: number;
   readonly historyReadsMs: readonly number[];
   readonly text: string;
@@ -67,7 +67,10 @@ type Load = (pool: BrowserPool, measureMs: number) => Promise<{ readonly failure
 const seed = 32;
 const perSecond = 4000;
 const cachedLinks = 100;
-/** Without this allowance, an uncounted round would often idle for one poll more than the counted round. */
+/**
+ * Tolerance for polling jitter. Without it, a round without counting would often idle one poll interval longer than the
+ * round with counting.
+ */
 const pollJitterMs = 600;
 
 export async function benchClicks(plan: ClicksPlan, processes: Processes): Promise<ClicksReport> {
@@ -177,7 +180,7 @@ interface Target {
   readonly waitMs: number;
 }
 
-/** The CPU time includes committing the last counts of the round. */
+/** Runs one round. The measured CPU time includes the commit of the round's last click counts. */
 async function measureRound(
   { cluster, node, isCounting, connections, waitMs }: Target,
   load: Load,
@@ -201,7 +204,7 @@ async function measureRound(
       : performance.now() - endMs >= waitMs - pollJitterMs,
   );
   const waitedMs = performance.now() - endMs;
-  // The commits can leave compactions behind.
+  // Compactions triggered by the commits may still be running.
   await untilQuiet(cluster.pids());
   const [servingUs = 0, countingUs = 0, clusterUs = 0] = cpu().map(
     (now, i) => ((now - (before.cpu[i] ?? 0)) * 1e6) / redirects,

@@ -26,7 +26,7 @@ export interface ColdClass {
   readonly reads: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Ranged reads of chunks that the object store received for each redirect, and their bytes. */
+  /** The average number and size in bytes of the ranged chunk reads that the object store received per redirect. */
   readonly requestsPerRead: number;
   readonly bytesPerRead: number;
   readonly largestBytes: number;
@@ -50,7 +50,7 @@ const settings = [
   'chunks.redundancy=1',
   'chunks.maxCandidates=64',
   `chunks.sealAfterBytes=${2 ** 30}`,
-  // With such small caches, each block is read from its source.
+  // The caches are so small that every block is read from its source.
   `chunks.blockCacheBytes=${2 ** 20}`,
   'redirect.cacheBytes=0',
   // Prevent checkpoints during the run, so that only chunk reads pass through the proxy.
@@ -138,7 +138,7 @@ async function measure(plan: ColdPlan, loaded: Loaded): Promise<ColdClass[]> {
   await reader.kill();
   await reader.startUntilReady();
   await readSequentially(reader.redirect, some);
-  // The only holder of these chunks is gone. Reading one link of each chunk opens them.
+  // The only holder of these chunks has been killed. Reading one link from each chunk opens the chunk.
   const remote = placed.filter(({ holder }) => holder === far.name);
   const openers = remote.flatMap(({ links }) => links.slice(1, 2));
   classes.push(await classOf('object store, first read of a chunk', openers));

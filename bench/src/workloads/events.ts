@@ -25,7 +25,7 @@ interface EventsPlan extends BenchPlan {
 
 interface Workload {
   readonly name: string;
-  /** The links per round. The number is fixed, so that all clusters grow alike. */
+  /** Number of links created per round. It is fixed, so that all clusters grow at the same rate. */
   readonly creates: number;
   readonly create: (cluster: TestCluster, count: number) => Promise<unknown>;
 }

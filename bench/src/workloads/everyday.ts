@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures three default nodes under the load that the system is designed for. At these rates little is batched, so an
-// operation costs more CPU time than at saturation.
+// Measures three nodes with default settings under the load that the system is designed for. At these rates, few
+// operations are batched, so each costs more CPU time than at saturation.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
@@ -72,7 +72,8 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
   const codes = (await seedLinks(leader, links, seed)).map(({ code }) => code);
   await untilQuiet(cluster.pids());
 
-  // Whole flush intervals in a steady state contain the commits of as many clicks as they cause.
+  // Warm up for at least one flush interval and measure a whole number of intervals, so that the measurement includes
+  // the commits of as many clicks as it generates.
   const warmUpMs = Math.max(plan.firstWarmUpMs, maxFlushMs);
   const measureMs = Math.ceil(plan.measureMs / maxFlushMs) * maxFlushMs;
   const seconds = measureMs / 1000;
@@ -96,7 +97,10 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
   return { ...measured, text: render(measured) };
 }
 
-/** Sends each create to the next node, on an idle connection or else a new one. */
+/**
+ * Sends creates to the nodes in round-robin order. Each create reuses an idle connection, or opens a new connection if
+ * none is idle.
+ */
 async function openCreates({ nodes, pids }: TestCluster): Promise<Session> {
   const pools = await Promise.all(
     nodes.map(async (node, i) => ({

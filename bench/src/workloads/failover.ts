@@ -35,7 +35,10 @@ export interface FailoverReport {
 
 const popular = 'popular';
 const edited = 'edited';
-/** Delays before a leader is killed, so that the nodes acquire read leases and the visitors start. */
+/**
+ * Two delays before a leader is killed: the first lets the nodes acquire read leases, and the second lets the visitors
+ * start.
+ */
 const settleMs = 3000;
 const visitorsFirstMs = 300;
 

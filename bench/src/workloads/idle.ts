@@ -39,7 +39,7 @@ export interface IdleReport {
 /** Time for the nodes to finish compiling and release their startup memory. */
 const settleMs = 60_000;
 const measureMs = 60_000;
-/** Threads that use less are not shown. */
+/** Threads that use less than this fraction of a core are omitted from the report. */
 const minCores = 0.0002;
 
 /** Measures the memory and CPU use of three idle nodes, alongside three etcd members. */
@@ -69,7 +69,10 @@ export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<
   return { ...measured, text: render(measured) };
 }
 
-/** Starts the cluster twice, because the first start retains the memory that it used for compilation. */
+/**
+ * Starts the cluster twice, because nodes that start with an empty compile cache retain the memory that they used for
+ * compilation.
+ */
 async function startNodes(
   plan: BenchPlan,
   processes: Processes,

@@ -52,7 +52,7 @@ export async function benchImport(plan: SplitPlan, processes: Processes): Promis
 function* csvOf(links: number): Generator<string> {
   yield 'Short URL,Long URL,Title,Tags,Created,Clicks\n';
   for (let i = 0; i < links; i++) {
-    // Multiplying by an odd number scatters the codes without repeating one.
+    // Multiplying by an odd number modulo 2^32 scatters the codes and keeps them unique.
     const code = (Math.imul(i, 0x9e37_79b1) >>> 0).toString(36);
     yield `https://old.example/${code},https://example.com/articles/${i}?utm_source=mail,Article ${i},news,2024-03-25 10:00:00,${i % 500}\n`;
   }
