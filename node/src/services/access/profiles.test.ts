@@ -40,16 +40,16 @@ test.each<[Claims, Partial<ProfileRules>, string]>([
   [{ ...verified, email: 'ann@notexample.com' }, domain, 'not in an allowed domain'],
   [{ ...verified, email: '"@example.com"@other.example' }, domain, 'not in an allowed domain'],
   [{ ...verified, iss: 'https://accounts.google.com' }, domain, 'personal Google account'],
-])('rejects case %#', async (claims, rules, message) => {
+])('rejects claims that do not satisfy the profile rules (case %#)', async (claims, rules, message) => {
   await expect(read(claims, rules)).rejects.toThrow(message);
 });
 
-test('accepts a managed Google account, whose address can serve as its group', async () => {
+test('accepts a managed Google account, and can use its email address as the group name', async () => {
   const claims = { ...verified, iss: 'https://accounts.google.com', hd: 'example.com' };
   expect((await read(claims, { ...domain, groupsClaim: 'email' })).groups).toEqual([verified.email]);
 });
 
-test('UserInfo verifies only its own email address', async () => {
+test('trusts email_verified from UserInfo only if UserInfo has the same email address as the ID token', async () => {
   await expect(read({ email: verified.email }, domain, verified)).resolves.toMatchObject({ email: verified.email });
   await expect(read({ email: 'boss@example.com' }, domain, verified)).rejects.toThrow('not verified');
 });
@@ -59,6 +59,6 @@ test.each([
   ['false', true],
   [true, undefined],
   [undefined, undefined],
-])('with email_verified %j, marks the address as unverified: %j', async (flag, expected) => {
+])('with email_verified set to %j, isEmailUnverified is %j', async (flag, expected) => {
   expect((await read({ email: verified.email, email_verified: flag })).isEmailUnverified).toBe(expected);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { availabilityOf } from './availability.ts';
 
-/** Each letter is a node, and a capital letter holds a learner. */
+/** Builds a Raft group with one replica per letter. The letter names the node, and a capital letter marks a learner. */
 function group(nodes: string) {
   return nodes.split('').map((name, id) => {
     const nodeId = name.toLowerCase();
@@ -19,7 +19,7 @@ test.each([
   ['a leader that has not stepped down yet', 'abc', ['abc'], 'bc', 'a', 'unavailable stale 0'],
   ['a reachable leader only', 'bcd', ['bcd'], 'cd', 'b', 'available available 0'],
   ['one of two shards lost', 'abc', ['abc', 'cde'], 'de', '', 'partial stale 0'],
-])('reports %s', (_, meta, shards, unreachable, leader, expected) => {
+])('reports the availability of a cluster with %s', (_, meta, shards, unreachable, leader, expected) => {
   const status = {
     nodeId: 'a',
     map: { meta: group(meta), shards: shards.map((nodes, i) => ({ id: i + 1, replicas: group(nodes) })) },

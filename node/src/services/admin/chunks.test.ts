@@ -64,7 +64,7 @@ describe('upload', () => {
     ]);
   });
 
-  test('names the object store when too many generations await upload', async () => {
+  test('fails with an error that mentions the object store when too many generations await upload', async () => {
     for (let i = 0; i <= waitingGenerationsMax; i++) {
       await put('a');
       const sealed = chunks.upload(1, options);

@@ -72,7 +72,7 @@ class Cluster {
     await new Promise<void>((resolve) => void this.time.after(ms, resolve));
   }
 
-  /** Lets time pass until the work has finished. */
+  /** Advances the fake clock until `work` has finished. */
   async finish<T>(work: Promise<T>): Promise<T> {
     const state = { isDone: false };
     void work.finally(() => (state.isDone = true));
@@ -97,7 +97,7 @@ class Cluster {
 }
 
 describe('the owner of a cache', () => {
-  it('does not serve a value that was deleted at its successor while it was partitioned', async () => {
+  it('does not serve a value that was deleted on the new owner while the old owner was partitioned', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'session', 'secret');
     cluster.isolated.add('n0');
@@ -118,7 +118,7 @@ describe('the owner of a cache', () => {
     expect(cluster.cache.epoch).toBeGreaterThan(epoch);
   });
 
-  it('evicts early if its heap is smaller than the cache', async () => {
+  it("evicts entries before the cache is full if the node has less memory than the cache's size", async () => {
     const cluster = await Cluster.start(2 ** 20);
     for (const key of ['a', 'b', 'c']) await cluster.call('n1', 'set', key, 'x'.repeat(400_000));
     expect(await cluster.call('n1', 'keys', '*')).toEqual(['b', 'c']);
@@ -150,7 +150,7 @@ describe('a handover', () => {
     expect(await cluster.call('n0', 'pttl', 'a')).toBe(endMs - cluster.time.nowMs());
   });
 
-  it('keeps the most recently used entries when it runs out of time', async () => {
+  it('transfers only the most recently used entries if it runs out of time', async () => {
     const cluster = await Cluster.start();
     for (const key of ['a', 'b', 'c', 'd']) await cluster.call('n0', 'set', key, 'x'.repeat(300_000));
     await cluster.call('n0', 'get', 'a');
@@ -159,7 +159,7 @@ describe('a handover', () => {
     expect([await cluster.call('n2', 'keys', '*'), cluster.outcomes]).toEqual([['a', 'd'], ['partial']]);
   });
 
-  it('gives a large cache the time that small ones do not need', async () => {
+  it('lets a large cache use the time that small caches do not need', async () => {
     const cluster = await Cluster.start();
     for (const name of 'defghijk')
       cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.minBytes } });
@@ -172,7 +172,7 @@ describe('a handover', () => {
     expect(cluster.outcomes).toEqual(Array.from({ length: 9 }, () => 'complete'));
   });
 
-  it('shares the heap of the receiver with the caches that it already owns', async () => {
+  it("keeps the received cache and the receiver's own caches within the receiver's memory limit", async () => {
     const capacityBytes = 2 ** 20;
     const cluster = await Cluster.start(capacityBytes);
     for (const name of 'de') cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.defaultBytes } });
@@ -193,7 +193,7 @@ describe('a handover', () => {
     expect(await cluster.call('n2', 'exists', 'k0', 'k8')).toBe(1);
   });
 
-  it('is not disturbed by the late start of an abandoned attempt', async () => {
+  it('succeeds even if the begin message of an abandoned attempt is processed late', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'a', '1');
     const { directory, handovers } = cluster.node('n1');
@@ -211,7 +211,7 @@ describe('a handover', () => {
     expect([cluster.cache.owner, await cluster.call('n2', 'get', 'a')]).toEqual(['n2', '1']);
   });
 
-  it('precedes the removal of a draining node, which keeps serving while it fails', async () => {
+  it('is retried on a draining node, which keeps serving the cache until the handover succeeds', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'a', '1');
     cluster.apply({ type: 'setNodeState', nodeId: 'n0', state: 'draining' });

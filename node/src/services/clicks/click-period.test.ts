@@ -20,7 +20,7 @@ test.each([
   expect([iso(fromMs), starts.length]).toEqual([start, hours]);
 });
 
-test('today is the local day, and the previous period ends at the same hour', () => {
+test('ends the period with the current local day, and ends the previous period at the same time of day', () => {
   const query = { from: date('2024-06-01'), interval: 'day', timeZone: 'America/Los_Angeles' } as const;
   const { toMs, previous } = periodOf(query, Date.parse('2024-06-03T02:30Z'));
   expect([toMs, previous.fromMs, previous.toMs].map(iso)).toEqual([

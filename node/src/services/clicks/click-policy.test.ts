@@ -11,14 +11,14 @@ test.each([
   { setting: 'false', level: 4, policy: true, counts: false },
   { setting: 'true', level: 3, policy: true, counts: false },
 ] as const)(
-  'clicks.enabled=$setting at level $level with the policy $policy: $counts',
+  'with clicks.enabled=$setting, feature level $level and countsClicks=$policy, counts clicks: $counts',
   ({ setting, level, policy, counts }) => {
     const map = defined(new FakeShards([]).map(), 'the map');
     expect(countsClicks(setting, { ...map, level, policy: { ...map.policy, countsClicks: policy } })).toBe(counts);
   },
 );
 
-test('below the feature level, only a new cluster queues visits', () => {
+test('below the feature level for clicks, only a newly formed cluster queues visits', () => {
   const upgraded = { ...defined(new FakeShards([]).map(), 'the map'), level: 3 };
   const formed = { ...upgraded, policy: { ...upgraded.policy, countsClicks: true } };
   expect(queuesVisits('auto', formed)).toBe(true);

@@ -17,7 +17,7 @@ it('does not report the click totals of the cluster or a creator as written keys
   expect(writtenKeys(command).map((key) => fromUtf8(key))).toEqual(['launch', 'signups']);
 });
 
-it('counts a scan as a click and a scan, with the configured retention', () => {
+it('counts a QR code scan as both a click and a scan, with the configured retention', () => {
   const additions: CountAddition[] = [];
   const visits = { visitor: { kind: 'person', isScan: true, hasReferrer: false }, atMs: 0, count: 2 } as const;
   const link = { code: 'a', createRevision: 1, creatorId: 'ann' };

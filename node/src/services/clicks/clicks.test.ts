@@ -49,7 +49,7 @@ function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
 
 const ones = (count: number): number[] => Array.from({ length: count }, () => 1);
 
-test('a tag beyond the limit includes its most clicked links, and reports the omission', async () => {
+test('for a tag with more links than the limit, counts the most clicked links and reports the omission', async () => {
   const query = { tag: 'a', interval: 'day' } as const;
   expect((await serviceWith(ones(selectionLimits.links)).stats(query, options)).caveats).toEqual([]);
   expect(await serviceWith([...ones(selectionLimits.links), 500]).stats(query, options)).toMatchObject({
@@ -58,14 +58,14 @@ test('a tag beyond the limit includes its most clicked links, and reports the om
   });
 });
 
-test('top links are exact if no omitted link can have enough clicks', async () => {
+test('reports the top links as incomplete only if an omitted link could have enough clicks to be among them', async () => {
   const service = serviceWith([...ones(selectionLimits.links + 5), 500, 8]);
   const top = async (count: number) => service.stats({ top: count, interval: 'day' }, options);
   expect(await top(2)).toMatchObject({ topLinks: [{ clicks: 500 }, { clicks: 8 }], caveats: [] });
   expect((await top(3)).caveats).toEqual(['topLinksIncomplete']);
 });
 
-test('reports days beyond the retention, and does not compare with them', async () => {
+test('adds a caveat if the period exceeds the retention, and omits a previous period that exceeds it', async () => {
   const stats = async (days: number) => {
     const from = { ms: todayMs - (days - 1) * dayMs, isDate: true };
     return serviceWith([1], 9).stats({ from, interval: 'day', includePrevious: true }, options);

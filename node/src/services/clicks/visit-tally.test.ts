@@ -67,7 +67,7 @@ test.each([
   [1000, 20_000, 6000],
   [9000, 20_000, 20_000],
   [9000, 0, 2000],
-])('with %i pending links and a limit of %i ms, commits after %i ms', async (links, maxFlushMs, expectedMs) => {
+])('with %i pending links and maxFlushMs %i, commits after %i ms', async (links, maxFlushMs, expectedMs) => {
   const { tally, time, amounts } = start({ maxFlushMs });
   for (let i = 0; i < links; i++) tally.add(linkOf(i), person, 0);
   await time.pass(expectedMs - 1);

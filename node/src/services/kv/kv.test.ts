@@ -48,14 +48,14 @@ describe('keys', () => {
     expect(await kv.delete(utf8('a'), options)).toMatchObject({ existed: false });
   });
 
-  test('a compare-and-set has one winner', async () => {
+  test('exactly one of several concurrent compare-and-set writes succeeds', async () => {
     const { revision } = await put('a', '1', 0);
     expect(await kindOf(put('a', 'x', 0))).toBe('preconditionFailed ifRevision');
     const outcomes = await Promise.all(['2', '3', '4'].map((value) => kindOf(put('a', value, revision))));
     expect(outcomes.sort()).toEqual(['ok', 'preconditionFailed ifRevision', 'preconditionFailed ifRevision']);
   });
 
-  test('an idempotency key writes once and rejects a different value', async () => {
+  test('a retry with the same idempotency key does not write again, and is rejected if its value differs', async () => {
     const keyed = { ...options, idempotencyKey: 'k' };
     const first = await kv.put({ key: utf8('a'), value: utf8('1') }, keyed);
     await put('a', '2');
@@ -135,7 +135,7 @@ describe('batch', () => {
     expect([await valueOf('b'), await valueOf('c')]).toEqual(['2', undefined]);
   });
 
-  test('rejects keys in different shards and names the shards', async () => {
+  test('rejects keys that belong to different shards, with an error that names the shards', async () => {
     const batch = kv.batch([operation('a', '1'), operation('b', '1'), operation('z', '1')], options);
     await expect(batch).rejects.toThrow(/operations 0 and 2 have keys in different shards \(1 and 3\)/);
     expect(await kindOf(batch)).toBe('invalid operations[2].key');

@@ -22,7 +22,7 @@ async function check(urls: readonly string[], settings: Partial<CheckSettings> =
   return urls.map((url) => `${verdicts.get(url)?.status}: ${verdicts.get(url)?.detail}`);
 }
 
-test('only a repeated 404, 410 or missing name is dead', async () => {
+test('reports a destination as dead only if it repeatedly returns 404 or 410, or its host name does not exist', async () => {
   let flakyRequests = 0;
   const { origin } = await startLoopback(({ path }) =>
     path === '/flaky' ? [404, 200][flakyRequests++] : Number(path.slice(1)),
@@ -84,7 +84,7 @@ test('sends one request at a time to a host, even if other hosts redirect to it'
   expect([shared.requests.length, most]).toEqual([4, 1]);
 });
 
-test('slows down for a host that returns 429, and then stops', async () => {
+test('backs off exponentially from a host that returns 429, and eventually skips its remaining URLs', async () => {
   const server = await startLoopback(() => 429);
   const delays: number[] = [];
   const timers: CheckSettings['timers'] = { after: (ms, run) => systemTimers.after(delays.push(ms) && 0, run) };

@@ -38,7 +38,7 @@ it('normalizes attributes, and returns them from a create, its retry and a read'
   await expect(links.create({ ...typed, title: 'x' }, keyed)).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
 });
 
-it('keeps absent attributes in an update, and clears null or empty ones', async () => {
+it('an update keeps the attributes that it omits, and clears those that it sets to null or empty', async () => {
   const { code } = await links.create({ url, ...attributes }, options);
   expect(await links.update(code, { disabled: true }, options)).toMatchObject(attributes);
   const link = await links.update(code, { title: null, tags: [] }, options);
@@ -55,7 +55,7 @@ it.each([
   ['code', 'caf☕', 'letters, digits'],
   ['code', 'docs\r', 'U+000D'],
   ['creatorId', 'ada\r', 'U+000D'],
-])('names the cause of an invalid %s (%#)', async (field, value, cause) => {
+])('rejects an invalid %s with an error that states the cause (case %#)', async (field, value, cause) => {
   await expect(links.create({ url, [field]: value }, options)).rejects.toMatchObject({
     kind: 'invalid',
     field,
@@ -67,7 +67,7 @@ it.each([`${url}\r`, `${url} \r\n`, `\t${url}\n`, `\ufeff${url}`])('trims the UR
   expect(await links.create({ url: typed }, options)).toMatchObject({ url });
 });
 
-it('rejects only requests with attributes below level 4', async () => {
+it('below feature level 4, rejects requests that use attributes or ifCreator, and accepts other requests', async () => {
   shards.level = 3;
   const error = { kind: 'preconditionFailed', message: expect.stringContaining('level 4') };
   const outcomes = await links.createBatch(
@@ -85,25 +85,28 @@ it('rejects only requests with attributes below level 4', async () => {
   ).rejects.toMatchObject(error);
 });
 
-it.each(booleanOptionNames)('sends no command with %s to a shard below its level', async (name) => {
-  const { level } = booleanOptions[name];
-  await links.create({ url, code: 'a' }, options);
-  shards.level = level - 1;
-  const write = vi.spyOn(shards, 'write');
-  const error = { kind: 'preconditionFailed', message: expect.stringContaining(`level ${level}`) };
-  const link = { url, code: 'b', title: 'x', [name]: true };
-  await expect(links.create(link, options)).rejects.toMatchObject(error);
-  expect(await links.createBatch([link], options)).toMatchObject([{ error }]);
-  await expect(changes.change([{ type: 'createLink', link }], options)).rejects.toMatchObject(error);
-  for (const change of [{ [name]: true }, { [name]: false }, { [name]: null }]) {
-    await expect(links.update('a', change, options)).rejects.toMatchObject(error);
-    const update = changes.change([{ type: 'updateLink', code: 'a', changes: change }], options);
-    await expect(update).rejects.toMatchObject(error);
-  }
-  expect(write).not.toHaveBeenCalled();
-});
+it.each(booleanOptionNames)(
+  'rejects %s without writing to a shard if the feature level is too low for the option',
+  async (name) => {
+    const { level } = booleanOptions[name];
+    await links.create({ url, code: 'a' }, options);
+    shards.level = level - 1;
+    const write = vi.spyOn(shards, 'write');
+    const error = { kind: 'preconditionFailed', message: expect.stringContaining(`level ${level}`) };
+    const link = { url, code: 'b', title: 'x', [name]: true };
+    await expect(links.create(link, options)).rejects.toMatchObject(error);
+    expect(await links.createBatch([link], options)).toMatchObject([{ error }]);
+    await expect(changes.change([{ type: 'createLink', link }], options)).rejects.toMatchObject(error);
+    for (const change of [{ [name]: true }, { [name]: false }, { [name]: null }]) {
+      await expect(links.update('a', change, options)).rejects.toMatchObject(error);
+      const update = changes.change([{ type: 'updateLink', code: 'a', changes: change }], options);
+      await expect(update).rejects.toMatchObject(error);
+    }
+    expect(write).not.toHaveBeenCalled();
+  },
+);
 
-it('imports only the rows whose link and history the feature level allows', async () => {
+it('imports a row only if the feature level supports the options in both its link and its history', async () => {
   const importLinks = newImportLinks({ ...fakeDependencies(shards), policy });
   const history = [
     { url, action: 'updated', timeMs: 2 },
@@ -122,7 +125,7 @@ it('imports only the rows whose link and history the feature level allows', asyn
   expect(await links.get('a', options)).toMatchObject({ confirmVisit: true });
 });
 
-it('keeps the bytes and fingerprints that release 0.2 gives the commands for plain links', () => {
+it('encodes commands for links without attributes with the same bytes and fingerprints as release 0.2', () => {
   const context = { ...fakeDependencies(shards), policy };
   const keyed = { idempotencyKey: 'k' };
   const commands = [

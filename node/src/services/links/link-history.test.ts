@@ -39,7 +39,7 @@ async function trashed(query: TrashQuery): Promise<string[]> {
   ];
 }
 
-it('records who changed what, and restores a deleted link as the same link', async () => {
+it('records the actor and changed fields of each version, and restores a deleted link unchanged', async () => {
   await create('a', { title: 'A' });
   shards.nowMs++;
   const updated = await links.update('a', { url: `${url}2`, tags: ['x'] }, by('bo'));
@@ -64,7 +64,7 @@ it('restores a chosen version, or undoes the last change once per idempotency ke
   expect(await links.restore('a', { ...options, revision: first.revision })).not.toHaveProperty('title');
 });
 
-it('records a transaction as one version, and a failed one not at all', async () => {
+it('records a transaction as one version, and records no version for a failed transaction', async () => {
   await create('a');
   const parts = [{ title: 't' }, { notes: 'n' }].map(
     (fields) => ({ type: 'updateLink', code: 'a', changes: fields }) as const,
@@ -114,7 +114,7 @@ it.each([1, 7, 1000])('lists the trash of all shards, latest first, in pages of 
   await expect(trashed({ limit, cursor: 'not-a-cursor' })).rejects.toMatchObject({ field: 'cursor' });
 });
 
-it('accepts the revision that an expiry had before it was collected', async () => {
+it('restores an expired link whose ifRevision was read before the link was garbage collected', async () => {
   const expiresAtMs = shards.nowMs + 1;
   await create('a', { expiresAtMs });
   shards.nowMs++;

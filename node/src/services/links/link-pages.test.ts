@@ -86,7 +86,7 @@ test('a link that is created between two pages does not shift the others', async
   expect([...first.links, ...rest.links].map((link) => link.code)).toEqual([...before, '0new']);
 });
 
-test('rejects an out-of-range limit and a malformed or foreign cursor', async () => {
+test('rejects an out-of-range limit, a malformed cursor and the cursor of another creator', async () => {
   await createSome(30);
   const { cursor } = await links.list({ creatorId: 'me', limit: 1 }, query);
   expect(cursor).toMatch(/^[\w-]+$/);

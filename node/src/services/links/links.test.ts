@@ -43,7 +43,7 @@ function taken({ count, codeLength }: CreateLinks, reason: 'redraw' | 'exhausted
 }
 
 describe('create', () => {
-  test('requests of one turn share a write, and an invalid one fails alone', async () => {
+  test('requests in the same turn share one write, and an invalid request does not fail the others', async () => {
     links = newLinksService(fakeDependencies(shards), policy, queueMicrotask);
     const urls = [`${url}1`, 'ftp://example.org/', `${url}2`];
     expect(await Promise.allSettled(urls.map(async (one) => links.create({ url: one }, options)))).toMatchObject([
@@ -85,7 +85,7 @@ describe('create', () => {
     [{ url, creatorId: '' }, 'invalid creatorId'],
     [{ url, creatorId: 'a\nb' }, 'invalid creatorId'],
     [{ url, creatorId: 'ü'.repeat(65) }, 'invalid creatorId'],
-  ])('%j is %s, and nothing is proposed', async (link, expected) => {
+  ])('rejects %j as "%s" without proposing a command', async (link, expected) => {
     expect(await kindOf(links.create(link, options))).toBe(expected);
     expect(shards.calls).toEqual([]);
   });
@@ -116,10 +116,11 @@ describe('create', () => {
     expect(calls).toBe(18);
   });
 
-  test('reports an exhausted code length as a client error', async () => {
+  test('reports a client error if no free code of the requested length is left', async () => {
     shards.write = async (_shard, commands) =>
       commands.map((command): CommandResult => {
-        if (command.type !== 'createLinks') throw new Error('a minted key goes with all links together');
+        if (command.type !== 'createLinks')
+          throw new Error('expected one createLinks command for links with a generated idempotency key');
         return taken(command, 'exhausted');
       });
     expect(await kindOf(links.create({ url, codeLength: 4 }, options))).toBe('invalid');
@@ -150,7 +151,7 @@ describe('idempotency', () => {
     expect(await links.createBatch(rows, withKey)).toEqual(first);
   });
 
-  test('an exhausted code length fails only the rows that request it', async () => {
+  test('if no free code of some length is left, fails only the rows that request that length', async () => {
     const write = shards.write.bind(shards);
     shards.write = async (shard, commands, callOptions) => {
       if (commands.some((command) => command.type === 'createLink' && command.codeLength === 4))
@@ -169,7 +170,8 @@ describe('idempotency', () => {
     const write = shards.write.bind(shards);
     shards.write = async (shard, commands, callOptions) => {
       for (const command of commands) {
-        if (command.type !== 'createLink') throw new Error(`${command.type} does not remember each row`);
+        if (command.type !== 'createLink')
+          throw new Error(`${command.type} does not record an idempotency key for each row`);
         const { key, fingerprint } = command.dedup;
         remembered[command.code ?? `${command.codeLength} digits`] = `${toHex(key)} ${toHex(fingerprint)}`;
       }
@@ -186,7 +188,7 @@ describe('idempotency', () => {
     });
   });
 
-  test('a repeated delete succeeds with the same key and returns gone with another', async () => {
+  test('a repeated delete succeeds with the same idempotency key, and otherwise fails with "gone"', async () => {
     await links.create({ url, code: 'x1' }, options);
     const revision = await links.delete('x1', withKey);
     expect(await links.delete('x1', withKey)).toBe(revision);
@@ -239,7 +241,7 @@ describe('batch', () => {
     expect(outcomes.map((outcome) => (outcome.ok ? 'ok' : outcome.error.kind))).toEqual(['unavailable', 'ok']);
   });
 
-  test('1,000 rows of the longest URLs are split so that each proposal fits', async () => {
+  test('splits 1,000 rows with very long URLs into proposals that stay below the size limit', async () => {
     const long = `https://example.org/${'a'.repeat(8100)}`;
     const rows = Array.from({ length: 1000 }, (_, i) => ({ url: long, code: `z${i}` }));
     const outcomes = await links.createBatch(rows, options);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pastedCode } from './pasted-code.ts';
 
-/** Returns the codes that are looked up after the path itself, if none exists. */
+/** Returns the fallback codes that are looked up, in order, if neither the path nor an earlier fallback exists. */
 function candidates(path: string): string[] {
   const code = pastedCode(path);
   return code === undefined ? [] : [code, ...candidates(code)];
@@ -21,27 +21,27 @@ it.each(['/hello', '//hello)', ' hello', 'hel\u00ADlo', 'hel\r\nlo'])('repairs %
   expect(candidates(path)).toEqual(['hello']);
 });
 
-it('tries a code with its final period first', () => {
+it('tries a code with its trailing period before trying it without', () => {
   expect(candidates('etc.)')).toEqual(['etc.', 'etc']);
 });
 
 it.each(['hello', 'hello-', 'café', 'cafe\u0301', 'c++', 'c#', 'q&a', 'a b', 'a,b', "o'neil", 'a\0', '...', ''])(
-  'does not guess what %j means',
+  'tries no alternative codes for %j',
   (path) => {
     expect(candidates(path)).toEqual([]);
   },
 );
 
-it('does not take invalid UTF-8 for a symbol', () => {
+it('does not strip the replacement character of invalid UTF-8 as if it were a trailing symbol', () => {
   expect(pastedCode('caf\uFFFD')).toBeUndefined();
 });
 
-it('repairs codes beyond ASCII', () => {
+it('repairs non-ASCII codes', () => {
   expect(candidates('文档。')).toEqual(['文档']);
   expect(candidates('café)')).toEqual(['café']);
 });
 
-it('causes at most two more lookups', () => {
+it('tries at most two alternative codes for any path', () => {
   const paths = fc.string({ unit: fc.constantFrom('a', '.', '/', ')', ' ', '\u200B') });
   fc.assert(
     fc.property(paths, (path) => {

@@ -65,7 +65,7 @@ test("links created together share a command that records each link's actor", as
   expect([0, 1, 2, 3].map((place) => command && actorAt(command, place))).toEqual(['ann', 'ann', 'bo', undefined]);
 });
 
-test('an idempotency key returns the first response for single and batched creates', async () => {
+test('a batched create returns the result of an earlier single create with the same idempotency key', async () => {
   const links = newLinksService(fakeDependencies(shards), policy);
   const first = await links.create({ url }, { ...options, idempotencyKey: 'k' });
   const other = { link: { url: 'https://example.org/b' }, idempotencyKey: 'k' };
@@ -104,14 +104,15 @@ test('retries row by row when one row causes a proposal to be rejected', async (
   expect(await settled([row('a'), row('bad'), row('c')])).toEqual(['a', 'invalid', 'c']);
 });
 
-test('proposes each code length separately, so an exhausted length fails no others', async () => {
+test('proposes each code length separately, so that running out of codes of one length fails no other rows', async () => {
   const rows = Array.from({ length: 40 }, (_, i): CreateRequest => {
     const idempotencyKey = i < 20 ? `k${i}` : undefined;
     return i % 2 === 0 ? row(undefined, idempotencyKey) : { link: { url, codeLength: 20 }, idempotencyKey };
   });
   const codes = await settled(rows);
   expect(codes.map((code) => code.length)).toEqual(rows.map(({ link }) => link.codeLength ?? 8));
-  // The rows with idempotency keys share one command per shard and length, and the other rows one per length.
+  // Rows with idempotency keys share one command per shard and code length. The other rows share one command per code
+  // length.
   expect(shards.calls.map(({ count }) => count)).toEqual([1, 1, 1, 1, 1, 1]);
 });
 
@@ -126,26 +127,29 @@ async function outcomesOf(rows: readonly CreateRequest[]): Promise<readonly Crea
 test.each([
   { level: 4, commands: 12 },
   { level: 5, commands: 2 },
-])('12 creates with keys take $commands commands at level $level, and can be retried in any grouping', async (one) => {
-  shards.level = one.level;
-  const first = await outcomesOf(keyedRows);
-  expect(new Set(first.map(wordOf)).size).toBe(12);
-  expect(shards.calls.reduce((sum, { count }) => sum + count, 0)).toBe(one.commands);
-  shards.level = 5;
-  shards.nowMs += 1000;
-  expect(await outcomesOf(keyedRows.slice(3, 4))).toEqual(first.slice(3, 4));
-  const retried = await outcomesOf([row(undefined, 'new'), ...keyedRows.toReversed()]);
-  expect(retried).toEqual([expect.objectContaining({ ok: true }), ...first.toReversed()]);
-});
+])(
+  '12 creates with idempotency keys use $commands commands at level $level, and can be retried in any grouping',
+  async (one) => {
+    shards.level = one.level;
+    const first = await outcomesOf(keyedRows);
+    expect(new Set(first.map(wordOf)).size).toBe(12);
+    expect(shards.calls.reduce((sum, { count }) => sum + count, 0)).toBe(one.commands);
+    shards.level = 5;
+    shards.nowMs += 1000;
+    expect(await outcomesOf(keyedRows.slice(3, 4))).toEqual(first.slice(3, 4));
+    const retried = await outcomesOf([row(undefined, 'new'), ...keyedRows.toReversed()]);
+    expect(retried).toEqual([expect.objectContaining({ ok: true }), ...first.toReversed()]);
+  },
+);
 
-test('a key that occurs several times in one batch creates one link', async () => {
+test('an idempotency key that occurs several times in one batch creates one link', async () => {
   const other = { link: { url: 'https://example.org/b' }, idempotencyKey: 'k' };
   const [code, ...rest] = await settled([row(undefined, 'k'), other, row(undefined, 'k')]);
   expect(code).toMatch(/^[0-9a-z]{8}$/);
   expect(rest).toEqual(['idempotencyMismatch', code]);
 });
 
-test('creates with keys keep their attributes, actors and routing hints', async () => {
+test('batched creates with idempotency keys keep their attributes, actors and routing hints', async () => {
   const write = vi.spyOn(shards, 'write');
   const rows = keyedRows.map((one, i) => ({ ...one, near: 'ff000000', actor: { name: `actor ${i}` } }));
   const titled = ['t', 'u'].map((title) => ({ link: { url, title }, idempotencyKey: title, near: 'ff000000' }));
@@ -158,7 +162,7 @@ test('creates with keys keep their attributes, actors and routing hints', async 
   expect(rows.map((_, i) => batch && actorAt(batch, i))).toEqual(rows.map(({ actor }) => actor.name));
 });
 
-test('creates with keys are routed again if a split separates the keys of their batch', async () => {
+test('creates with idempotency keys are rerouted if a split moves the keys of one batch to different shards', async () => {
   const [map, write] = [shards.map.bind(shards), shards.write.bind(shards)];
   shards.map = () => new FakeShards().map();
   shards.write = async () => {
@@ -171,7 +175,7 @@ test('creates with keys are routed again if a split separates the keys of their 
   expect(await settled(keyedRows)).toEqual(codes);
 });
 
-test('creates without keys share commands of at most 256 rows, with separate outcomes', async () => {
+test('creates without idempotency keys share commands of at most 256 rows, with separate outcomes', async () => {
   const bad = { link: { url: 'no' }, idempotencyKey: undefined };
   const rows = [...Array.from({ length: 600 }, () => row(undefined)), bad];
   const codes = [...(await settled(rows))];
@@ -187,7 +191,7 @@ test('a proposal has at most 256 rows', async () => {
   expect(shards.calls.map(({ count }) => count)).toEqual([256, 256, 88]);
 });
 
-test('before the cluster has formed every row is unavailable', async () => {
+test('every row fails as unavailable before the cluster has formed', async () => {
   shards.formed = false;
   expect(await settled([row('a'), row('b')])).toEqual(['unavailable', 'unavailable']);
 });

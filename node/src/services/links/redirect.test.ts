@@ -52,7 +52,7 @@ test('resolves all codes of a turn with one read per shard', async () => {
   ]);
 });
 
-test('returns the expiry with the URL, and gone after it', async () => {
+test('returns the URL and expiry of a live link, and "gone" once the link has expired', async () => {
   const service = newRedirectService(shards, policy);
   expect(await service.resolve(['z'])).toEqual([{ kind: 'found', url, expiresAtMs: shards.nowMs + 5000, ...identity }]);
   shards.nowMs += 5000;
@@ -75,7 +75,7 @@ test('groups codes by shard', () => {
   expect(service.groupOf('a')).not.toBe(service.groupOf('z'));
 });
 
-test('returns slow lookups as promises, and unavailable if they fail', async () => {
+test('returns slow lookups as promises, which resolve to "unavailable" if the lookup fails', async () => {
   const gone = { kind: 'gone' } as const;
   shards.resolve = async () => [Promise.resolve(gone), gone, Promise.resolve(undefined)];
   const [first, second, third] = await newRedirectService(shards, policy).resolve(['a', 'b', 'c']);
@@ -96,7 +96,7 @@ test("resolves a link in this thread's cache synchronously", () => {
 });
 
 test.each([undefined, { find: () => undefined }])(
-  'resolves an impossible code synchronously once the cluster has formed',
+  'resolves a syntactically invalid code synchronously once the cluster has formed',
   (known) => {
     const service = newRedirectService(shards, policy, known);
     expect(service.now?.('')).toEqual({ kind: 'impossibleCode' });
@@ -106,7 +106,10 @@ test.each([undefined, { find: () => undefined }])(
   },
 );
 
-/** Creates a service whose linearizable reads call `quorum.fault` while it is set. */
+/**
+ * Creates a service that simulates an outage: while `quorum.fault` is set, linearizable reads call it instead of the
+ * shards.
+ */
 function outage(fault: Shards['resolve'] | undefined) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
@@ -137,7 +140,7 @@ describe('without quorum', () => {
     throw new ServiceError('unavailable', 'no quorum');
   };
 
-  test('serves stale redirects from the first rejected read, for live links only', async () => {
+  test('serves stale redirects for live links as soon as a read is rejected, and reports other codes as unavailable', async () => {
     expect(await outage(reject).follow('a', 'off', 'dead', 'none')).toEqual([
       stale,
       unavailable,
@@ -164,7 +167,7 @@ describe('without quorum', () => {
     expect(await responded).toEqual([unavailable]);
   });
 
-  test('later visitors do not wait for the single probe', async () => {
+  test('sends one probe read at a time, and serves stale redirects to later visitors without waiting for it', async () => {
     const { quorum, follow } = outage(reject);
     await follow('a');
     quorum.fault = async () => never;

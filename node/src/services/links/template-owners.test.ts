@@ -23,7 +23,7 @@ async function withTemplates(goLinkDomains: readonly string[] = []) {
   return { links, importLinks, changes: newChangeService(dependencies, policy) };
 }
 
-it('rejects a code beneath another owner’s template on every create path', async () => {
+it('every way of creating a link rejects a code beneath another owner’s template link', async () => {
   const { links, changes, importLinks } = await withTemplates();
   const [link, other, bob] = [{ url, code: 'jira/a/b' }, { url, code: 'plain/a' }, asOwner('bob')];
   await expect(links.create(link, bob)).rejects.toMatchObject(forbidden);
@@ -36,14 +36,17 @@ it('rejects a code beneath another owner’s template on every create path', asy
   expect(results[0]?.message).toContain('"jira" has another owner');
 });
 
-it('allows the template’s owner, and callers who may change any link', async () => {
+it('allows a code beneath a template link for its owner and for callers who may change any link', async () => {
   const { links } = await withTemplates();
   await expect(links.create({ url, code: 'jira/a' }, asOwner('ann'))).resolves.toBeDefined();
   await expect(links.create({ url, code: 'jira/b' }, { timeoutMs, actor: { name: 'eve' } })).resolves.toBeDefined();
 });
 
-it.each(['JIRA/a', 'Jira'])('rejects %s only on a go-link domain', async (code) => {
-  const [plain, go] = [await withTemplates(), await withTemplates(['default'])];
-  await expect(plain.links.create({ url, code }, asOwner('bob'))).resolves.toMatchObject({ code });
-  await expect(go.links.create({ url, code }, asOwner('bob'))).rejects.toMatchObject(forbidden);
-});
+it.each(['JIRA/a', 'Jira'])(
+  'rejects %s, which matches another owner’s template only if case is ignored, on go-link domains only',
+  async (code) => {
+    const [plain, go] = [await withTemplates(), await withTemplates(['default'])];
+    await expect(plain.links.create({ url, code }, asOwner('bob'))).resolves.toMatchObject({ code });
+    await expect(go.links.create({ url, code }, asOwner('bob'))).rejects.toMatchObject(forbidden);
+  },
+);

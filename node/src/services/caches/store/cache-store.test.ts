@@ -18,7 +18,7 @@ const bytesOf = (entries: readonly CacheEntry[]): number =>
 const keysOf = (entries: Iterable<{ readonly key: string }>): string[] => Array.from(entries, (entry) => entry.key);
 
 describe('CacheStore', () => {
-  it('behaves like a list that drops expired entries, and then the least recently used', () => {
+  it('matches a model that evicts expired entries first, and then the least recently used entries', () => {
     const run = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const store = new CacheStore(1200);
       let model: CacheEntry[] = [];
@@ -41,7 +41,7 @@ describe('CacheStore', () => {
     fc.assert(run, { numRuns: 50 });
   });
 
-  it('keeps thousands of keys in order while ten times its size is written', () => {
+  it("keeps thousands of keys sorted while ten times the store's capacity is written", () => {
     const store = new CacheStore(3000 * (entryOverheadBytes + 5));
     const keys = Array.from({ length: 30_000 }, (_, i) => String(10_000 + ((i * 7919) % 30_011)));
     for (const [i, one] of keys.entries()) store.set(one, '', 1 + (i % 100));
@@ -59,7 +59,7 @@ describe('SCAN', () => {
     return page as [string, string[]];
   };
 
-  it('returns every lasting key while others are deleted and the owner changes', () => {
+  it('returns every key that exists throughout the scan, while other keys are deleted and the owner changes', () => {
     const permanent = Array.from({ length: 50 }, (_, i) => `lasting ${i}`);
     let store = new CacheStore(2 ** 20);
     for (const one of permanent.flatMap((name) => [name, `passing ${name}`])) store.set(one, '', Infinity);

@@ -7,7 +7,7 @@ import { executeBatch } from '../commands/table.ts';
 import { CacheStore } from '../store/cache-store.ts';
 import { FakeMeta } from './fake-meta.ts';
 
-/** Caches without owners or leases, for tests of the APIs. Their time passes only through `clock`. */
+/** Caches without owners or leases, for API tests. Time advances only when the test advances `clock`. */
 export function memoryCaches() {
   const meta = new FakeMeta();
   const clock = new FakeTime();
