@@ -6,7 +6,7 @@ import { Scene } from './testing/scene.ts';
 
 const never = new AbortController().signal;
 
-test('a size request that the storage cannot provide can be lowered', async () => {
+test('storage.size can be lowered again after a volume expansion has failed', async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();

@@ -66,7 +66,7 @@ describe('a recreated cluster', () => {
 test('an unbound claim follows a size change in the spec', async () => {
   await scene.want({ storage: { size: '60Ti', storageClassName: 'fast-ssd' } });
   await rounds(20);
-  // The CRD rule compares the new size with this value.
+  // The CRD validation rule compares a new size with `status.volumeSize`.
   expect((await scene.cluster()).status).toMatchObject({ volumeSize: '0' });
   await scene.want({ storage: { size: '2Gi', storageClassName: 'fast-ssd' } });
   await rounds(20);

@@ -5,8 +5,8 @@ import { itemKey, membersOf, schemaOfField } from './schema.ts';
 import type { Schema } from './schema.ts';
 
 /**
- * A set of field paths, in the notation of the API server (`FieldsV1`): `f:name` for a field, `k:{…}` for an item of a
- * list with keys, `v:…` for an item of a set, `.` for the item itself. The last element of a path has no members.
+ * A set of field paths in the API server's `FieldsV1` notation: `f:name` for a field, `k:{…}` for an item of a keyed
+ * list, `v:…` for an item of a set, and `.` for the item itself. An empty object marks the end of a path.
  */
 export interface FieldSet {
   readonly [segment: string]: FieldSet;

@@ -57,7 +57,7 @@ describe('apply', () => {
     expect(() => apply(live, 'b', { whole: { p: '1' } })).toThrow('.spec.whole');
   });
 
-  test("removes an item's fields except those that another manager owns", () => {
+  test("removes an omitted list item, but keeps the item's fields that another manager owns", () => {
     const live = update(apply(undefined, 'a', { ports: [{ port: 1, name: 'one' }] }), {
       ports: [{ port: 1, name: 'one', node: 7 }],
     });
@@ -74,7 +74,7 @@ describe('apply', () => {
     );
   });
 
-  test('with force takes over the field', () => {
+  test('takes ownership of a conflicting field if force is set', () => {
     const live = apply(apply(undefined, 'a', { n: 1, m: 1 }), 'b', { n: 2 }, true);
     expect(live['spec']).toEqual({ n: 2, m: 1 });
     expect(apply(live, 'a', {})['spec']).toEqual({ n: 2 });

@@ -75,7 +75,9 @@ function isSame(a: Manager, b: Manager): boolean {
   return a.manager === b.manager && a.operation === b.operation && a.subresource === b.subresource;
 }
 
-/** Computes owners after an update: a manager that changes a field by an update becomes its only owner. */
+/**
+ * Computes field ownership after an update. The updating manager becomes the only owner of each field that it changes.
+ */
 export function afterUpdate(before: JsonMap | undefined, after: JsonMap, by: Manager, schema: Schema): JsonMap {
   const now = ownable(after);
   const entries = entriesOf(before);

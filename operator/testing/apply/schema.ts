@@ -39,7 +39,10 @@ export function schemaOfField(schema: Schema | undefined, field: string): Schema
   return typeof schema?.additionalProperties === 'object' ? schema.additionalProperties : undefined;
 }
 
-/** Returns whether members of a value can have different owners, or the value is owned as a whole. */
+/**
+ * Returns how a value is divided into members that can have different owners, or undefined if the value is owned as a
+ * whole.
+ */
 export function membersOf(value: Json | undefined, schema: Schema | undefined): 'fields' | 'keyed' | 'set' | undefined {
   if (isMap(value)) return schema?.['x-kubernetes-map-type'] === 'atomic' ? undefined : 'fields';
   if (!isList(value)) return undefined;

@@ -49,7 +49,9 @@ export class TwoRegions {
     return (await this.scene.kubectl.get(pods, { ...secondKey, name }, never))?.metadata.uid;
   }
 
-  /** Lets both operators work, and checks after each step that every group has quorum. */
+  /**
+   * Runs both operators for the given number of rounds, and checks after each round that every Raft group has a quorum.
+   */
   async run(rounds: number, afterRound: () => void = () => {}): Promise<void> {
     const { scene } = this;
     for (let round = 0; round < rounds; round++) {

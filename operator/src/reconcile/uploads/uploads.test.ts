@@ -48,7 +48,7 @@ describe('an upload requested by annotation', () => {
     }
   });
 
-  it('is not due without a valid timestamp, an object store or pods', () => {
+  it('is not due if the timestamp is missing or invalid, there is no object store, or the cluster is suspended', () => {
     expect(dueUpload(cluster({}), nowMs)).toBeUndefined();
     expect(dueUpload(cluster({ wanted: 'now' }), nowMs)).toBeUndefined();
     expect(dueUpload(cluster({ wanted, spec: {} }), nowMs)).toBeUndefined();
@@ -91,7 +91,7 @@ describe('an upload under continuous writes', () => {
 describe('a scheduled upload', () => {
   const first = '2026-01-04T01:30:00Z';
 
-  it("is planned in the schedule's time zone and due from that time", () => {
+  it('is scheduled in the configured time zone, and becomes due at the scheduled time', () => {
     const announced = uploadStatus(cluster({ spec: daily }), quiet);
     expect(announced).toEqual({ nextScheduleTime: first });
     const upload = { nextScheduleTime: first };
@@ -127,7 +127,7 @@ describe('a scheduled upload', () => {
     expect(uploadStatus(cluster({ upload }), quiet)).toBeUndefined();
   });
 
-  it('runs once when daylight saving time ends, and never on February 30', () => {
+  it('runs only once on the day that daylight saving time ends, and never if it is scheduled for February 30', () => {
     const schedule = uploadSchedule(cluster({ spec: daily }));
     assert(schedule !== undefined && 'after' in schedule, 'a schedule');
     const once = schedule.after(Date.parse('2026-10-24T22:00:00Z'));
@@ -155,7 +155,7 @@ it.each([
   ['0  3 1 FEB,JUL *', '2026-02-01T03:00Z'],
   ['@yearly', '2027-01-01T00:00Z'],
   ['@midnight', '2026-01-03T00:00Z'],
-])('reads the schedule %s as a CronJob does', (pattern, next) => {
+])('interprets the schedule %s in the same way as a CronJob', (pattern, next) => {
   const schedule = uploadSchedule(cluster({ spec: { ...objectStore, chunks: { uploadSchedule: pattern } } }));
   const friday = Date.parse('2026-01-02T00:00:01Z');
   expect(schedule && 'after' in schedule ? schedule.after(friday) : schedule).toBe(Date.parse(next));

@@ -28,7 +28,7 @@ function start(reconcile: Reconcile, workers = 2) {
   return { clock, metrics, logger, queue, stopping, ended };
 }
 
-test('counts a success and requeues only on request', async () => {
+test('counts successful reconciliations, and requeues a key only if the result sets requeueAfterMs', async () => {
   const at: number[] = [];
   const { clock, metrics, queue } = start(async () => {
     at.push(clock.monotonicMs());
@@ -59,7 +59,7 @@ test('retries a failure with backoff until it succeeds', async () => {
   expect(logger.lines).toEqual(Array.from({ length: 3 }, () => 'warn reconciliation failed; retrying'));
 });
 
-test('Retry-After of the API server is respected', async () => {
+test("delays a retry as requested by the API server's Retry-After header", async () => {
   const at: number[] = [];
   const { clock, queue } = start(async () => {
     at.push(clock.monotonicMs());
@@ -73,7 +73,7 @@ test('Retry-After of the API server is respected', async () => {
   expect(at).toEqual([0, 3000]);
 });
 
-test('a terminal error waits for the next change', async () => {
+test('does not retry after a terminal error until the key is added again', async () => {
   let calls = 0;
   const { clock, metrics, queue } = start(async () => {
     calls++;
@@ -101,7 +101,7 @@ test('aborts and retries a reconciliation that times out', async () => {
   expect(String(logger.fields[0]?.['error'])).toMatch(/reconciling a took longer than 1000 ms/);
 });
 
-test('never reconciles one key concurrently, even if a run ignores its signal', async () => {
+test('never reconciles a key concurrently, even if a timed-out reconciliation ignores its abort signal', async () => {
   const open: (() => void)[] = [];
   let active = 0;
   const { clock, queue } = start(async (key) => {

@@ -51,10 +51,10 @@ async function run(isGuarded: boolean, lagMs: number): Promise<number> {
   return made;
 }
 
-test('a lagging cache makes a controller act twice', async () => {
+test('without expectations, a lagging cache makes a controller create too many objects', async () => {
   expect(await run(false, 2000)).toBeGreaterThan(3);
 });
 
-test('a controller that waits for its own writes does not act twice', async () => {
+test('a controller that waits for its writes to appear in the cache creates no extra objects', async () => {
   expect(await run(true, 2000)).toBe(3);
 });

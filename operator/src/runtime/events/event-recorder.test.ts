@@ -95,7 +95,7 @@ test('merges repeats into one event series, written at most every 30 s', async (
   expect(api.calls.length).toBeLessThan(7);
 });
 
-test('creates a new event for a different note or a much later repeat', async () => {
+test('creates a separate event if the note differs, or if the repeat comes more than six minutes later', async () => {
   recorder.record(input());
   recorder.record(input({ note: 'four nodes now' }));
   await clock.advance(361_000);
@@ -141,8 +141,8 @@ describe('limits of the API server', () => {
   });
 });
 
-describe('failures', () => {
-  test('are retried without notifying the caller', async () => {
+describe('a failed write of an event', () => {
+  test('is retried without notifying the caller', async () => {
     let failures = 3;
     api.before = () => {
       if (failures-- > 0) throw new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
@@ -152,7 +152,7 @@ describe('failures', () => {
     expect([api.objects(events).length, counted('written'), counted('dropped')]).toEqual([1, 1, 0]);
   });
 
-  test('drop the event if they persist or are rejections', async () => {
+  test('drops the event after five attempts, or immediately if the API server rejects the event', async () => {
     api.before = () => {
       throw new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
     };
@@ -167,7 +167,7 @@ describe('failures', () => {
     expect([api.calls.length, counted('dropped')]).toEqual([6, 2]);
   });
 
-  test('a server that hangs blocks no caller', async () => {
+  test('is retried if the API server hangs, and does not block the caller', async () => {
     api.before = async (_call, signal) => {
       await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
     };
@@ -180,7 +180,7 @@ describe('failures', () => {
   });
 });
 
-test('memory is bounded', async () => {
+test('the number of buffered events is bounded while the API server is unavailable', async () => {
   api.before = () => {
     throw new Error('unavailable');
   };

@@ -4,8 +4,8 @@ import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
 import { expired } from '../testing/memory-kube-api.ts';
 
-// Regression tests for bugs in other informers. Numbers refer to kubernetes-client/javascript issues; letters mark bugs
-// found by this project.
+// Regression tests for bugs in other informers. Titles that start with `#` cite issues of kubernetes-client/javascript.
+// Titles such as `0.1(b)` are bugs that this project found.
 let rig: InformerRig;
 afterEach(async () => {
   await rig.stop();
@@ -43,7 +43,7 @@ describe('client-node', () => {
     }
   });
 
-  test('#596, #958 and #364: a watch restarts however it ends', async () => {
+  test('#596, #958 and #364: a watch is restarted after a normal close and after any error', async () => {
     rig = informerRig();
     await rig.start();
     const ends = [undefined, new Error('ECONNRESET'), expired(), new TypeError('terminated'), undefined];
@@ -79,7 +79,7 @@ describe('client-node', () => {
     expect(rig.api.calls.length - calls).toBeLessThan(45);
   });
 
-  test('0.1(b): a listener that throws harms neither the informer nor other listeners', async () => {
+  test('0.1(b): an exception in a listener does not affect the informer or other listeners', async () => {
     rig = informerRig();
     const added: string[] = [];
     const failing = {
@@ -98,7 +98,7 @@ describe('client-node', () => {
     expect(rig.metrics.value('shortlink_operator_informer_listener_errors_total{widgets}')).toBe(2);
   });
 
-  test('0.1(c): 410 causes a relist, both as a response and as an event', async () => {
+  test('0.1(c): a 410 error causes a relist, whether it arrives as an HTTP response or as a watch event', async () => {
     rig = informerRig();
     await rig.start();
     rig.api.endWatches(expired());

@@ -4,7 +4,7 @@ import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import { InformerGroup, resyncPeriodically } from './informer-group.ts';
 
-test('a process is not ready before its caches are complete, nor when they are stale', async () => {
+test('the group reports a problem until its caches have synced, and while a cache is stale', async () => {
   const rig = informerRig();
   const group = new InformerGroup([rig.informer]);
   expect(group.problem()).toBe('widgets have not been listed yet');
@@ -27,7 +27,7 @@ test('a process is not ready before its caches are complete, nor when they are s
   await running;
 });
 
-test('an informer that stops before it has synced rejects', async () => {
+test('the synced promise rejects if the informer stops before it has synced', async () => {
   const rig = informerRig();
   await rig.stop();
   const stopping = new AbortController();

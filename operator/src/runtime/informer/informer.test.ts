@@ -135,7 +135,7 @@ describe('watching', () => {
     expect(count('list')).toBe(1);
   });
 
-  test('lists again after a second silent connection in a row, since changes may have been missed', async () => {
+  test('relists after two consecutive watches receive no data, because changes may have been missed', async () => {
     rig = informerRig();
     await rig.start();
     await rig.clock.advance(205_000);
@@ -186,7 +186,7 @@ describe('watching', () => {
 });
 
 describe('deleted objects', () => {
-  test('are reported by a relist, as are recreated objects', async () => {
+  test('are reported after a relist, and a recreated object is reported as deleted and added', async () => {
     rig = informerRig();
     for (const name of ['a', 'b', 'c']) rig.api.put(widgets, widget(name));
     await rig.start();
@@ -208,7 +208,7 @@ describe('deleted objects', () => {
 });
 
 describe('staleness', () => {
-  test('grows while the server is silent, and bookmarks keep it low', async () => {
+  test('grows while the server is unavailable, and is reset by each bookmark', async () => {
     rig = informerRig();
     await rig.start();
     for (let i = 0; i < 5; i++) {
@@ -226,8 +226,8 @@ describe('staleness', () => {
   });
 });
 
-describe('lookup', () => {
-  test('by owner and by label follows every change', async () => {
+describe('the cache', () => {
+  test('updates its owner and label indexes on every change', async () => {
     rig = informerRig();
     const ownerReferences = [{ apiVersion: 'v1', kind: 'X', name: 'x', uid: 'owner-1' }];
     rig.api.put(widgets, widget('a', { labels: { app: 'one' }, ownerReferences }));
@@ -243,7 +243,7 @@ describe('lookup', () => {
     expect(() => rig.informer.byIndex('label:other', 'x')).toThrow(/label:other/);
   });
 
-  test('managedFields are not kept', async () => {
+  test('does not store managedFields', async () => {
     rig = informerRig();
     const object = widget('a');
     rig.api.put(widgets, { ...object, metadata: { ...object.metadata, ...{ managedFields: [{ manager: 'x' }] } } });

@@ -61,7 +61,7 @@ function optionalRig(serves: () => boolean) {
   };
 }
 
-test('does not watch an unknown kind, and repeats discovery periodically', async () => {
+test('does not watch a kind that is not installed, and repeats discovery periodically', async () => {
   rig = optionalRig(() => false);
   await settle();
   expect(rig.isSettled()).toBe(true);

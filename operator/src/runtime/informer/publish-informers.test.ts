@@ -4,7 +4,7 @@ import { widgets } from '../testing/informer-rig.ts';
 import { RecordingMetrics } from '../testing/recorders.ts';
 import { publishInformers } from './publish-informers.ts';
 
-test("sums one kind's informers across namespaces and reports the stalest", () => {
+test('sums the object counts of a kind across namespaces, and reports the highest staleness', () => {
   const metrics = new RecordingMetrics();
   const gadgets = { ...widgets, plural: 'gadgets' };
   publishInformers(

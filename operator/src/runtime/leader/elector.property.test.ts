@@ -61,7 +61,7 @@ test('two processes never believe that they lead at the same time', async () => 
         rig.api.before = () => {};
         rig.api.after = () => {};
         unavailable.clear();
-        // In the end, one of them must lead.
+        // Once the faults have stopped, exactly one candidate must become the leader.
         rig.join('last');
         await rig.clock.advance(60_000);
         expect(rig.candidates.filter(({ elector }) => elector.isLeader())).toHaveLength(1);
@@ -73,7 +73,7 @@ test('two processes never believe that they lead at the same time', async () => 
   expect(leaderships).toBeGreaterThan(100);
 });
 
-/** Wraps the server for a candidate that cannot always reach it. */
+/** Wraps the API so that a candidate's calls fail while `isReachable` returns false. */
 function reachable(api: KubeApi, isReachable: () => boolean): KubeApi {
   const check = () => {
     if (!isReachable()) throw new KubeError('no route', { status: 0, reason: 'EHOSTUNREACH' });

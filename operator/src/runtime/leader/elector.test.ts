@@ -29,7 +29,7 @@ describe('a candidate', () => {
     expect(one.elected[0]).toMatchObject({ transitions: 0, leaseUid: 'uid-1' });
   });
 
-  test('waits as long as the holder renews, even if their clocks differ', async () => {
+  test('does not take over while the holder renews the lease, even if their clocks differ', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     const ahead = rig.join('ahead', { skewMs: 3_600_000 });
@@ -132,7 +132,7 @@ describe('a leader', () => {
     expect([one.elector.isLeader(), rig.lease?.transitions]).toEqual([true, 0]);
   });
 
-  test('knows immediately after a blocked event loop that it no longer leads', async () => {
+  test('reports the loss of leadership immediately after its event loop was blocked past the renewal deadline', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     const [leadership] = one.elected;

@@ -13,7 +13,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('pass' as const), ms: fc.integer({ min: 0, max: 30 }) }),
 );
 
-test('a key never has two workers, and every change is seen by a later run', async () => {
+test('a key is never processed by two workers at once, and is processed again after every change', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { maxLength: 40, size: 'max' }),

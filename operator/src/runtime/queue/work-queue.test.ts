@@ -11,7 +11,7 @@ function newQueue() {
   return { clock, metrics, queue };
 }
 
-/** Returns the result of take() if it does not have to wait; otherwise `waits`. */
+/** Returns the result of take(), or the string `waits` if take() blocks. */
 async function takeNow(queue: WorkQueue): Promise<string | undefined> {
   const taken = queue.take();
   return Promise.race([taken, settle().then(() => 'waits')]);
@@ -50,7 +50,7 @@ test('a waiting worker receives a new key', async () => {
   expect(await Promise.all([one, two])).toEqual(['a', 'b']);
 });
 
-test('the earliest of several delays for a key wins', async () => {
+test('a key added with several delays is returned once, after the shortest delay', async () => {
   const { clock, queue } = newQueue();
   queue.addAfter('a', 1000);
   queue.addAfter('a', 100);
@@ -126,7 +126,7 @@ test('stop() drops queued keys and waits for keys in progress', async () => {
   expect(clock.timers).toBe(0);
 });
 
-test('drain() hands out queued and requeued keys but accepts no new ones', async () => {
+test('drain() lets workers take queued and requeued keys, but ignores newly added keys', async () => {
   const { queue } = newQueue();
   for (const key of ['a', 'b']) queue.add(key);
   await queue.take();

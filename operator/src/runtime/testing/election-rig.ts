@@ -27,8 +27,8 @@ export class ElectionRig {
   readonly candidates: Candidate[] = [];
 
   /**
-   * Adds a candidate. `skewMs` is its wall clock error, `earlyMs` is how early its timers fire, and `api` is its view
-   * of the server.
+   * Adds a candidate. `skewMs` is the offset of its wall clock, `earlyMs` is how early its timers fire, and `api`
+   * replaces its API client.
    */
   join(
     identity: string,

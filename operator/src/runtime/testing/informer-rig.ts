@@ -25,10 +25,10 @@ export interface InformerRig {
   readonly metrics: RecordingMetrics;
   readonly logger: RecordingLogger;
   readonly informer: Informer;
-  /** Changes as `type name`, with the uid for `deleted` and `added`. */
+  /** The observed changes, formatted as `type name`. Additions and deletions are followed by the UID. */
   readonly changes: string[];
   readonly start: () => Promise<void>;
-  /** Rejects when the informer fails or leaves timers or requests behind. */
+  /** Stops the informer. Rejects if the informer failed or leaked timers or watches. */
   readonly stop: () => Promise<void>;
 }
 

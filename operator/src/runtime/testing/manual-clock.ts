@@ -15,7 +15,7 @@ export async function settle(): Promise<void> {
 
 /** A clock that the test advances manually. */
 export class ManualClock implements Clock, Timers {
-  /** Difference between the wall clock and the monotonic one. Tests may change it. */
+  /** The offset of the wall clock from the monotonic clock. Tests may change it. */
   wallOffsetMs = Date.UTC(2026, 0, 1);
   #nowMs = 0;
   readonly #timers = new Set<Timer>();

@@ -101,7 +101,7 @@ export class MemoryKubeApi implements KubeApi {
     return stored;
   }
 
-  /** Deletes an object as another client. */
+  /** Deletes an object as another client would, bypassing the hooks. */
   remove(resource: Resource, key: ObjectKey): boolean {
     const old = this.#objects.get(idOf(resource, key));
     if (old === undefined) return false;

@@ -41,7 +41,7 @@ async function reconcile(applier: Applier, intent: KubeObject) {
   return reason;
 }
 
-/** Makes the server rewrite the size and fill in a field. */
+/** Makes the server normalize the size and add a default field. */
 function rewriteSizes(): void {
   const apply = rig.api.apply.bind(rig.api);
   rig.api.apply = async (resource, object, options, signal) =>
@@ -63,7 +63,7 @@ test('does not rewrite an unchanged object after a restart', async () => {
   expect(await reconcile(newApplier(), sized(1))).toBeUndefined();
 });
 
-test('writes a changed intent, even if it only omits a field', async () => {
+test('applies the intent again when it changes, even if the change only removes a field', async () => {
   const applier = newApplier();
   await reconcile(applier, { ...widget('a', { labels: { one: '1' } }), ...sized(1) });
   await reconcile(applier, { ...sized(1), metadata: { ...key, labels: { one: '1' } } });
@@ -71,7 +71,7 @@ test('writes a changed intent, even if it only omits a field', async () => {
   expect(await reconcile(applier, sized(2))).toBeUndefined();
 });
 
-test('restores fields that others changed and keeps fields that others added', async () => {
+test('restores fields that another client changed, and keeps fields that another client added', async () => {
   const applier = newApplier();
   await reconcile(applier, sized(1));
   const applied = rig.informer.get(key);
@@ -97,7 +97,7 @@ test('forces field ownership only when the object is identified by UID', async (
 });
 
 describe('when the server normalizes values', () => {
-  test('they are written once, and once more after a restart', async () => {
+  test('the intent is applied once, and once more after a restart', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));
@@ -107,7 +107,7 @@ describe('when the server normalizes values', () => {
     expect(await reconcile(restarted, sized('1024Mi'))).toBeUndefined();
   });
 
-  test('values changed by others are still restored', async () => {
+  test('a value that another client changed is still detected as drift', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));
@@ -118,7 +118,7 @@ describe('when the server normalizes values', () => {
     expect(await reconcile(applier, sized('1024Mi'))).toBe('drifted');
   });
 
-  test('a new object of the same name is checked again', async () => {
+  test('a recreated object with the same name is compared with the intent again', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));
@@ -151,7 +151,7 @@ describe('a status', () => {
     expect(rig.api.calls.at(-1)?.object).not.toHaveProperty('spec');
   });
 
-  test('that the server partly drops is written only once', async () => {
+  test('is written only once even if the server drops some of its fields', async () => {
     const applier = newApplier();
     await reconcile(applier, sized(1));
     const apply = rig.api.apply.bind(rig.api);

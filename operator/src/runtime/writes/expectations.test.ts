@@ -73,7 +73,7 @@ test('a key without writes waits for nothing', () => {
 });
 
 describe('after a write', () => {
-  test('its key waits until the cache shows it; other keys do not', async () => {
+  test('the writing key waits until the cache shows the write, and other keys do not wait', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -85,13 +85,13 @@ describe('after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('that changed nothing, its key does not wait', async () => {
+  test('the key does not wait if the write changed nothing', async () => {
     disconnect();
     await applySize(1);
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('that the cache saw superseded before the response arrived, its key does not wait', async () => {
+  test('the key does not wait if the cache saw a newer version before the response arrived', async () => {
     rig.api.after = async () => {
       rig.api.put(widgets, widget('a', { size: 3 }));
       await rig.clock.advance(0);
@@ -101,7 +101,7 @@ describe('after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('a later list ends the wait, even if it shows only a newer version', async () => {
+  test('a list that starts after the write ends the wait, even if it returns a newer version of the object', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -113,7 +113,7 @@ describe('after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('a list that started earlier does not end the wait', async () => {
+  test('a list that started before the write does not end the wait', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const list = rig.api.list.bind(rig.api);
     rig.api.list = async (...call) => {
@@ -147,14 +147,14 @@ describe('after a write', () => {
     expect(expectations.awaited('owner')?.what).toBe('widgets ns/a');
   });
 
-  test('whose object has since been deleted, its key does not wait', async () => {
+  test('the key does not wait if the object has since been deleted', async () => {
     await applySize(2);
     rig.api.remove(widgets, key);
     await rig.clock.advance(0);
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('that failed, its key does not wait', async () => {
+  test('the key does not wait if the request failed', async () => {
     rig.api.after = () => {
       throw new Error('ECONNRESET');
     };
@@ -162,7 +162,7 @@ describe('after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('that never appears in the cache, the wait times out and logs a warning', async () => {
+  test('the wait times out with a warning if the write never appears in the cache', async () => {
     disconnect();
     await applySize(2);
     await rig.clock.advance(29_999);
@@ -175,7 +175,7 @@ describe('after a write', () => {
 });
 
 describe('after a deletion', () => {
-  test('its key waits until the object is gone', async () => {
+  test('the key waits until the object has left the cache', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await deleteIt();

@@ -3,12 +3,16 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { covers, project } from './projection.ts';
 
-describe('an observed object covers an intent', () => {
+describe('covers()', () => {
   test.each([
     ['with defaults beside it', { spec: { a: 1 } }, { spec: { a: 1, b: 2 }, status: {} }],
-    ['whose nothings are left out', { spec: { a: 1, flag: false, list: [], text: '', map: {} } }, { spec: { a: 1 } }],
     [
-      'with containers of others among its own',
+      'that omits the empty and false values of the intent',
+      { spec: { a: 1, flag: false, list: [], text: '', map: {} } },
+      { spec: { a: 1 } },
+    ],
+    [
+      'with additional injected containers',
       { containers: [{ name: 'node', image: 'x' }] },
       {
         containers: [
@@ -18,17 +22,17 @@ describe('an observed object covers an intent', () => {
       },
     ],
     ['in any order of keys', { a: { b: 1, c: 2 } }, { a: { c: 2, b: 1 } }],
-  ])('%s', (_title, intent, observed) => {
+  ])('accepts an observed object %s', (_title, intent, observed) => {
     expect(covers(observed, intent)).toBe(true);
   });
 
   test.each([
-    ['but not with another value', { spec: { a: 1 } }, { spec: { a: 2 } }],
+    ['with a different value', { spec: { a: 1 } }, { spec: { a: 2 } }],
     ['but not without a field', { spec: { a: 1 } }, { spec: {} }],
-    ['but not without its container', { c: [{ name: 'node' }] }, { c: [{ name: 'other' }] }],
-    ['but not with an argument too many', { args: ['a'] }, { args: ['a', 'b'] }],
+    ['that lacks a container of the intent', { c: [{ name: 'node' }] }, { c: [{ name: 'other' }] }],
+    ['with an extra argument', { args: ['a'] }, { args: ['a', 'b'] }],
     [
-      'but not with another one of two mounts of a volume',
+      'in which one of two mounts of the same volume differs',
       {
         m: [
           { name: 'data', path: '/a' },
@@ -42,14 +46,14 @@ describe('an observed object covers an intent', () => {
         ],
       },
     ],
-    ['but not with another order of arguments', { args: ['a', 'b'] }, { args: ['b', 'a'] }],
-    ['but not when it is written in another way', { size: '1024Mi' }, { size: '1Gi' }],
-    ['but not when a nothing has become something', { flag: false }, { flag: true }],
-  ])('%s', (_title, intent, observed) => {
+    ['with reordered arguments', { args: ['a', 'b'] }, { args: ['b', 'a'] }],
+    ['with the same quantity in a different unit', { size: '1024Mi' }, { size: '1Gi' }],
+    ['in which a false value has become true', { flag: false }, { flag: true }],
+  ])('rejects an observed object %s', (_title, intent, observed) => {
     expect(covers(observed, intent)).toBe(false);
   });
 
-  test('if it equals the intent', () => {
+  test('accepts an observed object that equals the intent', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(covers(value, value)).toBe(true);
