@@ -36,7 +36,7 @@ function machine(): ShardMachine {
   return replica?.machine instanceof ShardMachine ? replica.machine : expect.fail('no replica of shard 1');
 }
 
-test('every node rejects writes with an explanation while reads continue', async () => {
+test('at the hot data limit, every node rejects writes with an explanation and still serves reads', async () => {
   await seal(waitingGenerationsMax);
   await written('last', maxHotBytes);
   for (const node of [0, 1, 2]) {
@@ -52,7 +52,7 @@ test('every node rejects writes with an explanation while reads continue', async
   }
 });
 
-test('rejects stream appends before links, and never rejects commands that free space', async () => {
+test('rejects stream appends earlier than link writes, and never rejects commands that free space', async () => {
   await proposed(appendStream('log', ['1', '2']));
   await seal(waitingGenerationsMax);
   let rejection: unknown;
@@ -71,7 +71,7 @@ test('rejects stream appends before links, and never rejects commands that free 
   expect(await proposed(changeStream('log', 'delete'))).toMatchObject({ verdict: 'done' });
 });
 
-test('lifecycle commands are accepted, and retiring a generation unblocks writes', async () => {
+test('lifecycle commands are accepted at the hot data limit, and retiring a generation unblocks writes', async () => {
   await seal(waitingGenerationsMax);
   await written('last', maxHotBytes);
   const oneMore = { type: 'seal', generation: waitingGenerationsMax + 1, format } as const;

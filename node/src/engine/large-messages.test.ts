@@ -25,7 +25,7 @@ async function clusterWithStreams(): Promise<TestCluster> {
 const leadersOf = ({ engines }: TestCluster): readonly number[] =>
   engines.flatMap(({ host }, i) => (host.replicasByShard.get(1)?.isLeader === true ? [i] : []));
 
-/** Bytes that a node stores for streams. */
+/** Returns the number of bytes that a node stores for streams. */
 function storedBytes({ deps: { kv } }: Engine): number {
   const first = generationKey(namespaces.stream, { shard: 1, slot: 0 }, 0, new Uint8Array(0));
   const range = { gte: first, lt: Uint8Array.of(namespaces.stream + 1) };

@@ -133,8 +133,8 @@ describe('read leases', () => {
     await write(cluster, leader, create('b', next));
     await cluster.run(2);
     expect([visitor?.first(), visitor?.first('b'), visitor?.now('b')]).toEqual([old, next, next]);
-    // While one replica has not acknowledged a change, the others have it in their logs and serve neither the old nor
-    // the new link.
+    // Until the partitioned replica acknowledges the change or loses its lease, the other replicas serve neither the
+    // old nor the new link under their leases.
     cluster.network.cut(other.nodeId);
     const response = write(cluster, leader, update('a', next));
     await cluster.run(2);
@@ -165,7 +165,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', old)))).toBeLessThan(500);
   });
 
-  it('hide the rest of a transaction while any node still serves the old link (L-I3)', async () => {
+  it("hide a transaction's other writes while any node still serves the old link (L-I3)", async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const dedup = { key: new Uint8Array(16).fill(1), fingerprint: new Uint8Array(8) };
@@ -181,7 +181,7 @@ describe('read leases', () => {
     expect(await Promise.all(responses)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
   });
 
-  it('delay a rejection caused by a pending change, but no write to another key (L-I3)', async () => {
+  it('delay a rejection that reveals an unreleased change, but do not delay writes to other keys (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     await write(cluster, leader, create('b', old));
     cluster.network.cut(other.nodeId);
@@ -202,7 +202,7 @@ describe('read leases', () => {
     await change;
   });
 
-  it('delay a rejected create that reveals a deletion until no node serves the link (L-I3)', async () => {
+  it('delay the rejection of a create for a just-deleted code until no node serves the deleted link (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const { dedup } = update('a', next);
@@ -213,7 +213,7 @@ describe('read leases', () => {
     await deletion;
   });
 
-  it('do not delay a forwarded read for a change to another link', async () => {
+  it('do not delay a forwarded read while a change to a different link is unreleased', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     await write(cluster, leader, create('b', old));
     cluster.network.cut(other.nodeId);
@@ -239,7 +239,7 @@ describe('read leases', () => {
     expect(visitors[0]?.now()).toBe(next);
   });
 
-  it('of an old leader delay no change once every replica follows the new one', async () => {
+  it('of an old leader do not delay changes once every replica follows the new leader', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     await transferTo(cluster, leader, follower);
     expect(visitors.map(({ now }) => now())).toEqual([old, old, old]);
@@ -259,7 +259,7 @@ describe('read leases', () => {
     expect(visitors[2]?.now()).toBeUndefined();
   });
 
-  it('of a leader that shuts down gracefully delay no change by the next leader', async () => {
+  it('of a leader that shuts down gracefully do not delay changes under the next leader', async () => {
     const { cluster, leader, follower } = await leasedCluster();
     const drained = leader.drain(20);
     await cluster.until('a new leader', () => !leader.replicas.leads(shard));
@@ -286,7 +286,7 @@ describe('read leases', () => {
     expect(visitors[2]?.now()).toBeUndefined();
   });
 
-  it('are not renewed while a configuration change, which may remove holders, is unapplied', async () => {
+  it('are not renewed while a configuration change is unapplied, because it may remove lease holders', async () => {
     const { cluster, leader } = await leasedCluster();
     const raw = leader.replicas.byShard.get(shard)?.raw;
     if (raw === undefined) throw new Error('a replica');
@@ -308,7 +308,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', next)))).toBeLessThan(500);
   });
 
-  it('are not acquired, and delay no change, when disabled', async () => {
+  it('are not acquired and do not delay changes if they are disabled', async () => {
     const cluster = await formedCluster(3, { hasLeases: false });
     await write(cluster, engineAt(cluster, 0), create('a', old));
     await cluster.run(60);
@@ -318,7 +318,7 @@ describe('read leases', () => {
     );
   });
 
-  it('let a lagging replica delay only one change, although it keeps requesting them', async () => {
+  it('let a lagging replica delay only the first change, even if it keeps requesting a lease', async () => {
     const { cluster, leader, other } = await leasedCluster();
     const raw = other.replicas.byShard.get(shard)?.raw;
     if (raw === undefined) throw new Error('a replica');

@@ -49,21 +49,21 @@ async function replace(cluster: TestCluster, i: number, more: Partial<EngineConf
   await cluster.run(60);
 }
 
-/** Three nodes of the old release, with a link. */
+/** Starts three nodes of the old release and creates a link. */
 async function oldCluster(levelSoakMs = soakMs): Promise<TestCluster> {
   const cluster = await formedCluster(3, { ...old, levelSoakMs });
   await write(cluster, leaderOf(cluster), create('kept', 'https://example.org/'));
   return cluster;
 }
 
-describe('the level of a cluster', () => {
-  it('is the newest in a new cluster and in its shards', async () => {
+describe('the feature level of a cluster', () => {
+  it('starts at the newest level in a new cluster and in all its shards', async () => {
     const cluster = await formedCluster(3);
     await cluster.until('the level of all shards', () => shardLevels(cluster).every((level) => level === newestLevel));
     expect(levelsOf(cluster)).toEqual(Array(3).fill(newestLevel));
   });
 
-  it('reaches the shards at once, however rarely expired links are searched for', async () => {
+  it('reaches the shards immediately, even if the collection of expired links runs rarely', async () => {
     const cluster = await formedCluster(3, { collectTicks: 864_000 });
     await cluster.until('the level of all shards', () => shardLevels(cluster).every((level) => level === newestLevel));
   });
@@ -83,7 +83,7 @@ describe('the level of a cluster', () => {
     expect(raised?.reason).toMatch(/^to 2: all nodes have supported it for \d+ ms$/);
   });
 
-  it('adds token keys to the map only from the level of signed tokens', async () => {
+  it('must support signed tokens before token keys are added to the cluster map', async () => {
     const cluster = await oldCluster(0);
     const keys = (): unknown =>
       cluster.engines.map(({ volume }) => volume.map?.nodes.map(({ tokenKey }) => tokenKey).toSorted());
@@ -99,7 +99,7 @@ describe('the level of a cluster', () => {
     expect(keys()).toEqual([0, 1, 2].map(() => ['key 0', 'key 1', 'key 2']));
   });
 
-  it('is decided by the operator once there is one', async () => {
+  it('is raised only on request once an operator controls the cluster', async () => {
     const cluster = await oldCluster(0);
     expect(await sendAdmin(cluster, { type: 'takeOperatorEpoch' })).toMatchObject({ type: 'operatorEpoch' });
     for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 0 });
@@ -120,7 +120,7 @@ describe('the level of a cluster', () => {
     expect(await sendAdmin(cluster, { type: 'raiseLevel', to: 3 })).toMatchObject({ type: 'refused' });
   });
 
-  it('is not raised, with a retryable error, while a node is unresponsive', async () => {
+  it('is not raised while a node is unresponsive, and the request fails with a retryable error', async () => {
     const cluster = await oldCluster(60_000);
     for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: 60_000 });
     const offline = cluster.engines[2]?.nodeId ?? expect.fail('no node');
@@ -139,7 +139,7 @@ describe('the level of a cluster', () => {
     });
   });
 
-  it('keeps out nodes that do not support it, with an explanation', async () => {
+  it('prevents a node that does not support it from joining, and that node reports the reason', async () => {
     const cluster = await formedCluster(3);
     await cluster.until('the newest level', () => levelsOf(cluster).every((level) => level === newestLevel));
     const late = cluster.start(3, old);
@@ -152,7 +152,7 @@ describe('the level of a cluster', () => {
 });
 
 describe('a newly formed cluster', () => {
-  /** Stops all nodes as soon as one has the first map. */
+  /** Stops all nodes as soon as any node has the first cluster map. */
   async function stoppedAtFormation(founders: Partial<EngineConfig> = {}): Promise<TestCluster> {
     const cluster = new TestCluster(3, { ...founders, levelSoakMs: dayMs });
     await cluster.until('the first map', () => cluster.engines.some(({ volume }) => volume.map !== undefined));
@@ -171,7 +171,7 @@ describe('a newly formed cluster', () => {
     return levelsOf(cluster);
   }
 
-  it('is raised immediately, even after a restart', async () => {
+  it('has its feature level raised without the soak time, even after a restart', async () => {
     expect(await levelsAfterStart(await stoppedAtFormation())).toEqual(Array(3).fill(newestLevel));
   });
 
@@ -181,18 +181,18 @@ describe('a newly formed cluster', () => {
     expect(leaderOf(cluster).volume.map?.policy).toStrictEqual({ shardReplicas: 3, reuseDeadCodes: false });
   });
 
-  it('is raised immediately only to the level of the release that formed it', async () => {
+  it('skips the soak time only up to the feature level of the release that formed it', async () => {
     expect(await levelsAfterStart(await stoppedAtFormation({ supportedLevel: 2 }))).toEqual([2, 2, 2]);
   });
 
-  it('is no longer new after a minute', async () => {
+  it('no longer skips the soak time once it is a minute old', async () => {
     const cluster = await stoppedAtFormation();
     await cluster.pass(newClusterMs);
     expect(await levelsAfterStart(cluster)).toEqual([1, 1, 1]);
   });
 });
 
-describe('an entry that raises the level', () => {
+describe('a log entry that raises the feature level', () => {
   const late = {
     id: 'late',
     name: 'late',
@@ -228,7 +228,7 @@ describe('an entry that raises the level', () => {
     return { cluster, leader, raise: { type: 'raiseLevel', to: 2, members: levelMembers(map) } };
   }
 
-  it('is not written while a node that joins is not in the map yet', async () => {
+  it('is not written while a joining node is not yet in the cluster map', async () => {
     const { cluster, leader, raise } = await leaderOfOldCluster();
     cluster.network.cut(leader.nodeId);
     const joined = propose(leader, join);

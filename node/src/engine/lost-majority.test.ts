@@ -61,7 +61,7 @@ async function threeNodes() {
   return { cluster, leader, follower, other };
 }
 
-it('without a quorum, writes and linearizable reads fail fast, and recover when it returns', async () => {
+it('without a quorum, writes and linearizable reads fail fast, and reads succeed once the quorum is restored', async () => {
   const { cluster, leader, follower, other } = await threeNodes();
   for (const engine of [follower, other]) cluster.network.cut(engine.nodeId);
   await cluster.run(60);
@@ -92,7 +92,7 @@ it('requests wait for the election once a quorum is reachable again', async () =
   expect(outcomes.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok']);
 });
 
-it('requests wait through an election', async () => {
+it('requests sent during an election wait for the new leader and succeed', async () => {
   const { cluster, leader, follower } = await threeNodes();
   const client = clientOf(cluster, follower);
   cluster.network.cut(leader.nodeId);
@@ -114,7 +114,7 @@ it('pending requests fail once the quorum is lost, and a proposed write reports 
   for (const { tookMs } of outcomes) expect(tookMs).toBeLessThanOrEqual(6000);
 });
 
-/** A client of a node that has no replica of the shard, and the nodes that have one. */
+/** Returns the nodes that have a replica of the shard, and a client of the node that has no replica. */
 async function outsideClient(overrides: Partial<EngineConfig> = {}) {
   const cluster = await formedCluster(4, overrides);
   const has = (engine: Engine): boolean => engine.replicas.byShard.has(shard);
@@ -135,9 +135,9 @@ it('a node without the shard also fails fast when the quorum is lost', async () 
   }
 });
 
-it('a node without the shard tries the other replicas when one is partitioned from them', async () => {
-  // The ring must not mark the node as one to avoid. This simulates a meta group leader that still receives its
-  // heartbeats.
+it('a node without the shard tries other replicas if the last known leader is partitioned from its followers', async () => {
+  // The long timeouts keep the ring from marking the partitioned node as suspect or DOWN. This simulates a meta group
+  // leader that still receives the node's heartbeats.
   const ring = { ...testConfig.ring, suspectAfterMs: 600_000, downAfterMs: 600_000 };
   const { cluster, members, outsider, client } = await outsideClient({ ring });
   expect(await settled(cluster, client.write('a'))).toMatchObject({ outcome: 'ok' });
@@ -151,7 +151,7 @@ it('a node without the shard tries the other replicas when one is partitioned fr
     const operation = i % 2 === 0 ? client.read() : client.write(`b${i}`);
     expect(await settled(cluster, operation)).toMatchObject({ outcome: 'ok' });
   }
-  // Once the other two are partitioned as well, no replica has a quorum.
+  // Once the other two replicas are also partitioned from each other, no replica can reach a quorum.
   cluster.network.cutPair(others[0]?.nodeId ?? '', others[1]?.nodeId ?? '');
   await cluster.run(60);
   const { outcome, message, tookMs } = await settled(cluster, client.write('c'));
@@ -159,7 +159,7 @@ it('a node without the shard tries the other replicas when one is partitioned fr
   expect(tookMs).toBeLessThanOrEqual(100);
 });
 
-it('an idle node, which gets two ticks at a time, fails just as fast', async () => {
+it('without a quorum, writes also fail fast on an idle node, which processes two ticks at a time', async () => {
   const { cluster, follower } = await threeNodes();
   cluster.network.cut(follower.nodeId);
   for (let ticks = 0; ticks < 4 * testConfig.raft.electionTicks; ticks += 2) {

@@ -10,8 +10,8 @@ import { create, engineAt, formedCluster, write } from './testing/engine-client.
 import { TestCluster } from './testing/test-cluster.ts';
 import { encodeList } from './wire/shard-payload.ts';
 
-// A peer may be corrupt or run a later release. Its requests must not crash this process or, through the Raft log, all
-// the others.
+// A peer may be corrupt or run a later release. Its requests must not crash this node or, through the Raft log, the
+// other nodes.
 
 const stale = Uint8Array.of(1);
 const policy = { shardReplicas: 3, reuseDeadCodes: false };
@@ -19,8 +19,8 @@ const record = { clusterId: 'c', founders: [nodeInfo('n0')], initialShards: 5000
 const links = { type: 'links', creatorId: 'ada', afterRevision: 0, limit: 1 } as const;
 
 const requests: readonly (readonly [string, ForwardKind, number, Uint8Array])[] = [
-  ['a change of the map that is no JSON', 'write', metaShardId, utf8('[')],
-  ['a change of the map that is no list', 'write', metaShardId, utf8('null')],
+  ['a map change that is not JSON', 'write', metaShardId, utf8('[')],
+  ['a map change that is not a list', 'write', metaShardId, utf8('null')],
   ['a change of an unknown type', 'write', metaShardId, encodeJson([{ type: 'later' }])],
   ['a change without a field', 'write', metaShardId, encodeJson([{ type: 'putNode', node: { id: 'x' } }])],
   ['a cluster of too many shards', 'write', metaShardId, encodeJson([{ type: 'initialize', record }])],
@@ -88,7 +88,7 @@ it('ignores a malformed cluster map', async () => {
   expect(engine.volume.map?.nodes).toHaveLength(1);
 });
 
-it('makes no promise to a formation that it could not start', async () => {
+it('rejects a promise request for a cluster formation with too many initial shards', async () => {
   // The second initial node never starts.
   const cluster = new TestCluster(1, {}, {});
   const engine = cluster.start(1, {

@@ -68,7 +68,7 @@ async function leasedCluster() {
   return { cluster, leader, follower, api: apiAt(cluster, follower) };
 }
 
-it('lease: an existing link is read locally, and a change is visible immediately', async () => {
+it('lease: an existing link is read without a barrier, and a change is visible immediately', async () => {
   const { cluster, leader, api } = await leasedCluster();
   const before = await api.read('lease');
   expect(before).toMatchObject({ hasAsked: false, result: { kind: 'link', link: { url: old, creatorId: 'me' } } });
@@ -78,7 +78,7 @@ it('lease: an existing link is read locally, and a change is visible immediately
   expect(await api.read('lease')).toMatchObject({ hasAsked: false, result: { link: { url: next } } });
 });
 
-it('lease: absent links, deleted links and keys need a barrier', async () => {
+it('lease: reads of missing links, deleted links and keys need a barrier', async () => {
   const { cluster, leader, follower, api } = await leasedCluster();
   expect(await api.read('lease', { type: 'link', code: 'b' })).toMatchObject({
     hasAsked: true,
@@ -92,7 +92,7 @@ it('lease: absent links, deleted links and keys need a barrier', async () => {
   expect(await api.read('lease', { type: 'kvGet', key: utf8('k') })).toMatchObject({ hasAsked: true });
 });
 
-it('lease: a change is not visible before its release, even where it is applied', async () => {
+it('lease: a change is not visible before it is released, even on a replica that has applied it', async () => {
   const { cluster, leader, follower } = await leasedCluster();
   const other = cluster.engines.find((engine) => engine !== leader && engine !== follower);
   const api = apiAt(cluster, leader);

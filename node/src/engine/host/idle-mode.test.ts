@@ -10,11 +10,11 @@ const shard = 1;
 const times = { ...testConfig.raft, tickMs: testConfig.tickMs };
 const { electionTicks } = times;
 
-/** Ticks the engines as the ticker of each node does: two ticks at once during a rest. */
+/** Ticks the engines as each node's ticker does: an idle engine gets two ticks per wakeup. */
 class IdleNodes {
   readonly #cluster: TestCluster;
   readonly #due = new Map<Engine, { owed: number; next: number; readonly rest: IdleMode }>();
-  /** How often engines were ticked. */
+  /** The number of `tick` calls, summed over all engines. */
   calls = 0;
 
   constructor(cluster: TestCluster) {
@@ -46,7 +46,7 @@ function termsOf(cluster: TestCluster): number[] {
   );
 }
 
-test('nodes without requests rest half of their ticks, and keep their leaders and leases', async () => {
+test('idle nodes wake up half as often, and keep their leaders and read leases', async () => {
   const cluster = await formedCluster(3);
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a.example/'));
   await cluster.run(50);
@@ -62,19 +62,19 @@ test('nodes without requests rest half of their ticks, and keep their leaders an
   expect(termsOf(cluster)).toEqual(terms);
 });
 
-test('a leader that falls silent is replaced within the same time', async () => {
+test('idle nodes replace an unresponsive leader within the normal election timeout', async () => {
   const cluster = await formedCluster(3);
   await cluster.run(50);
   const nodes = new IdleNodes(cluster);
   await nodes.run(20);
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   const others = cluster.engines.filter((engine) => engine !== leader);
-  // The machine of the leader is stopped: the connections stay, and nothing comes.
+  // The leader's machine freezes: its connections stay open, but it sends no messages.
   await nodes.run(2 * electionTicks + 2, others);
   expect(others.filter(({ replicas }) => replicas.leads(shard))).toHaveLength(1);
 });
 
-test('a node does not rest while it writes, waits, or cannot reach a leader', async () => {
+test('a node is not idle while its log grows or while a read waits for an unreachable leader', async () => {
   const cluster = await formedCluster(3);
   await cluster.run(50);
   const rests = cluster.engines.map((engine) => new IdleMode(engine, times));

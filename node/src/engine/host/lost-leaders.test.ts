@@ -54,7 +54,7 @@ it('failover is quick with five replicas, whichever two followers lack the last 
   }
 });
 
-it('an election with slow votes is not restarted by the next attempt', async () => {
+it('a candidate does not start a second election while the vote responses are delayed', async () => {
   const cluster = await formedCluster(3);
   const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   const others = cluster.engines.filter((engine) => engine !== old);

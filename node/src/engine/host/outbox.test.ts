@@ -23,7 +23,7 @@ function newOutbox() {
 }
 
 describe('commit notices', () => {
-  it('wait for another message to their node, keeping only the newest per shard', () => {
+  it('are held until another message goes to the same node, and only the newest notice per shard is sent', () => {
     const { outbox, frames, counted } = newOutbox();
     outbox.notice('a', { shard: 1, message: message('MsgApp', 5) });
     outbox.notice('a', { shard: 1, message: message('MsgApp', 6) });
@@ -93,7 +93,7 @@ describe('delayed appends', () => {
     expect(outbox.dueAtMs).toBe(125);
   });
 
-  it('do not delay the release of a change', () => {
+  it('do not postpone a lease message that announces the released index', () => {
     const { outbox } = newOutbox();
     outbox.appendLater('a', { shard: 1, message: message('MsgApp', 1) });
     outbox.notice('a', { shard: 1, message: message('MsgApp', 2) });

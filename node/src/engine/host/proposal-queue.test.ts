@@ -15,7 +15,7 @@ const machine = {
     new TextEncoder().encode(results.slice(from, from + count).join(',')),
 } as Pick<Machine, 'encodeResults' | 'isHeavyRequest' | 'resultsRevealChange'> as Machine;
 
-/** Leases that have released everything up to an index. */
+/** Returns fake read leases that have released all changes up to `index`. */
 function releasedUpTo(index: number) {
   const waiting: (() => void)[] = [];
   const leases: Releases = {
@@ -60,7 +60,7 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['a ok x,y', 'b ok z']);
   });
 
-  it('holds only the responses that reveal a change until the change is released', () => {
+  it('holds a response that reveals a change until the change is released, and sends the others immediately', () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');
@@ -87,7 +87,7 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['a unavailable the leader changed before the write was committed']);
   });
 
-  it('reports an unknown outcome when its own later entry reuses the index', () => {
+  it('reports an unknown outcome for a write if the same replica appends at its index again in a later term', () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');

@@ -32,7 +32,7 @@ describe('the read tracker', () => {
     expect(served).toEqual(['a', 'b']);
   });
 
-  it('measures lag from the confirmation, and then fails newer reads too', () => {
+  it('fails all waiting reads if a round is still not applied three ticks after its confirmation', () => {
     const { tracker, failed, add, start } = tracked();
     const pass = (ticks: number): void => {
       for (let i = 0; i < ticks; i++) {
@@ -64,7 +64,7 @@ describe('the read tracker', () => {
     expect(served).toEqual(['early', 'late']);
   });
 
-  it('ignores confirmations of other replicas and of an incarnation before a restart', () => {
+  it('ignores confirmations that are malformed, meant for another replica, or from before a restart', () => {
     const { tracker, served, add, start } = tracked();
     add('a');
     start();

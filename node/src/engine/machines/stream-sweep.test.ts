@@ -22,7 +22,7 @@ function newWorld() {
   return { shard, sweep, step, fill, rows, read };
 }
 
-it('frees trimmed, expired and deleted messages, and nothing readable (ST-I7)', () => {
+it('frees trimmed, expired and deleted messages, and keeps all readable messages (ST-I7)', () => {
   const { shard, step, fill, rows, read } = newWorld();
   const names = ['cut', 'limited', 'aged', 'deleted', 'whole'];
   for (const name of names) fill(name, 5);
@@ -43,7 +43,7 @@ it('frees trimmed, expired and deleted messages, and nothing readable (ST-I7)', 
   expect(step()).toEqual([]);
 });
 
-it('skips a long retained stream, and stays busy until a deleted one is freed', () => {
+it('skips a long retained stream, and stays busy until a deleted stream is completely freed', () => {
   const { shard, sweep, step, fill, rows } = newWorld();
   fill('{a}', 2500);
   fill('{b}', 1500);
@@ -56,7 +56,7 @@ it('skips a long retained stream, and stays busy until a deleted one is freed', 
   expect(rows()).toBe(2502);
 });
 
-it('keeps a producer that has since written to a recreated stream', () => {
+it('keeps the row of a producer that has written to the recreated stream since the sweep step was planned', () => {
   const { shard, step } = newWorld();
   shard.applyAll(appendStream('a', ['old'], { producer }), changeStream('a', 'delete'));
   shard.applyAll(appendStream('a', ['new'], { producer }), ...step());
@@ -82,7 +82,7 @@ it('one step skips many long retained streams', () => {
   expect(step()[0]?.keys).toHaveLength(3);
 });
 
-it('a step stops after 1 MiB, however few rows that is', () => {
+it('a sweep step stops after 1 MiB, even if it has read only a few rows', () => {
   const { shard, step } = newWorld();
   for (let i = 0; i < 6; i++) shard.apply(appendStream('a', ['x'.repeat(400_000)]));
   shard.apply(changeStream('a', 'delete'));
@@ -91,7 +91,7 @@ it('a step stops after 1 MiB, however few rows that is', () => {
 
 const keepFor = (seconds: number) => changeStream('a', 'keep', { retention: { ...keepAll, seconds } });
 
-it('an idle shard frees expired messages, and writes nothing before or afterwards', () => {
+it('an idle shard frees expired messages, and the sweep writes no entries before or after the expiry', () => {
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));
@@ -103,7 +103,7 @@ it('an idle shard frees expired messages, and writes nothing before or afterward
   expect(entries).toEqual([0, 0, 1, 1, 0]);
 });
 
-it('messages that expired by the clock are kept if an in-flight entry raises their limit', () => {
+it('messages that appear expired are kept if an in-flight entry extends their retention', () => {
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));

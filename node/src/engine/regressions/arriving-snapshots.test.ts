@@ -88,7 +88,7 @@ function stagedRows(cluster: CrashCluster): number {
   if (kv === undefined) return 0;
   const slots = readStaging(kv);
   const own = cluster.engine(0).host.replicasByShard.get(1)?.machine.slot ?? 1;
-  // Slots are small numbers; only the replica's own one may hold rows when nothing is staged.
+  // Slots are small numbers. When nothing is staged, only the replica's own slot may contain rows.
   const others = Array.from({ length: 20 }, (_, slot) => slot).filter((slot) => slot !== own);
   const ranges = others.flatMap((slot) => shardPrefixRanges(1, slot));
   const rows = ranges.reduce((sum, range) => sum + kv.scan('state', range, { limit: 1_000 }).length, 0);
@@ -118,14 +118,14 @@ describe('an incoming snapshot (tikv#18570, tikv#11746)', () => {
     expect(() => cluster.engine(0).onSnapshot('sender', foreign)).toThrow(/cluster another rejected/);
   });
 
-  it('is rejected while another one is in progress (etcd#18055)', async () => {
+  it('is rejected while another snapshot is being received (etcd#18055)', async () => {
     const { cluster, header, sink } = await arriving();
     expect(() => cluster.engine(0).onSnapshot('sender', encodeJson(header))).toThrow(/already/);
     sink.abort();
     expect(() => cluster.engine(0).onSnapshot('sender', encodeJson(header))).not.toThrow();
   });
 
-  it('with a malformed header is rejected without blocking later ones', async () => {
+  it('with a malformed header is rejected and does not block later snapshots', async () => {
     const { cluster, header, sink } = await arriving();
     sink.abort();
     for (const metadata of [undefined, { ...header.metadata, confState: null }])
@@ -191,7 +191,7 @@ describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
     expect(() => parts.forEach((part) => sink.part(part))).not.toThrow();
   });
 
-  it('is rejected without rows', async () => {
+  it('is rejected if it has no rows', async () => {
     const { cluster, sink } = await arriving(shard, { index: 1_000, term: 100 });
     await expectRejected(cluster, sink, [encodeEndPart(0)]);
   });
@@ -203,7 +203,7 @@ describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
   });
 
   it.each([{ index: 1_000 }, { term: 100 }, { confState }])(
-    'is rejected when only its header has %j',
+    'is rejected if its header claims %j but its state does not match',
     async (claimed) => {
       const { cluster, sink, parts } = await arriving(shard, claimed);
       await expectRejected(cluster, sink, parts);

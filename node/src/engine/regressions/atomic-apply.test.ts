@@ -40,7 +40,8 @@ const learner = 77;
 const stages = ['a', 'b', 'learner'] as const;
 
 /**
- * Runs `count` stages, cuts the power after a number of records, and compares the surviving rows with the applied index.
+ * Runs `count` stages, cuts the power so that only `keep` unsynced records survive, and compares the surviving rows
+ * with the applied index.
  */
 async function apartAfter(count: number, keep: number, options: CrashClusterOptions): Promise<Outcome> {
   const cluster = await new CrashCluster(options).form();
@@ -78,11 +79,11 @@ async function atEveryRecord(options: CrashClusterOptions): Promise<readonly Out
   return outcomes;
 }
 
-describe('effects, applied index and configuration (etcd#13766, dragonboat#187)', () => {
-  it('are persisted atomically, wherever a power failure cuts the log', async () => {
+describe('the rows, the applied index and the Raft configuration (etcd#13766, dragonboat#187)', () => {
+  it('are persisted atomically, no matter where a power failure truncates the write-ahead log', async () => {
     const outcomes = await atEveryRecord({});
     expect(outcomes.flatMap(({ apart }) => apart)).toEqual([]);
-    // The power cuts have lost some records.
+    // Confirms that the power failures actually lost some records.
     expect(new Set(outcomes.map(({ appliedIndex }) => appliedIndex)).size).toBeGreaterThan(stages.length);
   });
 

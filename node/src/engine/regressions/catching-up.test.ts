@@ -20,8 +20,8 @@ function withholdEntries(cluster: TestCluster, i: number): () => void {
 }
 
 /**
- * Creates a follower that has just received a snapshot, during which the leader wrote more than four times the log
- * limit.
+ * Creates a follower that has just received a snapshot. During the transfer, the leader wrote more than four times the
+ * log limit.
  */
 async function afterLongSnapshot() {
   const cluster = await formedCluster(3, { compactEntries: 10 });

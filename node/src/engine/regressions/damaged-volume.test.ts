@@ -38,7 +38,7 @@ it('a state machine that is ahead of the end of its log does not start', async (
   expect(() => cluster.start(0)).toThrow(/applied \d+, but the log ends at \d+/);
 });
 
-it('an untouched disk starts', async () => {
+it('a node starts if its disk was not tampered with', async () => {
   const cluster = await tampered(() => {});
   expect(() => cluster.start(0)).not.toThrow();
 });

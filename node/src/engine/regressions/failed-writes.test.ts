@@ -58,7 +58,7 @@ describe('a corrupt log record (nats#7549, etcd#14098)', () => {
     expect(() => cluster.start(0)).toThrow(DecodeError);
   });
 
-  it('that a store reports as corrupt keeps the node from starting', async () => {
+  it('that the store detects prevents the node from starting', async () => {
     const cluster = await new CrashCluster().form();
     cluster.crash(0, 0);
     cluster.platters[0]?.corrupt('a bad block between good ones');

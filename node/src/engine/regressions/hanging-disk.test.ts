@@ -6,7 +6,7 @@ import { CrashCluster } from './testing/crash-cluster.ts';
 
 it('a leader whose disk hangs sends no heartbeats and is replaced (cockroach#41691, cockroach#81100, etcd#15247)', async () => {
   const hanging = new Set<number>();
-  /** Runs the normal turn, in which the write never returns on a node whose disk hangs. */
+  /** Runs the normal turn, except that the write never returns on a node whose disk hangs. */
   const turnOf =
     (i: number): Turn =>
     async (phases) =>

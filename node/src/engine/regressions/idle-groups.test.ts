@@ -30,7 +30,7 @@ it('idle groups keep heartbeating in shared frames (cockroach#9383, cockroach#12
   // Every tick, each shard and the meta group exchange a heartbeat and a response with two followers.
   expect(few.messages).toBeGreaterThanOrEqual(4 * 2 * ticks);
   expect(many.messages).toBeGreaterThanOrEqual(4 * 25 * ticks);
-  // At most a few frames a tick in each direction between three nodes, however many groups there are.
+  // The three nodes send at most a few frames per tick in each direction, regardless of the number of groups.
   expect(many.frames).toBeLessThanOrEqual(3 * 2 * 4 * ticks);
 });
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-it('a transfer whose target is gone does not stop writes for long (hashicorp#487, hashicorp#696)', async () => {
+it('a leadership transfer to an unreachable node blocks writes only briefly (hashicorp#487, hashicorp#696)', async () => {
   const cluster = await new CrashCluster({ nodes: 3 }).form();
   await cluster.created(cluster.leader(), 'before');
   const leader = cluster.leader();

@@ -6,7 +6,8 @@ import type { ConfState } from '../../core/raft/model/types.ts';
 import { encodeGroupCommand } from '../cluster/group-control.ts';
 import { create, engineAt, formedCluster, write } from '../testing/engine-client.ts';
 
-// A meta group leader may stall between observing a group and sending it a command, while a new leader carries on.
+// A meta group leader may stall between observing a group and sending it a command. Meanwhile, a new leader may change
+// the group.
 
 async function threeVoters() {
   const cluster = await formedCluster(3);
@@ -28,7 +29,7 @@ async function threeVoters() {
 }
 
 it.each(['addLearnerNode', 'removeNode'] as const)(
-  '%s for an earlier configuration is rejected (P-I11)',
+  'a %s command planned for an earlier configuration is rejected (P-I11)',
   async (type) => {
     const { cluster, replica, follower, sendChange } = await threeVoters();
     const now = replica.machine.confState;
@@ -47,7 +48,7 @@ it('a voter demoted by a late command from release 0.1 is promoted again', async
   expect(replica.machine.confState.voters).toHaveLength(3);
 });
 
-it('a partitioned leader reports its state, but not with quorum confirmation (P-I13)', async () => {
+it("a partitioned leader reports its group's state only if the request needs no quorum confirmation (P-I13)", async () => {
   const { cluster } = await threeVoters();
   const leader = defined(
     cluster.engines.find(({ replicas }) => replicas.leads(1)),

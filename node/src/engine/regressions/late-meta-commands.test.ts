@@ -46,7 +46,7 @@ async function replaceLeader(fleet: RingFleet): Promise<void> {
   await fleet.cluster.until('a successor', () => fleet.view !== undefined && fleet.leader !== old);
 }
 
-it('a deposed leader does not remove a node that has since been kept (P-I12)', async () => {
+it('a deposed leader does not remove a node whose drain has since been canceled (P-I12)', async () => {
   const fleet = await RingFleet.of(5);
   const idle = fleet.living.filter(({ replicas }) => replicas.byShard.size === 0).map(({ nodeId }) => nodeId);
   const kept = defined(idle.toSorted()[1], 'second node without replicas');

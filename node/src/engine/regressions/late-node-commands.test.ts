@@ -10,8 +10,8 @@ import type { ForwardStatus } from '../../ports/peers.ts';
 import type { Engine } from '../engine.ts';
 import { RingFleet } from '../testing/ring-fleet.ts';
 
-// These commands must have the same effect when applied as in release 0.1, so the leader has to keep late ones out of
-// the log (P-I14).
+// Applying these commands must have the same effect as in release 0.1, so the leader has to reject outdated commands
+// before they enter the log (P-I14).
 
 const timings = ['applied', 'in the log', 'in the same bundle'] as const;
 type Timing = (typeof timings)[number];
@@ -53,14 +53,14 @@ function stateOf({ map }: RingFleet, nodeId: string): string | undefined {
   return map.nodes.find(({ id }) => id === nodeId)?.state;
 }
 
-/** Returns a cluster, and a node of it that has no replicas. */
+/** Starts a cluster, and returns it with one of its nodes that has no replicas. */
 async function withIdleNode(): Promise<{ fleet: RingFleet; idle: Engine }> {
   const fleet = await RingFleet.of(4);
   const idle = fleet.living.find(({ replicas }) => replicas.byShard.size === 0);
   return { fleet, idle: defined(idle, 'node without replicas') };
 }
 
-describe('a node whose name was taken', () => {
+describe('a node whose name was taken over by a replacement', () => {
   const successorOf = ({ self }: Engine): MetaCommand => ({
     type: 'putNode',
     node: { ...nodeInfo('new'), name: self.current.name },
@@ -77,7 +77,7 @@ describe('a node whose name was taken', () => {
     expect([stateOf(fleet, old.nodeId), stateOf(fleet, 'new')]).toEqual(['draining', 'active']);
   });
 
-  it.each(timings)("cannot update its description when its replacement's join is %s", async (timing) => {
+  it.each(timings)("cannot update its entry in the map when its replacement's join command is %s", async (timing) => {
     const fleet = await RingFleet.of(3);
     const old = fleet.other;
     const update: MetaCommand = { type: 'putNode', node: { ...old.self.current, weight: 50 } };
@@ -85,7 +85,7 @@ describe('a node whose name was taken', () => {
     expect(stateOf(fleet, 'new')).toBe('active');
   });
 
-  it('does not keep its replacement from updating its description', async () => {
+  it('does not prevent the replacement from updating its own entry in the map', async () => {
     const fleet = await RingFleet.of(3);
     const old = fleet.other;
     const update: MetaCommand = { type: 'putNode', node: { ...nodeInfo('new', 'b'), name: old.self.current.name } };
@@ -101,7 +101,7 @@ describe('a node that was removed', () => {
 
   const other: MetaCommand = { type: 'takeOperatorEpoch' };
 
-  it('does not re-add itself through an update, however late', async () => {
+  it('is not added back by its own delayed update, even after the removal event has been discarded', async () => {
     const { fleet, idle } = await withIdleNode();
     const propose = vi.spyOn(idle.member.driver, 'propose').mockResolvedValue(undefined);
     idle.self.useZone('b');
@@ -123,7 +123,7 @@ describe('a node that was removed', () => {
     expect(stateOf(fleet, nodeId)).toBeUndefined();
   });
 
-  it('may be admitted again, and others may join through a member of release 0.1', async () => {
+  it('can be admitted again, and a new node can still join through a member that runs release 0.1', async () => {
     const { fleet, idle } = await withIdleNode();
     await remove(fleet, idle);
     const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: 1 };
@@ -132,13 +132,13 @@ describe('a node that was removed', () => {
   });
 });
 
-describe.each(['an administrator', 'an operator'])('a draining node that %s keeps', (who) => {
+describe.each(['an administrator', 'an operator'])('a draining node whose drain %s cancels', (who) => {
   const keep = (nodeId: string): MetaCommand =>
     who === 'an operator'
       ? { type: 'order', operatorEpoch: 0, order: { type: 'keep', nodeId } }
       : { type: 'setNodeState', nodeId, state: 'active' };
 
-  it.each(timings)('is not removed by an earlier planned step when the keep command is %s', async (timing) => {
+  it.each(timings)('is not removed by a previously planned removal when the cancellation is %s', async (timing) => {
     const { fleet, idle } = await withIdleNode();
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });

@@ -2,7 +2,10 @@
 import { expect, it } from 'vitest';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-/** Returns the first log index after many writes, while a snapshot at index `travelling`, if given, is in flight. */
+/**
+ * Returns the first log index after many writes. If `inTransit` is given, a snapshot at that index is in flight
+ * meanwhile.
+ */
 async function firstIndexAfter(inTransit: number | undefined): Promise<number> {
   const cluster = await new CrashCluster({ config: { compactEntries: 10 } }).form();
   if (inTransit !== undefined) cluster.replica(0).snapshotsInFlight.set(2, { term: 1, index: inTransit });

@@ -30,7 +30,7 @@ async function checkpoint(chunks: ChunkCluster): Promise<CheckpointManifest> {
   return document(chunks, 'checkpoint', defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint'));
 }
 
-it('publishes the map by epoch and the chunk set by version', async () => {
+it('publishes a cluster manifest named by the map epoch and a shard manifest named by the chunk set version', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
   await load(chunks, 'a', 30);
   await chunks.until(
@@ -51,7 +51,7 @@ it('publishes the map by epoch and the chunk set by version', async () => {
   expect(first).toMatch(new RegExp(`/${String(cluster.map.epoch).padStart(16, '0')}\\.json$`));
 });
 
-it('writes only changed rows, or all rows if the log has been compacted', async () => {
+it('a checkpoint writes only the changed rows, or all rows if the log has been compacted', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 1_000_000 });
   await load(chunks, 'a', 10);
   await checkpointed(chunks);
@@ -72,35 +72,31 @@ it('writes only changed rows, or all rows if the log has been compacted', async 
   );
 });
 
-it(
-  'writes a sealed generation only once while it awaits upload, across full checkpoints',
-  { tags: ['slow'] },
-  async () => {
-    // More entries than the log keeps. Two such loads fill a generation.
-    const links = 260;
-    const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
-    const written = new Map<string, number>();
-    for (const [i, prefix] of [...'abcdef'].entries()) {
-      chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
-      await load(chunks, prefix, links);
-      await checkpointed(chunks);
-      const taken = await checkpoint(chunks);
-      for (const { object, generation } of taken.parts) written.set(object.name, generation);
-      let found = 0;
-      for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
-        found += rows.filter(({ key }) => key[0] === namespaces.link).length;
-      expect(found).toBe((i + 1) * links + i);
-      expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
-      // The part that was just written lacks this link, although the link belongs to the same generation.
-      await load(chunks, `late-${prefix}`, 1);
-      chunks.isHeld = ({ type }) => type === 'digest';
-      await checkpointed(chunks);
-    }
-    // Generation 1 is written after each of its two loads, and once after its seal.
-    expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
-    expect(Math.max(...written.values())).toBe(3);
-  },
-);
+it('full checkpoints do not rewrite a sealed generation that is waiting for upload', { tags: ['slow'] }, async () => {
+  // More entries than the log keeps. Two such loads fill a generation.
+  const links = 260;
+  const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
+  const written = new Map<string, number>();
+  for (const [i, prefix] of [...'abcdef'].entries()) {
+    chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
+    await load(chunks, prefix, links);
+    await checkpointed(chunks);
+    const taken = await checkpoint(chunks);
+    for (const { object, generation } of taken.parts) written.set(object.name, generation);
+    let found = 0;
+    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
+      found += rows.filter(({ key }) => key[0] === namespaces.link).length;
+    expect(found).toBe((i + 1) * links + i);
+    expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
+    // The part that was just written lacks this link, although the link belongs to the same generation.
+    await load(chunks, `late-${prefix}`, 1);
+    chunks.isHeld = ({ type }) => type === 'digest';
+    await checkpointed(chunks);
+  }
+  // Generation 1 is written after each of its two loads, and once after its seal.
+  expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
+  expect(Math.max(...written.values())).toBe(3);
+});
 
 it('writes nothing while nothing changes', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
@@ -112,7 +108,7 @@ it('writes nothing while nothing changes', async () => {
   expect(chunks.objects('')).toEqual(names);
 });
 
-it('deletes objects that newer checkpoints do not need after an hour', async () => {
+it('deletes objects an hour after newer checkpoints stop needing them', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 1_000_000 });
   for (const prefix of ['a', 'b', 'c']) {
     await load(chunks, prefix, 3);
@@ -162,7 +158,7 @@ it('handles shards concurrently, so that one stuck shard does not block the othe
   expect(chunks.objects('/00000001/')).toEqual([]);
 });
 
-it('keeps the newest maps, and the last one of a day', async () => {
+it('keeps the newest cluster manifests and the last manifest of the previous day', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
   const engine = engineAt(chunks.cluster, 0);
   const epochs = (): number[] =>
@@ -172,7 +168,7 @@ it('keeps the newest maps, and the last one of a day', async () => {
   for (let i = 0; i < 48; i++) {
     const before = epochs().at(-1) ?? 0;
     const node = { ...engine.self.current, weight: 101 + i };
-    // From 22:15 until after midnight.
+    // Advances the clock from 22:15 to after midnight.
     if (i === isNextDay) chunks.cluster.nowMs += 2 * 60 * 60_000;
     const proposed = engine.member.driver.propose({ type: 'putNode', node });
     await chunks.until('its map in the store', () => (epochs().at(-1) ?? 0) > before);

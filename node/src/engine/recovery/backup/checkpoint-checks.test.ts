@@ -36,16 +36,19 @@ async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkClu
   return { chunks, part: defined(part, 'part').object.name };
 }
 
-it.each(kinds)('a new leader reports and replaces a part that is %s, even in an idle shard', async (kind) => {
-  const { chunks, part } = await withSealedPart();
-  await checkpointWith(chunks, 'later');
-  damages[kind](chunks.bucket, part);
-  const node = chunks.restarted(0);
-  await idleFor(chunks, 50);
-  expect(await rebuiltRows(chunks)).toEqual({ rows: 2, problems: [] });
-  expect(node.failures).toEqual([expect.stringContaining(part)]);
-  expect(node.events).toContain('corrupt');
-});
+it.each(kinds)(
+  'a new leader reports and replaces a checkpoint part that is %s, even in an idle shard',
+  async (kind) => {
+    const { chunks, part } = await withSealedPart();
+    await checkpointWith(chunks, 'later');
+    damages[kind](chunks.bucket, part);
+    const node = chunks.restarted(0);
+    await idleFor(chunks, 50);
+    expect(await rebuiltRows(chunks)).toEqual({ rows: 2, problems: [] });
+    expect(node.failures).toEqual([expect.stringContaining(part)]);
+    expect(node.events).toContain('corrupt');
+  },
+);
 
 it('a part that is damaged after its first check is replaced a day later', async () => {
   const { chunks, part } = await withSealedPart();
@@ -56,12 +59,15 @@ it('a part that is damaged after its first check is replaced a day later', async
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
 });
 
-it.each(kinds)('a checkpoint whose document is %s is superseded, even in an idle shard', async (kind) => {
-  const { chunks } = await withSealedPart();
-  damages[kind](chunks.bucket, defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint'));
-  await idleFor(chunks, 50);
-  expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
-});
+it.each(kinds)(
+  'a new checkpoint is written if the document of the newest checkpoint is %s, even in an idle shard',
+  async (kind) => {
+    const { chunks } = await withSealedPart();
+    damages[kind](chunks.bucket, defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint'));
+    await idleFor(chunks, 50);
+    expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
+  },
+);
 
 it('an intact checkpoint is read once a day and left unchanged', async () => {
   const read: string[] = [];
@@ -83,7 +89,7 @@ it('an intact checkpoint is read once a day and left unchanged', async () => {
   expect(await newestCheckpoint(chunks)).toEqual(before);
 });
 
-it('a restore uses an older checkpoint if a part of the newest one is truncated', async () => {
+it('a restore uses an older checkpoint if a part of the newest checkpoint is truncated', async () => {
   const { chunks } = await withSealedPart();
   const { parts } = await checkpointWith(chunks, 'later');
   const { name } = defined(parts.at(-1), 'part').object;

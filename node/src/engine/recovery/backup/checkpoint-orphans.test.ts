@@ -17,7 +17,7 @@ async function start(orphanMinAgeMs: number): Promise<ChunkCluster> {
   return chunks;
 }
 
-/** Returns the objects of checkpoints that the newest one does not need. */
+/** Returns the names of the checkpoint objects that the newest checkpoint does not need. */
 async function unneeded(chunks: ChunkCluster): Promise<string[]> {
   const { clusterId, shard, index, parts } = await newestCheckpoint(chunks);
   const needed = new Set([checkpointName(clusterId, shard, index), ...parts.map(({ object }) => object.name)]);
@@ -35,7 +35,7 @@ function rejectNextDocument({ nodes }: ChunkCluster): void {
   });
 }
 
-it("deletes an earlier leader's unreferenced uploads, but nothing recent, ahead or foreign", async () => {
+it("deletes an earlier leader's orphaned parts, but keeps recent parts, parts of later indexes and unknown names", async () => {
   const chunks = await start(5 * hourMs);
   const { clusterId, index } = await checkpointWith(chunks, 'a');
   const { bucket, cluster } = chunks;
@@ -96,7 +96,7 @@ it('garbage is deleted an hour after it was first listed, even if it is listed a
   expect(await unneeded(chunks)).not.toContain(first);
 });
 
-it('searches once a day, even if the store rejects aborting uploads', async () => {
+it('searches for orphans only once a day, even if the object store fails to abort uploads', async () => {
   const chunks = await start(5 * hourMs);
   const { objects } = defined(chunks.nodes[0], 'node').context;
   const abort = vi.spyOn(objects, 'abortUploads').mockRejectedValue(new ObjectStoreError('unavailable', 'refused'));

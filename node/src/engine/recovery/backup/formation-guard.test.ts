@@ -26,7 +26,7 @@ function newGuard() {
   return { bucket, requests, guard };
 }
 
-it('allows formation in an empty store, and rejects it if another cluster is there', async () => {
+it('allows formation with an empty object store, and rejects it if the store contains another cluster', async () => {
   const { bucket, guard } = newGuard();
   expect(await guard.rejectionReason()).toBeUndefined();
   bucket.put(clusterManifestName(clusterId, 1), new Uint8Array(1), 0);

@@ -26,8 +26,11 @@ async function rowsOfCheckpoint(kind: 'all' | 'changes'): Promise<number> {
   return rows;
 }
 
-it.each(['all', 'changes'] as const)('a part with %s has all its rows when they fill the index', async (kind) => {
-  const lowered = vi.spyOn(chunkLimits, 'blocksMax', 'get').mockReturnValue(6 as never);
-  onTestFinished(() => lowered.mockRestore());
-  expect(await rowsOfCheckpoint(kind)).toBeGreaterThanOrEqual(links);
-});
+it.each(['all', 'changes'] as const)(
+  'a checkpoint part of kind "%s" keeps all its rows even if they fill the block index',
+  async (kind) => {
+    const lowered = vi.spyOn(chunkLimits, 'blocksMax', 'get').mockReturnValue(6 as never);
+    onTestFinished(() => lowered.mockRestore());
+    expect(await rowsOfCheckpoint(kind)).toBeGreaterThanOrEqual(links);
+  },
+);

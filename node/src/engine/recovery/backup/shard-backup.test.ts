@@ -37,7 +37,7 @@ it('garbage gets its full grace period if its checkpoint is stored hours after t
   expect(chunks.objects('/checkpoints/')).not.toContain(first);
 });
 
-it('a queued checkpoint is skipped once another node leads', async () => {
+it('a queued checkpoint is skipped once another node has become leader', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 1e9 });
   const { cluster } = chunks;
   await checkpointWith(chunks, 'a');
@@ -72,7 +72,7 @@ it('a queued checkpoint is skipped once another node leads', async () => {
   expect(chunks.objects('/checkpoint')).toEqual(before);
 });
 
-it('a leader verifies a checkpoint that already exists under the name it writes', async () => {
+it('a leader verifies the existing checkpoint if its put finds that the name is already taken', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   await idleFor(chunks, 50);
@@ -116,25 +116,28 @@ describe('with a full object store, the cluster', () => {
     { leader: 'the same', isIdle: true },
     { leader: 'a new', isIdle: true },
     { leader: 'a new', isIdle: false },
-  ])('keeps older checkpoints while the newest one is damaged, under $leader leader, idle: $isIdle', async (test) => {
-    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
-    for (const code of ['a', 'b']) await checkpointWith(chunks, code);
-    const { parts } = await checkpointWith(chunks, 'c');
-    chunks.bucket.delete(defined(parts.at(-1), 'part').object.name);
-    rejectPuts(defined(chunks.nodes[0], 'node'));
-    await idleFor(chunks, 90);
-    if (test.leader === 'a new') {
-      // Shard time advances, so the garbage is due before the new leader has checked anything.
-      await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'forget', objects: [] });
-      if (!test.isIdle) await addLink(chunks, 'd');
-      rejectPuts(chunks.restarted(0));
-      await idleFor(chunks, 1, 0.25);
+  ])(
+    'keeps older checkpoints while the newest is damaged, under $leader leader (idle shard: $isIdle)',
+    async (test) => {
+      const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+      for (const code of ['a', 'b']) await checkpointWith(chunks, code);
+      const { parts } = await checkpointWith(chunks, 'c');
+      chunks.bucket.delete(defined(parts.at(-1), 'part').object.name);
+      rejectPuts(defined(chunks.nodes[0], 'node'));
       await idleFor(chunks, 90);
-    }
-    expect((await rebuiltRows(chunks)).rows).toBe(2);
-  });
+      if (test.leader === 'a new') {
+        // Shard time advances, so the garbage is due before the new leader has checked anything.
+        await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'forget', objects: [] });
+        if (!test.isIdle) await addLink(chunks, 'd');
+        rejectPuts(chunks.restarted(0));
+        await idleFor(chunks, 1, 0.25);
+        await idleFor(chunks, 90);
+      }
+      expect((await rebuiltRows(chunks)).rows).toBe(2);
+    },
+  );
 
-  it('keeps older checkpoints while the manifest of the newest one is missing', async () => {
+  it('keeps older checkpoints while the shard manifest of the newest checkpoint is missing', async () => {
     const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(chunks, 'a');
     await retire(chunks);
@@ -146,7 +149,7 @@ describe('with a full object store, the cluster', () => {
     expect(chunks.objects('/checkpoint')).toEqual(before);
   });
 
-  it('records a bounded number of object names from failed attempts', async () => {
+  it('records only a bounded number of object names from failed checkpoint attempts as garbage', async () => {
     const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(chunks, 'a');
     const before = (await newestCheckpoint(chunks)).garbage.length;

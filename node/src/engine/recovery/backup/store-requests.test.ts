@@ -26,7 +26,7 @@ class RequestCount implements ObjectFaults {
   }
 }
 
-/** Starts a cluster whose generations are not sealed, so that all requests are those of its backup. */
+/** Starts a cluster that seals no generations, so that all object store requests come from checkpoints. */
 async function start(requests: RequestCount): Promise<ChunkCluster> {
   const chunks = await ChunkCluster.start({ nodes, sealAfterBytes: 1e9, checkpointEveryMs, faults: requests });
   await addLink(chunks, 'first');

@@ -47,7 +47,7 @@ it('each restore gets a higher count than all earlier ones, whichever backup it 
   expect([second, third, fourth, fifth].map(({ count }) => count)).toEqual([1, 2, 3, 4]);
 });
 
-it('a restore into another object store is counted through its superseded marker', async () => {
+it('a restore into another object store increments the restore count through the superseded marker', async () => {
   const { rebuild } = await lostCluster();
   const elsewhere = await rebuild({}, new MemoryBucket());
   expect([elsewhere.count, (await rebuild({ again: true })).count]).toEqual([1, 2]);
@@ -60,7 +60,7 @@ it('an interrupted restore is counted once', async () => {
 });
 
 it.each(['denied', 'invalid', 'unavailable'] as const)(
-  'a foreign manifest that is %s does not stop a restore',
+  'a restore continues if reading another cluster\'s manifest fails with the error "%s"',
   async (kind) => {
     const { context, map } = await lostCluster();
     const { objects } = context.from;
@@ -87,7 +87,7 @@ it('a named cluster is restored without permission to list the whole bucket', as
 });
 
 it.each([undefined, 'many', 2 ** 40])(
-  'a manifest without a policy or with an invalid count is counted once: %s',
+  'a manifest without a policy or with an invalid restore count (%s) counts as one restore',
   async (count) => {
     const { context, map, rebuild } = await lostCluster();
     const clusterId = mintClusterId(context.random);
@@ -99,7 +99,7 @@ it.each([undefined, 'many', 2 ** 40])(
   },
 );
 
-it.each(['manifest', 'mark'])('the count of a cluster with a corrupt %s is not reused', async (damaged) => {
+it.each(['manifest', 'mark'])('the restore count of a cluster with a corrupt %s is not reused', async (damaged) => {
   const { context, map, rebuild } = await lostCluster();
   const again = { cluster: map.clusterId, again: true };
   await rebuild();
@@ -126,7 +126,7 @@ async function append({ cluster }: ChunkCluster, request: number): Promise<numbe
 }
 
 it.each(['first', 'second'])(
-  'a cluster that is lost twice reuses no message number, from the %s backup (ST-I1)',
+  'no message number is reused if a cluster is lost twice and then restored from the %s backup (ST-I1)',
   async (backup) => {
     const first = await ChunkCluster.start({ nodes: 1 });
     const { bucket } = first;

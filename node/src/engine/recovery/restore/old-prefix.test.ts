@@ -15,8 +15,8 @@ async function oldCluster(): Promise<ChunkCluster> {
   return old;
 }
 
-// docs/operations/backup.md tells operators to do this.
-it('the checkpoints of an adopted cluster can be deleted once the new one has its own', async () => {
+// docs/operations/backup.md tells operators to delete these checkpoints.
+it("an adopted cluster's checkpoints can be deleted once the restored cluster has its own checkpoint", async () => {
   const { bucket, cluster } = await oldCluster();
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters, sealAfterBytes: 1e9 });

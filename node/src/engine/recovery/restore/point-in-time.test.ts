@@ -18,7 +18,7 @@ const options: ChunkClusterOptions = {
   work: { window },
 };
 
-/** Lets a checkpoint interval pass with the store up. */
+/** Lets two checkpoint intervals pass while the object store is available. Returns the time afterwards. */
 async function settle(chunks: ChunkCluster): Promise<number> {
   const untilMs = chunks.cluster.nowMs + 2 * checkpointEveryMs;
   await chunks.until('a checkpoint', () => chunks.cluster.nowMs > untilMs);
@@ -30,7 +30,10 @@ async function pass(chunks: ChunkCluster, hours: number): Promise<void> {
   await settle(chunks);
 }
 
-/** Writes in bursts with hours between them, while the second shard stays idle, then restores random times. */
+/**
+ * Writes in bursts that are hours apart, while the second shard stays idle. Then restores to random points in time and
+ * checks the results.
+ */
 async function checkRandomTimes(seed: number, bursts: number, times: number): Promise<void> {
   const random = new SimRandom(seed);
   const chunks = await clusterWithBackups({ ...options, config: { initialShards: 2 } });
@@ -70,16 +73,20 @@ async function checkRandomTimes(seed: number, bursts: number, times: number): Pr
 }
 
 describe('a restore to a time in the retention window (M-I9)', () => {
-  it('gives each shard its state of at most one checkpoint interval earlier', async () => {
+  it('restores each shard to a state at most one checkpoint interval before that time', async () => {
     await checkRandomTimes(1, 9, 6);
   });
 
-  it('does so for 200 times in simulated days with merges and an idle shard', { tags: ['slow'] }, async () => {
-    await checkRandomTimes(2, 30, 100);
-    await checkRandomTimes(3, 30, 100);
-  });
+  it(
+    'restores the correct state at 200 random times over simulated days with merges and an idle shard',
+    { tags: ['slow'] },
+    async () => {
+      await checkRandomTimes(2, 30, 100);
+      await checkRandomTimes(3, 30, 100);
+    },
+  );
 
-  it('skips the revisions of the writes that it undoes, and marks the source unless it is a copy', async () => {
+  it('reuses no revision of an undone write, and marks the source as superseded unless it restores a copy', async () => {
     const chunks = await clusterWithBackups(options);
     await putKey(chunks, 0, 'good');
     const atMs = await settle(chunks);
@@ -100,7 +107,7 @@ describe('a restore to a time in the retention window (M-I9)', () => {
   });
 });
 
-it('skips the revisions of an earlier restore of the same cluster', async () => {
+it('a second restore of a cluster does not reuse revisions that the first restored cluster assigned', async () => {
   const source = await clusterWithBackups(options);
   const { bucket } = source;
   await putKey(source, 0, 'good');
@@ -113,7 +120,7 @@ it('skips the revisions of an earlier restore of the same cluster', async () => 
   expect(second.report.shards[0]?.revision).toBeGreaterThan(revision);
 });
 
-it('rejects a time outside the window with the available range, before it writes anything', async () => {
+it('rejects a time outside the retention window before it writes anything, and reports the available range', async () => {
   const chunks = await clusterWithBackups(options);
   const beganMs = await settle(chunks);
   for (let day = 0; day < 3; day++) {
@@ -133,13 +140,13 @@ it('rejects a time outside the window with the available range, before it writes
   await expect(restore(Date.parse(since))).resolves.toMatchObject({ report: { problems: [] } });
 });
 
-it('rejects any time for a cluster without a window', async () => {
+it('rejects a point-in-time restore of a cluster that has no retention window', async () => {
   const chunks = await clusterWithBackups({ nodes: 1 });
   const atMs = await settle(chunks);
   await expect(restoreInto(chunks.bucket, atMs, { atMs })).rejects.toThrow(/has no retention window/);
 });
 
-it('keeps the window although the node’s clock is days ahead of the object store’s', async () => {
+it('keeps the objects of the retention window even if the node’s clock is days ahead of the object store’s', async () => {
   const chunks = await clusterWithBackups({ ...options, storeBehindMs: 72 * hourMs });
   await putKey(chunks, 0, 'first');
   const atMs = await settle(chunks);

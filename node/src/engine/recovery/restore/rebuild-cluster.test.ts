@@ -87,7 +87,7 @@ describe('a cluster restored from its objects', () => {
     expect(report).toMatchObject({ problems: [], damaged: [], adopted: false });
     expect(report.shards).toMatchObject([{ shard: 1, checkpointRows: 8, asOfMs: expect.any(Number) as number }]);
     const { map } = await readBackup(rebuildContext(old.bucket, old.cluster.nowMs, dedup++), report.clusterId);
-    expect(map.level, 'older programs could not read its rows').toBe(newestLevel);
+    expect(map.level, 'older releases cannot read the restored rows').toBe(newestLevel);
     const fresh = await started(old, made);
     const ids = new Set(fresh.cluster.engines.map(({ nodeId }) => nodeId));
     expect(old.cluster.engines.filter(({ nodeId }) => ids.has(nodeId))).toEqual([]);
@@ -112,7 +112,7 @@ describe('a cluster restored from its objects', () => {
     expect(made2.kind === 'link' && made2.link.revision).toBeGreaterThan(before);
   });
 
-  it('exports chunks, takes checkpoints, and can be restored in turn', async () => {
+  it('exports chunks, takes checkpoints, and can itself be restored', async () => {
     const old = await oldCluster();
     const fresh = await started(old, await rebuild(old, {}, 3));
     await load(fresh, 'c', 20);
@@ -194,7 +194,7 @@ describe('a restore', () => {
     expect((await into(second, { again: true })).report.clusterId).not.toBe(clusterId);
   });
 
-  it('into another object store rejects a cluster already restored in the old store', async () => {
+  it('into another object store is rejected if the cluster was already restored in the old store', async () => {
     const old = await oldCluster();
     const { clusterId } = (await rebuild(old)).report;
     const other = { to: rebuildContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
@@ -204,7 +204,7 @@ describe('a restore', () => {
     );
   });
 
-  it('does not mistake a restored cluster that never ran for the lost one', async () => {
+  it('does not use a restored cluster that never ran as its source', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     const { from, clusterId } = report;
@@ -212,13 +212,13 @@ describe('a restore', () => {
       `cluster ${from} was already rebuilt as cluster ${clusterId}, whose nodes have not uploaded anything yet: start them, or rebuild ${from} again with --cluster ${from} --again`,
     );
     const again = await rebuild(old, { cluster: from, again: true });
-    await expect(rebuild(old), 'nor the one that was rebuilt again').rejects.toThrow(
+    await expect(rebuild(old), 'the second restored cluster is not used as a source either').rejects.toThrow(
       `cluster ${from} was already rebuilt as`,
     );
     await expectAll(await started(old, again));
   });
 
-  it('restarts automatically for a node whose volume was lost before it ran', async () => {
+  it('starts over automatically if a restored volume was lost before its node ever ran', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     await expect(rebuild(old, { resumes: true, nodes: [] }), 'another node may have it').rejects.toThrow(
@@ -234,7 +234,7 @@ describe('a restore', () => {
     expect((await rebuild(old, { resumes: true })).report.from).toBe(third.report.clusterId);
   });
 
-  it('requires --cluster when the new cluster has not uploaded everything yet', async () => {
+  it('requires --cluster if a previously restored cluster has no checkpoint for a shard yet', async () => {
     const old = await oldCluster();
     const made = await rebuild(old);
     const { from, clusterId } = made.report;
@@ -248,7 +248,7 @@ describe('a restore', () => {
     expect(report.problems).toEqual(['shard 1 has no usable checkpoint: rows that were not yet in a chunk are lost']);
   });
 
-  it('requires --cluster if there are several clusters, and fails if there is none', async () => {
+  it('requires --cluster if the object store has several clusters, and fails if it has no cluster', async () => {
     const old = await oldCluster();
     const other = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, seed: 77 });
     await checkpointed(other);
@@ -273,7 +273,7 @@ describe('a restore', () => {
     expect((await read(fresh.cluster, engineAt(fresh.cluster, 0), 'b1')).kind).toBe('link');
   });
 
-  it('does not skip an intact chunk whose new copy is corrupt', async () => {
+  it('fails even with skipDamaged if a chunk is intact but its new copy is corrupt', async () => {
     const old = await oldCluster();
     const context = rebuildContext(old.bucket, old.cluster.nowMs, dedup++);
     const known = new Set(old.objects('/chunks/'));

@@ -139,12 +139,15 @@ async function seenBy(chunks: ChunkCluster): Promise<Seen> {
   return seen;
 }
 
-/** Returns the highest number of a sequence of documents in the bucket. */
+/** Returns the highest sequence number among the objects whose names contain `part`. */
 function newestOf(chunks: ChunkCluster, part: string): number {
   return Math.max(0, ...chunks.objects(part).map((name) => sequenceOfName(name) ?? 0));
 }
 
-/** A checkpoint leaves out the rows of its chunks, so their manifest must have been published before it. */
+/**
+ * A checkpoint omits rows that are already in chunks, so the manifest that lists those chunks must be published before
+ * the checkpoint.
+ */
 async function expectChunksOfCheckpoint(bucket: MemoryBucket): Promise<void> {
   const { from } = rebuildContext(bucket, 0);
   for await (const clusterId of clustersIn(from.objects)) {

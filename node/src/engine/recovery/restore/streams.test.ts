@@ -10,7 +10,7 @@ import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts'
 const isQuiet = (chunks: ChunkCluster): boolean =>
   chunks.nodes.every(({ driver }) => driver.watch.latest[0]?.view.generations.length === 1);
 
-it('a stream reads the same across chunks, checkpoints and hot rows, and reuses no number', async () => {
+it('a restored stream has the same messages from chunks and checkpoints, and reuses no message number', async () => {
   const old = await ChunkCluster.start({ nodes: 3 });
   const stream = new TestStream(old, 1);
   const deleted = new TestStream(old, 1, 'deleted');
@@ -24,7 +24,7 @@ it('a stream reads the same across chunks, checkpoints and hot rows, and reuses 
   for (let i = 0; i < 30; i++) await write(old.cluster, engineAt(old.cluster, 0), create(`fill${i}`, `https://x/${i}`));
   await old.until('a chunk', () => old.objects('/chunks/').length > 0 && isQuiet(old));
   const inChunks = old.objects('/checkpoints/').length;
-  // A message of an old batch is deleted while all others are in chunks.
+  // Deletes one message of an old batch. All messages of the stream are in chunks at this point.
   await stream.change({ action: 'erase', number: 2, batch: 1 });
   texts.splice(1, 1);
   expect(await stream.textsFrom(0)).toEqual(texts);
@@ -36,7 +36,7 @@ it('a stream reads the same across chunks, checkpoints and hot rows, and reuses 
   await write(old.cluster, engineAt(old.cluster, 0), appendStream('ended', [], { create: ended }));
   await add('late1');
   await add('late2', 'late3');
-  // Appended and deleted between two checkpoints.
+  // Message 41 is appended and deleted between two checkpoints.
   await stream.change({ action: 'erase', number: 41, batch: 41 });
   const removed = new Set(['2', '41']);
   const kept = (from: number): string[] => texts.slice(from).filter((text) => !removed.has(text.split(' ')[0] ?? ''));

@@ -44,7 +44,7 @@ async function salvage(
   return chunks.atRest(salvageNode(context, { lostNodeIds, survivorNodeIds, dryRun }));
 }
 
-/** Rebuilds the cluster, and returns those of the codes that it has. */
+/** Restores the cluster, and returns the subset of `codes` that exist in the restored cluster. */
 async function restored({ bucket, cluster: old }: ChunkCluster, ...codes: readonly string[]): Promise<string[]> {
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, old.nowMs, 999), 1);
   expect(report.problems).toEqual([]);
@@ -79,7 +79,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, ...cold, 'last')).toEqual([...cold, 'last']);
   });
 
-  it('prefers a later term to a longer log, and needs every survivor (SV-I2)', async () => {
+  it('prefers the replica with a later term to the one with a longer log, and needs every survivor (SV-I2)', async () => {
     const chunks = await started(5);
     const { cluster, leader, followers } = chunks;
     const [follower = 0] = followers;
@@ -114,7 +114,7 @@ describe('a salvage', () => {
     expect((await salvage(chunks, [chunks.leader])).isDefaultSource).toBe(false);
   });
 
-  it('completes without a survivor that is lost before it has written its data', async () => {
+  it('can be rerun without a survivor that was lost before it uploaded its data', async () => {
     const chunks = await started(5);
     const { leader, followers } = chunks;
     await load(chunks, leader, 'kept');
@@ -144,25 +144,28 @@ describe('a salvage', () => {
     expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual([2, 1]);
   });
 
-  it.each(['lags', 'has diverged'])('leaves a shard to the bucket if the survivor %s', async (flaw) => {
-    const chunks = await started();
-    const { cluster, leader, followers } = chunks;
-    const [survivor = 0] = followers;
-    const engine = engineAt(cluster, survivor);
-    if (flaw === 'lags') cluster.network.cut(engine.nodeId);
-    await load(chunks, leader, 'backed-up');
-    await chunks.until('a checkpoint', () => chunks.objects('/checkpoint-rows/').length > 0);
-    await chunks.round();
-    await load(chunks, leader, 'later');
-    await cluster.run(3);
-    if (flaw === 'has diverged') markDiverged(engine.replicas.byShard.get(1), engine.deps.kv);
-    loseAllBut(chunks, survivor);
-    expect(await salvage(chunks, [survivor])).toMatchObject({
-      divergedShards: flaw === 'lags' ? [] : [1],
-      checkpoints: [{ shard: 1 }],
-    });
-    expect(await restored(chunks, 'backed-up', 'later')).toEqual(['backed-up']);
-  });
+  it.each(['lags', 'has diverged'])(
+    "falls back to the shard's checkpoint in the bucket if the survivor %s",
+    async (flaw) => {
+      const chunks = await started();
+      const { cluster, leader, followers } = chunks;
+      const [survivor = 0] = followers;
+      const engine = engineAt(cluster, survivor);
+      if (flaw === 'lags') cluster.network.cut(engine.nodeId);
+      await load(chunks, leader, 'backed-up');
+      await chunks.until('a checkpoint', () => chunks.objects('/checkpoint-rows/').length > 0);
+      await chunks.round();
+      await load(chunks, leader, 'later');
+      await cluster.run(3);
+      if (flaw === 'has diverged') markDiverged(engine.replicas.byShard.get(1), engine.deps.kv);
+      loseAllBut(chunks, survivor);
+      expect(await salvage(chunks, [survivor])).toMatchObject({
+        divergedShards: flaw === 'lags' ? [] : [1],
+        checkpoints: [{ shard: 1 }],
+      });
+      expect(await restored(chunks, 'backed-up', 'later')).toEqual(['backed-up']);
+    },
+  );
 
   it.each([
     ['the successors of a split', true],
@@ -185,7 +188,7 @@ describe('a salvage', () => {
     expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual(isCurrent ? [1, 1] : [2]);
   });
 
-  it('changes nothing while a lost node is connected, a quorum is left, or the destination fails (SV-I3)', async () => {
+  it('changes nothing if a lost node is connected, a quorum remains, or the destination check fails (SV-I3)', async () => {
     const chunks = await started();
     const { cluster } = chunks;
     await expect(salvage(chunks, [0])).rejects.toThrow('n1, n2 is still running');
@@ -226,26 +229,29 @@ describe('a salvage', () => {
     expect(await restored(chunks, 'kept')).toEqual(['kept']);
   });
 
-  it.each(['the survivor', 'the object store'])('makes returning nodes reject clients, by %s (SV-I4)', async (by) => {
-    const chunks = await started();
-    const { cluster } = chunks;
-    loseAllBut(chunks, 0);
-    await salvage(chunks, [0]);
-    await expect(load(chunks, 0, 'rejected')).rejects.toThrow('serves only stale reads');
-    if (by === 'the object store') cluster.crash(0, 0);
-    for (const engine of [cluster.start(1), cluster.start(2)]) {
-      const ports = { ...rebuildContext(chunks.bucket, 0).from, ...engine.deps, engine };
-      if (by === 'the object store') (await chunks.atRest(watchSalvageMarker(ports)))();
-    }
-    await cluster.run(40);
-    cluster.crash(0, 0);
-    cluster.crash(1, 0);
-    cluster.start(1);
-    await cluster.run(40);
-    for (const i of [1, 2]) {
-      expect(engineAt(cluster, i).health()).toMatchObject({ ready: false, servesStale: false });
-      await expect(load(chunks, i, 'rejected')).rejects.toThrow('salvaged without this node');
-      await expect(read(cluster, engineAt(cluster, i), 'any')).rejects.toThrow('salvaged without this node');
-    }
-  });
+  it.each(['the survivor', 'the object store'])(
+    'makes returning nodes reject clients once they learn of it from %s (SV-I4)',
+    async (by) => {
+      const chunks = await started();
+      const { cluster } = chunks;
+      loseAllBut(chunks, 0);
+      await salvage(chunks, [0]);
+      await expect(load(chunks, 0, 'rejected')).rejects.toThrow('serves only stale reads');
+      if (by === 'the object store') cluster.crash(0, 0);
+      for (const engine of [cluster.start(1), cluster.start(2)]) {
+        const ports = { ...rebuildContext(chunks.bucket, 0).from, ...engine.deps, engine };
+        if (by === 'the object store') (await chunks.atRest(watchSalvageMarker(ports)))();
+      }
+      await cluster.run(40);
+      cluster.crash(0, 0);
+      cluster.crash(1, 0);
+      cluster.start(1);
+      await cluster.run(40);
+      for (const i of [1, 2]) {
+        expect(engineAt(cluster, i).health()).toMatchObject({ ready: false, servesStale: false });
+        await expect(load(chunks, i, 'rejected')).rejects.toThrow('salvaged without this node');
+        await expect(read(cluster, engineAt(cluster, i), 'any')).rejects.toThrow('salvaged without this node');
+      }
+    },
+  );
 });

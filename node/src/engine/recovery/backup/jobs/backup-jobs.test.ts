@@ -22,7 +22,7 @@ const dayMs = 86_400_000;
 const call = { timeoutMs: 20_000 };
 const query = { ...call, consistency: 'linearizable' } as const;
 
-/** A cluster whose own checkpoints are so rare that a backup has to ask for them. */
+/** Starts a cluster whose scheduled checkpoints are so rare that a backup has to request a checkpoint. */
 async function start(
   policy: Partial<BackupPolicy> = {},
   more: Partial<ChunkClusterOptions> & Pick<TestBackups, 'faults' | 'onStore'> = {},
@@ -97,7 +97,7 @@ describe('a backup (M-I10)', () => {
     );
   });
 
-  it('has the cache definitions and token revocations, even if their map is not published yet', async () => {
+  it('includes cache definitions and token revocations, even if the cluster map with them is not yet published', async () => {
     const { chunks, bucket, run } = await start();
     await run('create', 'earlier');
     const published = chunks.objects('/manifests/cluster/');
@@ -119,7 +119,7 @@ describe('a backup (M-I10)', () => {
     expect(isClusterMap(map)).toBe(true);
   });
 
-  it('says which flag fits if a restore names the wrong kind of store', async () => {
+  it('must be restored with --backup, and the error says whether to add or omit that flag', async () => {
     const { chunks, bucket, run } = await start();
     await run('create', 'first');
     for (const options of [{}, { cluster: 'c0ffee' }])
@@ -127,7 +127,7 @@ describe('a backup (M-I10)', () => {
     await expect(restoreInto(chunks.bucket, 0, { backup: 'latest' })).rejects.toThrow('omit --backup');
   });
 
-  it('copies no chunk twice, and is stored after its objects', async () => {
+  it('copies each chunk only once, and stores its manifest after all its objects', async () => {
     const puts: string[] = [];
     const faults: ObjectFaults = {
       next: (operation, name) => {
@@ -146,7 +146,7 @@ describe('a backup (M-I10)', () => {
     expect(copiedBytes).toBeLessThan(bytes);
   });
 
-  it('is resumed by the next meta leader when its node fails', async () => {
+  it('is resumed by the next meta group leader if the node that runs it fails', async () => {
     let isHung = true;
     let isReached = false;
     const faults: ObjectFaults = {
@@ -176,7 +176,7 @@ describe('a backup (M-I10)', () => {
 });
 
 it.each(['/chunks/', '/checkpoint-rows/'])(
-  'verification names an object in %s with one flipped byte, and the next backup repairs that',
+  'verification reports an object in %s that has one flipped byte, and the next backup repairs the object',
   async (part) => {
     const { chunks, bucket, run, status } = await start({}, small);
     await addChunk(chunks, 0);
@@ -195,7 +195,7 @@ it.each(['/chunks/', '/checkpoint-rows/'])(
   },
 );
 
-it('a backup extends the locks of its objects to that of its manifest, and reports a failure to do so', async () => {
+it('a backup locks its objects for as long as its manifest, and reports if it cannot extend their locks', async () => {
   const lock = { mode: 'COMPLIANCE', untilMs: Date.UTC(2100, 0) } as const;
   const locks = new Map<string, ObjectLock>();
   let isAllowed = false;
@@ -220,7 +220,7 @@ it('a backup extends the locks of its objects to that of its manifest, and repor
   expect(await status()).toMatchObject({ lockedUntilMs: lock.untilMs, problem: undefined });
 });
 
-describe('the status after damage', () => {
+describe('a damaged backup in the status', () => {
   /** Returns a cluster whose backup `first` was just found to be damaged. */
   async function damaged(policy: Partial<BackupPolicy>) {
     const started = await start(policy);
@@ -231,14 +231,14 @@ describe('the status after damage', () => {
     return started;
   }
 
-  it('clears once the repairing backup has been verified automatically', async () => {
+  it('is cleared once a newer backup has been verified automatically', async () => {
     const { run, ended, status } = await damaged({ verifyIntervalMs: 7 * dayMs });
     const { id } = await run('create', 'second');
     expect(await ended(id + 1)).toMatchObject({ kind: 'verify', backup: 'second', state: 'done' });
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('asks for a verification if there is no schedule, and forgets a deleted backup', async () => {
+  it('comes with advice to verify the newer backup if no verification is scheduled, and is cleared when deleted', async () => {
     const { run, status } = await damaged({});
     await run('create', 'second');
     expect((await status()).problem?.message).toMatch(/; verify the newer backup second$/);
@@ -246,7 +246,7 @@ describe('the status after damage', () => {
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('forgets a damaged backup that has expired', async () => {
+  it('is cleared when that backup expires', async () => {
     const { chunks, run, ended, status } = await damaged({});
     const { id } = await run('create', 'second');
     chunks.cluster.nowMs += 31 * dayMs;
@@ -256,7 +256,7 @@ describe('the status after damage', () => {
 });
 
 describe('pruning (M-I11)', () => {
-  it('deletes the objects that only a deleted backup named, and never the newest backup', async () => {
+  it('deletes objects that no remaining backup references, and never deletes the newest backup', async () => {
     const { chunks, bucket, run, submit, names } = await start(
       {},
       { ...small, merges: { maxCandidates: 2, targetBytes: 1e6 } },
@@ -278,7 +278,7 @@ describe('pruning (M-I11)', () => {
     expect(await run('verify')).toMatchObject({ state: 'done' });
   });
 
-  it('leaves the copies of an interrupted backup, so that a late deletion cannot damage the next one', async () => {
+  it('keeps objects copied by an interrupted backup, so that a delayed delete cannot damage the next backup', async () => {
     const { chunks, bucket, run } = await start({}, small);
     await run('create', 'first');
     await run('create', 'second');
@@ -304,7 +304,7 @@ describe('pruning (M-I11)', () => {
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('leaves the backups of the cluster that this one was restored from', async () => {
+  it('keeps the backups of the cluster from which this cluster was restored', async () => {
     const { chunks, bucket, run } = await start({}, small);
     await addChunk(chunks, 0);
     await run('create', 'source');
@@ -336,7 +336,7 @@ it('the schedule creates, verifies and expires backups', async () => {
   expect((await status()).problem).toBeUndefined();
 });
 
-it('rejects requests with a cause', async () => {
+it('rejects invalid backup requests, and states the reason', async () => {
   const { submit, run } = await start();
   await expect(submit('verify')).rejects.toThrow('this cluster has no backup yet');
   await expect(submit('create', '../x')).rejects.toMatchObject({ kind: 'invalid', field: 'name' });

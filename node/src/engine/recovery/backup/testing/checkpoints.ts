@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Waits for the checkpoints of a cluster in memory, and reads them.
+// Test helpers that wait for and read the checkpoints of an in-memory cluster.
 import { defined } from '@shortlink/common/assert.ts';
 import type { CheckpointManifest } from '../../../../core/backup/manifests.ts';
 import { clusterOfName } from '../../../../core/lifecycle/chunk-names.ts';
@@ -32,7 +32,7 @@ export async function idleFor(chunks: ChunkCluster, minutes: number, stepMinutes
   }
 }
 
-/** Creates a link and returns the checkpoint that has it. */
+/** Creates a link and returns the checkpoint that contains it. */
 export async function checkpointWith(chunks: ChunkCluster, code: string): Promise<CheckpointManifest> {
   await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, `https://example.com/${code}`));
   return checkpointed(chunks);
@@ -44,12 +44,12 @@ export async function rebuiltRows(chunks: ChunkCluster): Promise<{ rows: number;
   return { rows: report.shards.reduce((sum, shard) => sum + shard.checkpointRows, 0), problems: report.problems };
 }
 
-/** Returns the first shard as the last round of the first node saw it. */
+/** Returns the state of the first shard, as observed in the first node's last round. */
 export function watched({ nodes }: ChunkCluster): WatchedShard {
   return defined(nodes[0]?.driver.watch.latest[0], 'shard');
 }
 
-/** Seals the active generation, and runs rounds until it is a chunk. */
+/** Seals the active generation, and runs rounds until it has been retired into a chunk. */
 export async function retire(chunks: ChunkCluster): Promise<void> {
   await chunks.round();
   const { id: generation } = defined(watched(chunks).view.generations[0], 'generation');
