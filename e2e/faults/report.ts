@@ -68,7 +68,7 @@ export function renderReport(report: FaultsReport): string {
     row(headers.map(() => '---')),
     ...rows.map(row),
     '',
-    `${report.links} links were read once more at the end, ${report.problems.length} were wrong.`,
+    `${report.links} links were rechecked at the end, and ${report.problems.length} of them were wrong.`,
     ...report.problems.slice(0, 20),
   ].join('\n');
 }

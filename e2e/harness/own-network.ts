@@ -62,5 +62,7 @@ export function whyNoOwnNetwork(family: Family): string | undefined {
   if (platform() !== 'linux') return 'only Linux has network namespaces';
   const [program = '', ...args] = inOwnNetwork(family, ['ip', 'netns', 'add', 'tried']);
   const { status, error, stderr } = spawnSync(program, args, { env: { ...process.env, E2E_HOSTS: '/etc/hosts' } });
-  return status === 0 ? undefined : `no network with ${family} alone can be made: ${error?.message ?? String(stderr)}`;
+  return status === 0
+    ? undefined
+    : `cannot create an ${family}-only network namespace: ${error?.message ?? String(stderr)}`;
 }

@@ -38,7 +38,7 @@ export interface ExistingCluster extends Launch {
 
 const run = promisify(execFile);
 const startTimeoutMs = 120_000;
-/** Ports are reserved for this many calls of `addNode`. */
+/** Ports are reserved for this number of additional nodes, which `addNode` creates. */
 const spareNodes = 2;
 
 /** Real node processes on the loopback interface. */
@@ -53,7 +53,7 @@ export class TestCluster implements AsyncDisposable {
   #hasStarted = false;
   readonly #killNow = (): void => {
     for (const node of this.nodes) node.stopIfRunning();
-    // `shortlink dev` also stops nodes that have not written their pid file yet.
+    // Signal `shortlink dev` too, because it can stop nodes that have not written their pid file yet.
     this.#dev?.kill('SIGTERM');
   };
 
@@ -77,7 +77,8 @@ export class TestCluster implements AsyncDisposable {
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     if (options.hasResp === true) args.push('--resp');
-    // Tests count rows and chunks, so the audit log is off unless a test sets it. Earlier releases lack the option.
+    // Tests count rows and chunks, so the audit log is disabled unless a test enables it. Earlier releases do not have
+    // this option.
     const defaults = options.program === undefined ? ['events.keepDays=0'] : [];
     for (const setting of new Set([...defaults, ...(options.set ?? [])])) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });
@@ -112,7 +113,8 @@ export class TestCluster implements AsyncDisposable {
    */
   async ready(nodes: readonly TestNode[] = this.nodes, timeoutMs = this.#startTimeoutMs): Promise<void> {
     const areWritable = async (): Promise<boolean> => {
-      // `shortlink dev` also fails if a test kills all nodes before its own readiness check has passed.
+      // Ignore the exit code after startup, because `shortlink dev` also fails if a test kills all nodes before the
+      // command's readiness check has passed.
       if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
       return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
     };
@@ -237,7 +239,8 @@ export async function clusterStatus(node: { readonly api: string }): Promise<Clu
 function tailOf(node: TestNode): string {
   try {
     const lines = node.log.split('\n');
-    // Keep all error lines too, because other threads may log many lines after the one that explains the exit.
+    // Show all error lines in addition to the tail, because other threads may log many lines after the error that
+    // explains the exit.
     const shown = lines.filter((line, i) => i >= lines.length - 15 || /^\{"level":[56]0,/.test(line));
     return `${node.folder}:\n${shown.slice(-30).join('\n')}`;
   } catch {

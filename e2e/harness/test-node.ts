@@ -8,11 +8,14 @@ import { eventually } from './wait.ts';
 
 /** How node processes are started. */
 export interface Launch {
-  /** The `shortlink` executable. Defaults to the one of this checkout. */
+  /** The `shortlink` executable. Defaults to the executable of this checkout. */
   readonly program?: string;
-  /** Added to the environment of this process. */
+  /** Environment variables for the nodes, in addition to those of this process. */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Gives restarted nodes their own session, as `shortlink dev` does. Linux divides the CPU between sessions first. */
+  /**
+   * Starts each restarted node in its own session, as `shortlink dev` does. This matters because Linux divides CPU time
+   * between sessions before it divides it between processes.
+   */
   readonly isDetached?: boolean;
   /** Serves Redis clients, as with `shortlink dev --resp`. */
   readonly hasResp?: boolean;

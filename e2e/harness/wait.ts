@@ -29,9 +29,9 @@ export async function staysTrueFor(
 ): Promise<void> {
   const endMs = performance.now() + durationMs;
   for (;;) {
-    // Compute this first, so that the last check starts after the duration has elapsed.
+    // Compute the remaining time before the check, so that the last check starts after the duration has elapsed.
     const restMs = endMs - performance.now();
-    if (!(await check())) throw new Error(`it did not stay true for ${durationMs} ms that ${what}`);
+    if (!(await check())) throw new Error(`the condition "${what}" became false within ${durationMs} ms`);
     if (restMs <= 0) return;
     await sleep(Math.min(restMs, 250));
   }

@@ -16,13 +16,13 @@ export interface WebServer extends AsyncDisposable {
 /** Returns the configuration, and may write files to `directory`. */
 type Configure = (directory: string, port: number) => string;
 
-/** `root` is the directory in which the package is unpacked. */
+/** Finds Apache. The returned `root` is the directory in which its package is unpacked. */
 export async function findApache(): Promise<{ readonly root: string } | { readonly why: string }> {
   const unpacked = await unpackPackage('apache2-bin');
   return 'why' in unpacked ? unpacked : { root: unpacked.folder };
 }
 
-/** `configure` returns the content of the `http` block. */
+/** Starts nginx. `configure` returns the content of the `http` block. */
 export async function startNginxWith(program: string, configure: Configure): Promise<WebServer> {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
   return start(
@@ -43,7 +43,7 @@ export async function startApacheWith(root: string, configure: Configure): Promi
   const common = 'PidFile server.pid\nErrorLog error.log\nServerName localhost\nUser #65534\nGroup #65534';
   return start(
     (directory, port) => [...loads, common, `Listen 127.0.0.1:${port}`, configure(directory, port)].join('\n'),
-    // Apache signals its whole process group when it stops.
+    // Run Apache in its own process group, because it signals the whole group when it stops.
     (directory) =>
       spawn(join(root, 'usr/sbin/apache2'), ['-d', directory, '-f', 'server.conf', '-DFOREGROUND'], {
         env,

@@ -10,7 +10,9 @@ export interface WebSite extends Disposable {
   open(browser: Browser): Promise<Page>;
 }
 
-/** Serves an empty page and the given scripts, keyed by path, from an origin that differs from every node's. */
+/**
+ * Serves an empty page and the given scripts, keyed by path. The site's origin differs from the origins of all nodes.
+ */
 export async function startWebSite(scripts?: ReadonlyMap<string, Buffer>): Promise<WebSite> {
   const server = createServer(({ url = '' }, response) => {
     const script = scripts?.get(url);

@@ -113,7 +113,7 @@ export class Workload implements AsyncDisposable {
     await Promise.all(this.#clients);
   }
 
-  /** Stops the clients, so that those of a failed test do not disturb the next one. */
+  /** Stops the clients, so that the clients of a failed test do not disturb the next test. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
   }
@@ -132,7 +132,7 @@ export class Workload implements AsyncDisposable {
       for (const [code, url] of left) {
         const { status, location } = await visitWithRetry(through, code);
         if (status !== 302 || location !== url)
-          problems.push(`${code} was acknowledged as ${url} and is ${status} ${location}`);
+          problems.push(`${code} was acknowledged as ${url}, but now returns ${status} with location ${location}`);
       }
     };
     await Promise.all(Array.from({ length: visitsAtOnce }, visitor));
@@ -146,7 +146,7 @@ export class Workload implements AsyncDisposable {
       const hasResponse = await this.#recorder.record(client, this.#input(client, i), async (input) =>
         this.#call(node, input),
       );
-      // A dead node refuses connections at once.
+      // Pause longer after a failure, because a dead node refuses connections immediately.
       await sleep(hasResponse ? this.#options.pauseMs : retryPauseMs);
     }
   }

@@ -54,7 +54,7 @@ describe('readZipFile', () => {
     expect(readZipFile(archive, 'folder/packed').toString()).toBe('much of the same, '.repeat(100));
   });
 
-  test('throws for a missing file, an unknown method or an invalid archive', () => {
+  test('throws for a missing file, an unknown compression method or an invalid archive', () => {
     expect(() => readZipFile(archive, 'packed')).toThrow('there is no packed');
     expect(() => readZipFile(archive, 'odd')).toThrow('method 99');
     expect(() => readZipFile(Buffer.from('no archive at all, but long enough'), 'x')).toThrow('no zip archive');

@@ -5,7 +5,7 @@ import { KindCluster } from './providers/kind/kind-cluster.ts';
 export async function setup(): Promise<(() => Promise<void>) | undefined> {
   if (process.env['E2E_PROVIDER'] === 'existing') return undefined;
   const cluster = await KindCluster.create(`${process.env['E2E_CLUSTER'] ?? 'shortlink-e2e'}-contract`, 'zones');
-  // Vitest starts its workers afterwards, with this environment.
+  // Vitest starts its workers after the setup, so they inherit this variable.
   process.env['KUBECONFIG'] = cluster.kubeconfig;
   return async () => cluster.delete();
 }

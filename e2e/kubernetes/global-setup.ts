@@ -16,7 +16,9 @@ import { run, runWithOutput } from './providers/kubectl/run.ts';
 const reports = join(root, '.reports', 'kubernetes');
 const buildTag = 'e2e';
 const buildLimitMs = 30 * 60_000;
-/** Large enough for every scenario. The quota makes Kubernetes reject pods without resource requests. */
+/**
+ * A resource quota that is large enough for every scenario. It makes Kubernetes reject pods without resource requests.
+ */
 const quota = { pods: '10', 'requests.cpu': '2', 'requests.memory': '4Gi' } as const;
 const programs = ['node', 'operator'] as const;
 
@@ -74,7 +76,7 @@ async function setUpKind(shape: Shape): Promise<Setup> {
   const isKept = process.env['E2E_KEEP'] !== undefined;
   const found = await KindCluster.find(name);
   if (found !== undefined && !isKept)
-    throw new Error(`there is a kind cluster ${name} already: kind delete cluster --name ${name}, or set E2E_KEEP=1`);
+    throw new Error(`kind cluster ${name} already exists; run kind delete cluster --name ${name}, or set E2E_KEEP=1`);
   const given = givenTags();
   const tags = given ?? (await buildImages());
   const cluster = found ?? (await KindCluster.create(name, shape));

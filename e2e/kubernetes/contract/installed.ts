@@ -13,7 +13,7 @@ export interface Installed {
   readonly namespace?: string | undefined;
   /** The resource quota for each scenario's pods, or undefined if there is none. */
   readonly quota?: Quota | undefined;
-  /** The CRD exists already and does not belong to the operator's chart. */
+  /** True if the CRD is already installed and is not managed by the operator's chart. */
   readonly ownCrd: boolean;
   readonly objectStore?: Omit<ObjectStore, 'away' | 'back'> | undefined;
 }

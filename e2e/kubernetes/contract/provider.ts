@@ -72,7 +72,10 @@ export interface OperatorControl {
   scale(count: number): Promise<void>;
   /** Uninstalls and reinstalls the operator chart. Existing clusters are kept. */
   reinstall(): Promise<void>;
-  /** Replaces the operator with one in each namespace, which has access only to that namespace, until disposal. */
+  /**
+   * Replaces the operator with a separate operator in each namespace, each with access to only its own namespace.
+   * Disposal restores the original operator.
+   */
   onePerNamespace(namespaces: readonly string[]): Promise<AsyncDisposable>;
   /** Returns the logs of all operators. */
   log(): Promise<string>;
@@ -89,7 +92,7 @@ export interface ClusterChart {
   /** Installs or upgrades the release, which is named after the cluster. `flags` are passed to `helm upgrade`. */
   install(cluster: ClusterName, spec: Readonly<Record<string, unknown>>, flags?: readonly string[]): Promise<void>;
   test(cluster: ClusterName): Promise<void>;
-  /** Returns once the ShortLinkCluster is gone; its pods may still run. */
+  /** Uninstalls the release, and returns once the ShortLinkCluster is deleted. Its pods may still be running. */
   uninstall(cluster: ClusterName): Promise<void>;
 }
 
@@ -112,7 +115,9 @@ export interface Provider extends AsyncDisposable {
   readonly namespace: string | undefined;
   /** The resource quota for each scenario's pods, or undefined if there is none. */
   readonly quota: Quota | undefined;
-  /** `next` is another tag of the image `node`; `bad` does not exist. */
+  /**
+   * The node images. `next` is the same image as `node` under another tag, and `bad` is an image that does not exist.
+   */
   readonly images: { readonly node: string; readonly next: string; readonly bad: string };
   readonly operator: OperatorControl;
   /**
@@ -133,7 +138,7 @@ export interface Provider extends AsyncDisposable {
   whyNot(capability: Capability): string | undefined;
   expose(cluster: ClusterName): Promise<Exposed>;
   objectStore(): Promise<ObjectStore>;
-  /** Returns the log of a pod's containers, including those before a restart. */
+  /** Returns the logs of a pod's containers, including the logs from before a restart. */
   podLog(namespace: string, pod: string): Promise<string>;
   /** Returns the versions of the programs involved, for the report. */
   versions(): Promise<Readonly<Record<string, string>>>;

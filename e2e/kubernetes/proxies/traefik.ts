@@ -16,7 +16,7 @@ import { proxyImage } from './proxy-images.ts';
 
 const gatewayApi = 'sigs.k8s.io/gateway-api@v1.5.1';
 const name = 'traefik';
-/** Uses the last ports, because other scenarios take the first free ones. */
+/** Uses the last two mapped ports, because other scenarios take the first free ports. */
 const nodePorts = { ingress: mappedPorts[6], gateway: mappedPorts[7] };
 
 export interface Traefik extends AsyncDisposable {
@@ -25,8 +25,9 @@ export interface Traefik extends AsyncDisposable {
 }
 
 /**
- * Creates the IngressClass `traefik`, the Gateway `public`, and a listener and a TLS Secret named after each host. The
- * first host's listener is named `https`. The process trusts the certificates until disposal.
+ * Starts Traefik with the IngressClass `traefik` and the Gateway `public`. Each host gets a TLS Secret and a Gateway
+ * listener, both named after the host, except that the first host's listener is named `https`. This process trusts the
+ * certificates until disposal.
  */
 export async function startTraefik({ provider, namespace }: World, hosts: readonly string[]): Promise<Traefik> {
   await using stack = new AsyncDisposableStack();

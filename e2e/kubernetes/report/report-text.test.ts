@@ -28,7 +28,7 @@ it('lists and counts all scenarios, including skipped, failed and unloadable one
     '# Scenarios on Kubernetes: full on kind, 2030-01-02',
     '',
     '1 passed, 2 failed, 1 skipped, in 1 minutes.',
-    'Written by `make e2e LEVEL=full`. The limits of each scenario stand in its file below `e2e/kubernetes/scenarios`.',
+    'Written by `make e2e LEVEL=full`. The limits of each scenario are defined in its file under `e2e/kubernetes/scenarios`.',
     '',
     '| Program | Version |',
     '| --- | --- |',

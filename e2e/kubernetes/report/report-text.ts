@@ -52,7 +52,7 @@ export function reportText({ provider, level, versions, scenarios, measured }: R
     `# Scenarios on Kubernetes: ${level} on ${provider}, ${new Date(scenarios.startTime).toISOString().slice(0, 10)}`,
     '',
     `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped, in ${Math.ceil(took / 60)} minutes.`,
-    'Written by `make e2e LEVEL=full`. The limits of each scenario stand in its file below `e2e/kubernetes/scenarios`.',
+    'Written by `make e2e LEVEL=full`. The limits of each scenario are defined in its file under `e2e/kubernetes/scenarios`.',
     '',
     line(['Program', 'Version']),
     line(['---', '---']),

@@ -77,7 +77,9 @@ export class Load implements AsyncDisposable {
     const untilMs = performance.now() + limitMs;
     while (this.acknowledged < links + 20 || this.#visits < visits + 20) {
       if (performance.now() > untilMs)
-        throw new Error(`no 20 writes and visits within ${limitMs} ms; ${this.failures.slice(-5).join('; ')}`);
+        throw new Error(
+          `20 writes and 20 visits did not complete within ${limitMs} ms; ${this.failures.slice(-5).join('; ')}`,
+        );
       await sleep(50);
     }
   }
@@ -85,8 +87,8 @@ export class Load implements AsyncDisposable {
   /** Stops the load, checks its history and returns the problems found. Call it only when the cluster is healthy. */
   async verdict(): Promise<readonly string[]> {
     await this.stop();
-    // After a suspended cluster resumes, connections fail until kube-proxy learns of the new pods, even if they are
-    // ready.
+    // Wait for the Service. After a suspended cluster resumes, connections to ready pods fail until kube-proxy learns
+    // of those pods.
     const isReached = async (): Promise<boolean> =>
       visit(this.#target, 'any-code').then(
         () => true,

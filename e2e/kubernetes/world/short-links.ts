@@ -6,7 +6,10 @@ import type { Fields } from './tested-cluster.ts';
 import { clusterName } from './world.ts';
 import type { World } from './world.ts';
 
-/** Applies a ShortLink whose code is its name, for the cluster in the same namespace unless `spec` names another. */
+/**
+ * Applies a ShortLink whose code equals its name. It refers to the cluster in the same namespace, unless `spec` names
+ * another cluster.
+ */
 export async function applyShortLink({ objects, namespace }: World, name: string, spec: Fields): Promise<void> {
   const { apiVersion, kind } = shortLinks;
   const head = { apiVersion, kind, metadata: { name, namespace } };
@@ -14,7 +17,10 @@ export async function applyShortLink({ objects, namespace }: World, name: string
   await objects.apply(shortLinks, link);
 }
 
-/** Waits until the Ready condition of the current generation has this reason. Undefined waits for the deletion. */
+/**
+ * Waits until the Ready condition of the current generation has the given reason. If `reason` is undefined, waits until
+ * the ShortLink is deleted.
+ */
 export async function untilReason({ objects, namespace }: World, name: string, reason: string | undefined) {
   await eventually(
     `the ShortLink ${name} to be ${reason ?? 'deleted'}`,

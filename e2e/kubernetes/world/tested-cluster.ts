@@ -84,7 +84,7 @@ export class TestedCluster {
         limitMs,
       );
     } catch (cause) {
-      throw new Error(`waited ${limitMs} ms for ${what}, in vain; ${describe(last)}`, { cause });
+      throw new Error(`timed out after ${limitMs} ms waiting for ${what}; ${describe(last)}`, { cause });
     }
   }
 

@@ -8,7 +8,7 @@ import type { Platform } from '../kubectl/kubectl-provider.ts';
 import { canConnect } from '../kubectl/node-ports.ts';
 
 const kubeletPort = 10_250;
-const untouched = 'tests do not touch the machines and the control plane of an existing Kubernetes';
+const untouched = 'tests do not modify the machines or the control plane of an existing Kubernetes cluster';
 
 /** Opens the existing Kubernetes cluster that KUBECONFIG names. */
 export function openExisting(installed: Installed): KubectlProvider {

@@ -6,8 +6,8 @@ export async function docker(...args: readonly string[]): Promise<string> {
 }
 
 /**
- * Enables IP forwarding on a kind machine, which node ports require. Many network plugins enable it only when the
- * machine's first pod starts, and the control plane may never run one.
+ * Enables IP forwarding on a kind machine, because node ports require it. Many network plugins enable forwarding only
+ * when the machine's first pod starts, and the control plane may never run a pod.
  */
 export async function enableForwarding(machine: string): Promise<void> {
   await docker('exec', machine, 'sysctl', '--write', 'net.ipv4.ip_forward=1');

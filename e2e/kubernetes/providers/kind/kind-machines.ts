@@ -37,7 +37,7 @@ export function kindMachines(objects: Objects): Machines {
         await objects.get(kinds.machines, { namespace: undefined, name: machine }),
       ];
       const known = node?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
-      if (address !== known) throw new Error(`machine ${machine} was ${known} and is ${address} now`);
+      if (address !== known) throw new Error(`the address of machine ${machine} changed from ${known} to ${address}`);
       await untilReady(machine);
     },
   };

@@ -58,7 +58,10 @@ async function forgetConnections(controlPlane: string, nodePort: number): Promis
   await docker('exec', controlPlane, 'conntrack', '-D', '-p', 'tcp', '--dport', String(nodePort)).catch(() => {});
 }
 
-/** Returns the port that Docker publishes, or the machine's own address, which is reachable on Linux only. */
+/**
+ * Returns the host address at which Docker publishes the node port. If the port is not published, returns the machine's
+ * own address, which is reachable only on Linux.
+ */
 async function routeTo(controlPlane: string, nodePort: number): Promise<string | undefined> {
   try {
     const published = await docker('port', controlPlane, `${nodePort}/tcp`);

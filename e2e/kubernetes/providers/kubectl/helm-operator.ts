@@ -19,9 +19,9 @@ export interface HelmOperatorOptions {
   readonly nextTag: string;
   /** The only namespace that the operator watches; undefined for all namespaces. */
   readonly watchNamespace?: string | undefined;
-  /** The CRD exists already and does not belong to the chart. */
+  /** True if the CRD is already installed and is not managed by the chart. */
   readonly ownCrd?: boolean | undefined;
-  /** The checkout whose chart and CRD are installed. Defaults to this one. */
+  /** The checkout whose chart and CRD are installed. Defaults to the current checkout. */
   readonly source?: string;
 }
 
@@ -101,7 +101,7 @@ export class HelmOperator implements OperatorControl {
     await this.#kubectl('-n', namespace, 'rollout', 'status', 'deployment', '-l', selector, '--timeout=180s');
   }
 
-  /** Keeps the default node image, which other scenarios rely on. */
+  /** Upgrades only the operator's image. The default node image stays unchanged, because other scenarios rely on it. */
   async upgrade(): Promise<void> {
     await this.#upgrade(`image.tag=${this.#options.nextTag}`);
   }
@@ -124,7 +124,7 @@ export class HelmOperator implements OperatorControl {
     return this.#kubectl('-n', namespace, 'logs', '-l', selector, '--prefix', `--tail=${logLines}`);
   }
 
-  /** Follows docs/operations/upgrade.md. */
+  /** Upgrades the Helm release with the steps in docs/operations/upgrade.md. */
   async #upgrade(tags: string): Promise<void> {
     await this.#applyOwnCrd();
     const values = ['--reuse-values', '--set', tags];

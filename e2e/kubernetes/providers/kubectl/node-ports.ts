@@ -19,8 +19,8 @@ const reachLimitMs = 240_000;
 export type Route = (nodePort: number) => Promise<string | undefined>;
 
 /**
- * Creates an additional NodePort Service for the tests. kube-proxy forwards its connections to ready pods, without
- * depending on the API server or on any machine other than the one contacted.
+ * Creates an additional NodePort Service for the tests. kube-proxy forwards its connections to ready pods, so access
+ * depends neither on the API server nor on any machine other than the one that the test connects to.
  */
 export async function exposeNodePorts(
   objects: Objects,
@@ -64,7 +64,10 @@ async function takenPorts(objects: Objects): Promise<ReadonlySet<number>> {
   return new Set(services.flatMap(({ spec }) => spec.ports?.flatMap(({ nodePort }) => nodePort ?? []) ?? []));
 }
 
-/** Checks for an HTTP response, because Docker accepts connections even when the container refuses them. */
+/**
+ * Checks for an HTTP response. A successful connection is not enough, because Docker accepts connections even when the
+ * container refuses them.
+ */
 async function responds(host: string): Promise<boolean> {
   try {
     await (await fetch(`http://${host}/`, { redirect: 'manual', signal: AbortSignal.timeout(2000) })).arrayBuffer();

@@ -49,7 +49,7 @@ export class Loopback implements PodNetwork {
     const address = `${this.#net}.254`;
     for (const port of [...Object.values(ports), livePort]) {
       if (!(await isFree(address, port)))
-        return `another program listens on port ${port} of all addresses of this machine`;
+        return `another program is listening on port ${port} on all addresses of this machine`;
     }
     return undefined;
   }

@@ -55,15 +55,15 @@ export class OperatorsInProcess implements OperatorControl {
   }
 
   async upgrade(): Promise<void> {
-    throw new Error('there is one operator in this process, and no other version of it');
+    throw new Error('the in-process operator cannot be upgraded, because it has only one version');
   }
 
   async reinstall(): Promise<void> {
-    throw new Error('there are no charts without Kubernetes');
+    throw new Error('Helm charts require a real Kubernetes cluster');
   }
 
   async onePerNamespace(): Promise<AsyncDisposable> {
-    throw new Error('there are no charts without Kubernetes');
+    throw new Error('Helm charts require a real Kubernetes cluster');
   }
 
   async scale(count: number): Promise<void> {

@@ -7,8 +7,8 @@ import { shortlink } from '../../../harness/program.ts';
 const pollMs = 500;
 const probeTimeoutMs = 2000;
 /**
- * How long a failing pod stays ready, for example during an election. This matches a kubelet that probes every 5 s and
- * tolerates one failure.
+ * How long a pod stays ready while its readiness probe fails, for example during an election. This matches a kubelet
+ * that probes every 5 s and tolerates one failure.
  */
 const failingMs = 5000;
 

@@ -103,7 +103,7 @@ export class ProcessProvider implements Provider {
       case 'ingress':
         return 'there is only a test double of the Kubernetes API server';
       case 'tls':
-        return 'tls' in this.specs ? 'pods have addresses here, but no names' : undefined;
+        return 'tls' in this.specs ? 'pods have no DNS names on this provider' : undefined;
       case 'namespaces':
       case 'power':
       case 'partition':
@@ -177,7 +177,8 @@ export class ProcessProvider implements Provider {
         setMachine(machine, 'off');
       },
       on: async (machine) => setMachine(machine, 'up'),
-      // Freezing the processes simulates a partition, because other nodes cannot distinguish the two.
+      // Freezing the processes simulates a partition, because a frozen node and a partitioned node look the same to
+      // other nodes.
       disconnect: async (machine) => {
         this.#runtime.freeze(machine, true);
         setMachine(machine, 'cut-off');

@@ -7,7 +7,7 @@ const statusTimeoutMs = 120_000;
 const convergenceTimeoutMs = 240_000;
 
 scenario(
-  'correcting the spec is enough to repair a new cluster that has a wrong image or more nodes than machines',
+  'a cluster with a nonexistent image or more nodes than machines recovers once its spec is corrected',
   { limitMs: 900_000, needs: ['rules'] },
   async (world) => {
     const { images } = world.provider;

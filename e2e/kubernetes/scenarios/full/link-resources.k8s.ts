@@ -43,7 +43,7 @@ scenario(
 
     await converge(world, cluster, target);
 
-    // A namespace with a finalized resource can be deleted after its cluster.
+    // Deleting the cluster first must not block the deletion of a namespace whose ShortLink has a finalizer.
     await cluster.delete();
     const key = { namespace: undefined, name: web.namespace };
     await web.objects.delete(kinds.namespaces, key);
@@ -72,7 +72,7 @@ async function converge(world: World, cluster: TestedCluster, target: LinksTarge
     return count - links.filter((link) => reasonOf(link) === 'Synced').length;
   };
   world.measure('operator memory before', await operatorMemoryMib(world), 'MiB');
-  // The operator starts with all links pending, and with a rolling restart in which it must replace the pods.
+  // When the operator starts, all links are pending, and so is a rolling restart that requires it to replace the pods.
   const uids = new Set((await cluster.podUids()).values());
   await world.provider.operator.stop();
   try {

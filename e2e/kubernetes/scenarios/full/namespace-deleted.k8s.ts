@@ -15,7 +15,7 @@ scenario(
       const isGone = async (): Promise<boolean> => (await world.objects.get(kinds.namespaces, key)) === undefined;
       await eventually('the namespace to be deleted', isGone, 180_000);
     });
-    // The operator still works: it creates a new cluster.
+    // Check that the operator can still create a new cluster.
     await world.makeNamespace();
     const again = await world.cluster({ replicas: 1 });
     expect((await again.read())?.status?.readyReplicas).toBe(1);

@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
 scenario(
-  'when pods must use the user IDs of their namespace, as on OpenShift, the status reports the violation, and spec.userIDs resolves it',
+  'the status reports pods that violate the user ID range of OpenShift, and setting spec.userIDs lets them start',
   { limitMs: 600_000, needs: ['rules'] },
   async (world) => {
     const rule = openShiftRule(world.namespace);

@@ -57,7 +57,8 @@ async function killAfterEachStep(
       const step = events.find(({ name, reason }) => !known.has(name) && !killedAfter.has(reason));
       if (step === undefined) return false;
       killedAfter.add(step.reason);
-      // Events emitted during the kill are not marked as known, so that fast steps are also covered.
+      // Mark only the events from before the kill as known, so that a fast step that completes during the kill also
+      // triggers a kill.
       known = new Set(events.map(({ name }) => name));
       await world.provider.operator.kill();
       return false;

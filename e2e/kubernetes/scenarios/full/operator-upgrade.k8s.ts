@@ -32,7 +32,8 @@ scenario(
     expect(operatorImage.trim().split(':').at(-1)).toBe(images.next.split(':').at(-1));
     await cluster.apply({ image: images.next });
     await cluster.untilConverged(300_000);
-    // Pods that lack a named port would be listed in an EndpointSlice without it.
+    // Check that all pods expose all named ports. A pod that lacks a port would appear in a separate EndpointSlice
+    // without that port.
     const ports = await get(
       world.namespace,
       '.ports[*].name',

@@ -64,8 +64,8 @@ async function deleteWithVolumes({ provider, namespace }: World, cluster: Tested
 }
 
 /**
- * Tries to join a region with duplicate node names: first with a wrong port, then with a wrong CA, then with both
- * corrected. Deletes that ShortLinkCluster afterwards.
+ * Tries to join a region whose node names duplicate those of the first region: first with a wrong port, then with a
+ * wrong CA, and then with the correct port and CA. Afterwards, deletes the region's ShortLinkCluster.
  */
 async function misconfigure({ first, other, authority, spec }: Regions): Promise<void> {
   const host = hostOf(first, 'links', 'links-0');
@@ -154,7 +154,7 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 }
 
 scenario(
-  'a cluster adds a region in another namespace, makes it a home region, removes it, and is salvaged from it',
+  'a region in another namespace can be added, made a home region, removed, re-added and used for a salvage',
   { limitMs: 3_000_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
     const other = await world.sibling('us');

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'the chunks of a lost node are replicated to other nodes, and a node that returns late rejoins',
+  'the chunks of an OUT node are replicated to other nodes, and the node rejoins when its machine returns',
   { limitMs: 780_000, needs: ['power', 'objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();

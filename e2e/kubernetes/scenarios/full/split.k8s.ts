@@ -6,7 +6,7 @@ import { isConverged } from '../../world/tested-cluster.ts';
 const limitMs = 240_000;
 
 scenario(
-  'a shard splits and merges under load, the status shows it, and no request fails',
+  'a shard splits and merges under load without a failed request, and the status shows the new ranges',
   { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();

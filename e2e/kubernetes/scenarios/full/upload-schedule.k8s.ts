@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a scheduled upload stores the rows of the nodes, and the status shows the time of the next upload',
+  'a scheduled upload creates chunks, and the status shows the time of the next upload',
   { limitMs: 480_000, needs: ['objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();

@@ -41,7 +41,7 @@ scenario(
         (seen) => /storage class does not allow expansion/.test(condition(seen, 'Degraded')?.message ?? ''),
         120_000,
       );
-      world.measure('volumes', `class ${name} cannot, and the cluster reports it`);
+      world.measure('volumes', `storage class ${name} does not allow expansion, as the status reports`);
     }
     await load.waitForProgress();
     expect(await cluster.podUids()).toEqual(uids);

@@ -46,7 +46,7 @@ scenario(
       await event?.(world, cluster);
       await cluster.untilConverged(convergenceTimeoutMs);
       await load.waitForProgress();
-      // Only killing a pod may cause in-flight requests to fail.
+      // Killing a pod is the only event that may cause in-flight requests to fail.
       if (name !== 'a pod is killed')
         expect({ name, failures: load.failures.slice(failures) }).toEqual({ name, failures: [] });
       happened++;

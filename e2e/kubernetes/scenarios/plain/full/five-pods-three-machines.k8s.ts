@@ -20,7 +20,7 @@ scenario(
         status.shards?.every(({ voters, learners }) => voters === 3 && learners === 0) === true,
       stepMs,
     );
-    // The condition checks each shard's voters against the pods that share a machine.
+    // The PodsSpread condition reports whether any shard would lose its quorum if one machine failed.
     const spread = (await cluster.condition('PodsSpread'))?.message;
     expect(spread).toContain('every shard keeps quorum');
     expect(spread).not.toContain('quorum is lost');

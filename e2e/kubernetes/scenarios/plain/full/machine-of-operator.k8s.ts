@@ -11,7 +11,7 @@ const returnMs = 300_000;
 const convergenceTimeoutMs = 300_000;
 
 scenario(
-  'links are served after the machine that runs a node and the only operator fails, and the status reports the missing operator until it returns',
+  'if the machine of the only operator fails, links are still served and the status warns until an operator is back',
   { limitMs: 1_200_000, needs: ['kubectl', 'power'] },
   async (world) => {
     const { namespace, provider } = world;
@@ -23,14 +23,14 @@ scenario(
     await provider.machines.off(machine);
     try {
       await load.waitForProgress(silenceMs);
-      await world.timed('until the status says that no operator reports', async () =>
+      await world.timed('until the status warns about the missing operator', async () =>
         eventually(
           'the missing operator warning',
           async () => /has not reported since \d{4}-/.test(await status()),
           silenceMs,
         ),
       );
-      await world.timed('until another operator reports', async () =>
+      await world.timed('until a new operator updates the status', async () =>
         cluster.until('two ready pods', ({ status: seen }) => seen?.readyReplicas === 2, returnMs),
       );
       expect(await machineOfOperator(world)).not.toBe(machine);

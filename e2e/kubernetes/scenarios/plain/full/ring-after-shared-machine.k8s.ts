@@ -7,7 +7,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 const stepMs = 300_000;
 
 scenario(
-  'the ring is repaired after a machine with two of five pods fails, and the status names both nodes until then',
+  'if a machine with two of five pods fails, the status names both lost nodes and the ring is then repaired',
   { limitMs: 1_500_000, needs: ['kubectl', 'power', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;
@@ -73,7 +73,7 @@ scenario(
         return nodes.every(({ name, replicas }) => lost.includes(name) === (replicas === 0));
       };
       await eventually('all replicas to be on the remaining nodes', hasNoReplicas, stepMs);
-      // Hastening is idempotent.
+      // `ring hasten` is idempotent, so it succeeds for a node that is already OUT.
       expect(await ring('hasten', second)).toContain(`${second} is OUT`);
       await load.waitForProgress(stepMs);
     } finally {

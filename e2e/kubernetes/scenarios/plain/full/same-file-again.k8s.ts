@@ -10,7 +10,7 @@ const goneMs = 120_000;
 const advice = /delete the ShortLinkCluster and re-create it with bootstrap\.fromObjectStore: \{\} in its spec/;
 
 scenario(
-  'a cluster that is recreated after losing all its volumes explains how to restore its links, and those steps work',
+  'the status of a cluster that is recreated after losing all volumes gives working steps to restore its links',
   { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;

@@ -6,13 +6,13 @@ import { scenario } from '../../../world/scenario.ts';
 
 const stepMs = 300_000;
 /**
- * The Service picks pods at random. With this many clients, the chance that none connects to the removed pod is 1 in
- * 10,000.
+ * The Service picks pods at random. With this many clients, the probability that no client connects to the removed pod
+ * is 0.01%.
  */
 const clientsPerPort = 32;
 
 scenario(
-  'a scale-down causes no errors for clients with persistent connections, with a pod memory limit below the default request',
+  'a scale-down causes no errors on persistent connections, even if the memory limit is below the default request',
   { limitMs: 900_000 },
   async (world) => {
     const cluster = await world.request({

@@ -5,7 +5,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 import { quotaName } from '../../../world/world.ts';
 
 scenario(
-  'the status reports a quota that is too small for the third pod, and the pod starts automatically once the quota is raised',
+  'the status reports a quota that blocks the third pod, and the pod starts once the quota is raised',
   { limitMs: 420_000 },
   async (world) => {
     const { quota = {} } = world.provider;

@@ -6,7 +6,7 @@ import type { TestedCluster } from '../../../world/tested-cluster.ts';
 const convergenceTimeoutMs = 180_000;
 
 scenario(
-  'without zone labels, three pods run on three machines, and with four pods a condition names the two that share a machine',
+  'without zone labels, pods are spread over machines, and PodsSpread names any pods that share a machine',
   { limitMs: 420_000 },
   async (world) => {
     const cluster = await world.timed('new cluster', async () => world.cluster());
