@@ -21,7 +21,7 @@ function grantOf(requestId: number, more: Partial<LeaseGrant> = {}): LeaseGrant 
   };
 }
 
-it('a lease runs from its request, minus the drift margin, once its index is settled', () => {
+it("a lease is usable once the grant's index is settled, and lasts from the request time minus the drift margin", () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask));
@@ -32,7 +32,7 @@ it('a lease runs from its request, minus the drift margin, once its index is set
   expect(holder.lease(2600)).toBeUndefined();
 });
 
-it('keeps its number while renewed in time, and gets a new one after a lapse', () => {
+it('a lease keeps its number while it is renewed in time, and gets a new number after it has expired', () => {
   const holder = new LeaseHolder(1);
   const renew = (atMs: number): void => {
     holder.granted(grantOf(holder.ask(term, atMs).ask));
@@ -55,7 +55,7 @@ it('ignores a grant for another term or another request', () => {
   expect(new LeaseHolder(2).ask(term, 1000).ask).not.toBe(ask);
 });
 
-it('retries immediately if the leader needs a confirmation, or after a leader change', () => {
+it('requests a lease again immediately if the leader needs a confirmation, or after a leader change', () => {
   const holder = new LeaseHolder(1);
   const first = holder.ask(term, 1000);
   expect(first.round).toBe(0);
@@ -69,7 +69,7 @@ it('retries immediately if the leader needs a confirmation, or after a leader ch
   expect(holder.ask(term + 1, 1002).round).toBe(0);
 });
 
-it('ends immediately, and returns the grant that the leader may forget', () => {
+it('end() gives up the lease immediately, and returns the request ID of the grant that the leader may forget', () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask));

@@ -20,7 +20,7 @@ interface Outcome {
   readonly after: number;
 }
 
-/** Adds generations of these sizes one after the other, and merges after each. */
+/** Adds one generation for each of `sizes` in order, and applies the merge policy after each. */
 function play(sizes: readonly number[], { maxCandidates } = policy): Outcome {
   let chunks: ChunkRecord[] = [];
   let written = 0;
@@ -56,14 +56,14 @@ function leastAmplification(n: number, k: number): number {
 }
 
 describe('the merge policy', () => {
-  it('merges the newest runs as soon as another generation would exceed the limit', () => {
+  it('merges the newest runs as soon as one more generation would exceed maxCandidates', () => {
     const three = [chunk([1, 1], 900), chunk([2, 2], 30), chunk([3, 3], 10)];
     expect(chooseMerge(runsOf(three), policy)).toEqual([]);
     const inputs = chooseMerge(runsOf([...three, chunk([4, 4], 10)]), policy);
     expect(inputs.map(({ object }) => object.name)).toEqual(['4-4', '3-3']);
   });
 
-  it('includes older runs, down to the oldest, while the output would outgrow them', () => {
+  it('adds the next older run to the merge while the output would be larger than that run', () => {
     const sizes = [10, 20, 10, 10];
     const inputs = chooseMerge(runsOf(sizes.map((size, i) => chunk([i + 1, i + 1], size))), policy);
     expect(inputs).toHaveLength(4);
@@ -89,7 +89,7 @@ describe('the merge policy', () => {
     }
   });
 
-  it('respects maxCandidates for any sizes, with at most about twice the amplification', () => {
+  it('respects maxCandidates for any generation sizes, with at most about twice the optimal write amplification', () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 100_000 })), { maxLength: 300 }),
@@ -102,7 +102,7 @@ describe('the merge policy', () => {
     );
   });
 
-  it('merges no more chunks at once than an entry can list', () => {
+  it('merges no more chunks at once than one log entry can list', () => {
     const run = (generation: number, count: number): ChunkRecord[] =>
       Array.from({ length: count }, (_, i) => {
         const key = Uint8Array.of(0x10, i >> 8, i & 0xff);
@@ -115,7 +115,7 @@ describe('the merge policy', () => {
   });
 });
 
-it('outputs have the target size, or are larger if there would be too many', () => {
+it('merge outputs have the target size, or a larger size if there would otherwise be too many outputs', () => {
   expect(outputBytes([chunk([1, 1], 2000 * mib)], policy)).toBe(256 * mib);
   expect(outputBytes([chunk([1, 1], 512_000 * mib)], policy)).toBe(512 * mib);
 });

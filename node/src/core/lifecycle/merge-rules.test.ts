@@ -80,7 +80,7 @@ describe('MERGED', () => {
     expect(mergedProblem({ ...merged, dropped: { rows: 2, checksum: '03' } }, pending, inputs)).toBe('unbalanced');
   });
 
-  it('may have no outputs, when all rows were tombstones with nothing left to hide', () => {
+  it('may have no outputs if all input rows were dropped as obsolete tombstones', () => {
     const empty: Merged = { ...merged, outputs: [], dropped: { rows: 10, checksum: '0a' } };
     expect(mergedProblem(empty, pending, inputs)).toBeUndefined();
   });
@@ -96,7 +96,7 @@ describe('REPLACE', () => {
   const done: MergeRecord = { ...pending, result };
   const replace: Replace = { type: 'replace', merge: 7, node: 'n2', placement };
 
-  it('CL-I10: requires a different verifier, enough copies and balanced totals', () => {
+  it('CL-I10: requires a verifier other than the merging node, enough copies, and balanced totals', () => {
     expect(replaceProblem(replace, done, inputs)).toBeUndefined();
     expect(replaceProblem(replace, undefined, [])).toBe('late');
     expect(replaceProblem({ ...replace, merge: 6 }, done, inputs)).toBe('late');
@@ -111,7 +111,7 @@ describe('REPLACE', () => {
     expect(replaceProblem(replace, { ...done, result: { ...result, dropped } }, inputs)).toBe('unbalanced');
   });
 
-  it('gives outputs all input generations and the next level, except for a rewrite', () => {
+  it("gives outputs the inputs' generation range and the next level, but keeps the level of a single input", () => {
     const deep = { ...old, level: 2 };
     expect(mergedChunks([young, deep], result.outputs, 9)).toEqual([
       { object: output, firstGeneration: 1, lastGeneration: 2, level: 3, addedVersion: 9, holders: ['n1', 'n3'] },

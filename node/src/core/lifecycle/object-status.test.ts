@@ -36,14 +36,15 @@ const view: FullLifecycle = {
   records: { generations: [exported], chunks: [testChunk(name(4, 40, 1), [4, 4])], garbage: [garbage], merge },
 };
 
-it('CL-I14: only an object that no entry can name any more is an orphan', () => {
+it('CL-I14: an object is an orphan only if no current or future log entry can reference it', () => {
   const standing = objectStatuses({ clusterId, shard: 7 }, view);
   const statuses: readonly [string, string][] = [
     [name(4, 40, 1), 'referenced'],
     [name(5, 50, 1), 'referenced'],
     [name(4, 60, 1), 'referenced'],
     [name(3, 30, 1), 'garbage'],
-    // Made by another attempt at a generation that is still hot, or at the merge in progress.
+    // These objects come from another attempt to export a generation that is still hot, or to run the merge in
+    // progress.
     [name(5, 50, 2), 'pending'],
     [name(6, 99, 1), 'pending'],
     [name(4, 60, 2), 'pending'],
@@ -69,21 +70,30 @@ it.each([
     wait: 'age',
   },
   { what: 'older than this process', minAgeMs: dayMs, shardMs: dayMs, knownMs: hourMs, wait: undefined },
-  { what: 'older than this process, and too young', minAgeMs: dayMs, shardMs: dayMs - 1, knownMs: hourMs, wait: 'age' },
-])('CL-I13: garbage that is $what waits for: $wait', ({ minAgeMs, shardMs, knownMs, wait }) => {
+  {
+    what: 'older than this process but below the minimum age',
+    minAgeMs: dayMs,
+    shardMs: dayMs - 1,
+    knownMs: hourMs,
+    wait: 'age',
+  },
+])('CL-I13: the deletion of garbage that is $what is blocked by: $wait', ({ minAgeMs, shardMs, knownMs, wait }) => {
   const rule = { minAgeMs, knownForMs: () => knownMs, isPublished: () => true };
   expect(garbageWait(garbage, { timeMs: garbage.unlinkedAtMs + shardMs }, rule)).toBe(wait);
 });
 
-it('CL-I13: old garbage waits for the manifest', () => {
+it('CL-I13: old garbage is not deleted until a manifest without it has been published', () => {
   const rule = { minAgeMs: 3000, knownForMs: () => 3000 };
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 5 })).toBe('manifest');
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 4 })).toBeUndefined();
 });
 
-it('CL-I13: what is to be deleted must still be garbage when a leader confirms it', () => {
+it('CL-I13: an object is deleted only if the records confirmed by the leader still list it as garbage', () => {
   const { records } = view;
   expect(confirmedGarbage([garbage.name, 'forgotten meanwhile'], records)).toEqual([garbage.name]);
   const both = { ...records, chunks: [testChunk(garbage.name, [3, 3])] };
-  expect(confirmedGarbage([garbage.name], both), 'a defect must not cost an object').toEqual([]);
+  expect(
+    confirmedGarbage([garbage.name], both),
+    'a chunk that a bug also lists as garbage must not be deleted',
+  ).toEqual([]);
 });

@@ -57,7 +57,7 @@ function input(records: readonly GenerationRecord[], fields: Partial<PlanInput> 
 const names = (work: readonly LifecycleWork[]): string[] =>
   work.map((one) => (one.kind === 'propose' ? one.command.type : one.kind));
 
-it('seals by locally observed age when shard time is ahead of its clock', () => {
+it("seals a generation by its locally measured age when shard time is ahead of the node's clock", () => {
   const base = input([]);
   const ahead = { ...base, view: { ...base.view, generations: [generation(9, 'active', { startedAtMs: 3_600_000 })] } };
   expect(names(planGenerations({ ...ahead, activeForMs: 59_999 }))).toEqual([]);
@@ -81,7 +81,7 @@ describe('a leader', () => {
     for (const [fields, expected] of steps) expect(names(planGenerations(input([record(fields)])))).toEqual(expected);
   });
 
-  it('re-exports quorum-confirmed rows if the object has a different digest', () => {
+  it("exports a generation again if a quorum voted for a digest that differs from the exported object's", () => {
     const other = { object, readback: digest, placement, holders: ['n1', 'n2'] };
     const disagreeing = votes.map(({ replica }) => ({ replica, digest: 'b'.repeat(64) }));
     expect(names(planGenerations(input([record({ ...other, votes: disagreeing })])))).toEqual(['export']);
@@ -99,7 +99,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('seals by size or age, unless the generation is empty or too many are waiting', () => {
+  it('seals the active generation by size or age, unless it is empty or too many sealed generations are waiting', () => {
     const sealing = (active: Partial<GenerationSummary>, waiting = 0): string[] => {
       const base = input([]);
       const older = Array.from({ length: waiting }, (_, i) => generation(i + 1, 'sealed'));

@@ -39,12 +39,14 @@ function shard(chunks: readonly ChunkRecord[], generations: readonly GenerationR
   return { shard: 1, records: { chunks, generations, garbage: [] } };
 }
 
-/** Returns names of chunks that the ring assigns to `node`, or that it does not. */
+/**
+ * Returns the names of chunks that the ring assigns to `node` if `isOwn` is true, and otherwise only to other nodes.
+ */
 function names(node: string, isOwn: boolean): string[] {
   return Array.from({ length: 40 }, (_, i) => `c${i}`).filter((name) => place(ring, name, 2).includes(node) === isOwn);
 }
 
-it('downloads missing assigned chunks, fewest holders first, and reports its copies', () => {
+it('downloads missing assigned chunks, those with the fewest holders first, and reports unrecorded local copies', () => {
   const [a = '', b = '', c = '', d = ''] = names('n1', true);
   const shards = [shard([chunk(a, ['n2']), chunk(b), chunk(c), chunk(d, ['n1'])])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set([c, d]) });
@@ -52,14 +54,14 @@ it('downloads missing assigned chunks, fewest holders first, and reports its cop
   expect(plan.reports).toEqual([{ shard: 1, holds: [c], drops: [] }]);
 });
 
-it('requests to drop its unassigned chunks, even without a file, and ignores others', () => {
+it('asks to be removed as a holder of chunks that are no longer assigned to it, even if it has no local file', () => {
   const [a = '', b = '', c = ''] = names('n1', false);
   const shards = [shard([chunk(a, ['n1', 'n2']), chunk(b, ['n1']), chunk(c)])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set([a]) });
   expect(plan).toEqual({ downloads: [], reports: [{ shard: 1, holds: [], drops: [a, b] }], unknown: [] });
 });
 
-it("downloads a generation's chunk only after placement, and lists unknown copies", () => {
+it("downloads a generation's chunk only after placement, and lists local files that no record references", () => {
   const [a = '', b = ''] = names('n1', true);
   const shards = [shard([], [generation(a), generation(b, { placement })])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set(['left-over']) });

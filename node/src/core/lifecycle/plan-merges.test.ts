@@ -49,7 +49,7 @@ describe('a merge', () => {
     expect(plan({ isLeader: false })).toBeUndefined();
   });
 
-  it('is started to erase messages, down to their run, even if no merge is due', () => {
+  it('that erases messages includes all runs down to the chunk that holds them, and starts even if no merge is due', () => {
     const names = (erases: string, runs = runsOf(chunks.slice(1))): unknown => {
       const work = plan({ runs, erases: { chunk: erases, deadBytes: 0 } });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
@@ -57,7 +57,7 @@ describe('a merge', () => {
     expect(names('c4')).toEqual(['c4']);
     expect(names('c3')).toEqual(['c4', 'c3']);
     expect(names('merged meanwhile')).toBeUndefined();
-    expect(names('c4', runsOf(chunks)), 'the merge that is due takes more').toEqual(['c4', 'c3', 'c2', 'c1']);
+    expect(names('c4', runsOf(chunks)), 'a merge that is due takes precedence').toEqual(['c4', 'c3', 'c2', 'c1']);
   });
 
   it('is not started to erase messages while the disk lacks space for the outputs', () => {
@@ -76,7 +76,7 @@ describe('a merge', () => {
     ).toEqual([0, 2]);
   });
 
-  it('takes fewer runs when disk space is short, and is skipped if two do not fit', () => {
+  it('includes fewer runs when disk space is short, and is skipped if the outputs of two runs do not fit', () => {
     const inputs = (availableBytes: number): unknown => {
       const work = plan({ availableBytes });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
@@ -87,12 +87,12 @@ describe('a merge', () => {
     expect(inputs(143)).toBeUndefined();
   });
 
-  it('is run by the recorded node, leader or not, even if it forgot that it started', () => {
+  it('is run by the node named in the merge record, even if that node is a follower or has restarted', () => {
     expect(plan({ merge: record, isLeader: false })).toEqual({ kind: 'merge', record });
     expect(plan({ merge: record, self: 'n2' })).toBeUndefined();
   });
 
-  it('is abandoned by the leader when its node is removed or silent for too long', () => {
+  it('is abandoned by the leader when the merging node is removed or reports no result for too long', () => {
     const without = { ...placement, nodes: ['n2', 'n3'] };
     expect(plan({ merge: record, self: 'n2', placement: without })).toEqual(abandon);
     expect(plan({ merge: record, self: 'n2', ...later })).toEqual(abandon);
@@ -110,7 +110,7 @@ describe('a merge', () => {
     }
   });
 
-  it('is verified by one other node at a time, moving to the next after a timeout', () => {
+  it('is verified by one node at a time, other than the merging node, and by the next node after a timeout', () => {
     const verify = { kind: 'verify', record: merged, result: merged.result };
     expect(plan({ merge: merged, self: 'n3', isLeader: false })).toEqual(verify);
     expect(plan({ merge: merged, self: 'n2' })).toBeUndefined();
@@ -127,7 +127,7 @@ describe('a merge', () => {
     expect(plan({ merge, remoteNodes: ['us0'] })).toBeUndefined();
   });
 
-  it('waits no longer than usual when shard time is ahead of the clock', () => {
+  it("times out by locally measured time when shard time is ahead of the node's clock", () => {
     const waited = { nowMs: 0, stepForMs: 2 * 24 * 60 * 60_000 };
     const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };
     expect(plan({ merge: merged, self: 'n3', nowMs: 0 })).toMatchObject({ kind: 'verify' });

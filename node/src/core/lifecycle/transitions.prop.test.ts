@@ -94,7 +94,7 @@ function step(lifecycle: Lifecycle, next: GenerationEvent) {
 }
 
 /**
- * Three of four events are what healthy nodes would propose next, because random events alone hardly ever reach RETIRE.
+ * Three in four events are what healthy nodes would propose next, because random events alone hardly ever reach RETIRE.
  */
 const history = fc.array(fc.oneof({ weight: 3, arbitrary: fc.nat({ max: 8 }) }, { weight: 1, arbitrary: event }), {
   minLength: 10,
@@ -130,7 +130,7 @@ function eventOf(lifecycle: Lifecycle, next: number | GenerationEvent): Generati
   return chosen;
 }
 
-describe('for any entries in any order', () => {
+describe('for any log entries in any order', () => {
   it('CL-I4: RETIRE requires enough votes, a read-back and enough holders', { tags: ['slow'] }, () => {
     let retirements = 0;
     fc.assert(

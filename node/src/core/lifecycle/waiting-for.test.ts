@@ -22,7 +22,7 @@ function viewOf(shard: TestShard): LifecycleView {
   return result.kind === 'lifecycle' ? result.view : expect.fail('no view');
 }
 
-/** Returns what one generation waits for, in the form `votes 2`. */
+/** Returns the steps that a generation is waiting for, each with its missing count, as in `votes 2`. */
 function waits(shard: TestShard, generation = 1): string[] {
   const view = viewOf(shard);
   const record = view.records?.generations.find(({ id }) => id === generation) ?? expect.fail('no record');
@@ -49,7 +49,7 @@ test('reports the missing steps after each transition', () => {
   expect(after(holding2)).toEqual(['retire 1']);
 });
 
-test('counts votes for the digest of the object only, and in both halves of a joint configuration', () => {
+test("counts only votes that match the exported object's digest, and needs both quorums of a joint configuration", () => {
   const shard = shardOf(1);
   shard.apply({ type: 'digest', generation: 1, replica: 1, digest: digestB });
   shard.apply({ type: 'digest', generation: 1, replica: 2, digest: digestB });
@@ -67,7 +67,7 @@ test('a generation that is ready to retire waits for older generations', () => {
   expect(waits(shard, 2)).toEqual(['older 1']);
 });
 
-test('reports only RETIRE as missing if and only if RETIRE would succeed', () => {
+test('reports RETIRE as the only missing step if and only if RETIRE would succeed', () => {
   const steps = exportSteps(1, object, [1, 2, 3]);
   fc.assert(
     fc.property(fc.shuffledSubarray([...steps.keys()]), fc.integer({ min: 1, max: 3 }), (order, redundancy) => {

@@ -24,7 +24,7 @@ it('places the copies of a chunk in as many zones and on as many machines as pos
   );
 });
 
-it('moves copies only to the new node when nodes share machines (P-I2)', () => {
+it('adding a node moves copies only to that node, even when nodes share machines (P-I2)', () => {
   fc.assert(
     fc.property(clusters, fc.string(), copyCounts, (members, chunk, copies) => {
       const allowed = new Set(['n0', ...place(buildRing(1, members.slice(1)), chunk, copies)]);
@@ -33,7 +33,7 @@ it('moves copies only to the new node when nodes share machines (P-I2)', () => {
   );
 });
 
-it('moves nothing when every node turns out to have its own machine (P-I1)', () => {
+it('moves no copies when nodes start to report their machines and no two nodes share a machine (P-I1)', () => {
   fc.assert(
     fc.property(clusters, fc.string(), copyCounts, (members, chunk, copies) => {
       const ring = (isKnown: boolean) =>

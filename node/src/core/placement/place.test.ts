@@ -64,7 +64,7 @@ describe('placement (P-I1)', () => {
             const zone = nodes.find((one) => one.id === node)?.zone ?? '';
             used.set(zone, (used.get(zone) ?? 0) + 1);
           }
-          // A zone has at most one copy more than any zone with a free node.
+          // No zone has more than one copy above the count of any zone that still has an unused node.
           for (const [zone, size] of sizes) {
             const here = used.get(zone) ?? 0;
             if (here < size) expect(Math.max(0, ...used.values())).toBeLessThanOrEqual(here + 1);
@@ -108,9 +108,9 @@ describe('a ring change (P-I2)', () => {
     );
   });
 
-  // P-I2. The 5 % above the ideal cover random positions: the share of a node differs from the ideal by about 0.5 % of
-  // all copies, and a sample of 2,000 chunks adds an error of 0.5 % (one standard deviation at three nodes, less with
-  // more).
+  // P-I2. The margin of 5 % above the ideal allows for random ring positions. A node's share differs from the ideal by
+  // about 0.5 % of all copies, and a sample of 2,000 chunks adds an error of 0.5 % (one standard deviation at three
+  // nodes, less with more nodes).
   it.each([
     ['no zones', (): string => ''],
     ['a zone for each node', (i: number): string => `zone-${i}`],

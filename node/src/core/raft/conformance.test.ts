@@ -44,7 +44,7 @@ describe('the runner', () => {
     },
   );
 
-  it('reports the first block that differs, with its line and what was printed instead', () => {
+  it('reports the first block that differs, with its line number and its expected and actual output', () => {
     const script = '# a comment\n\nvote cfg=(1) votes=(y)\n----\nVoteWon\n\nvote cfg=(1) votes=(n)\n----\nVoteWon\n';
     const result = runScript(script);
     expect(result).toEqual({

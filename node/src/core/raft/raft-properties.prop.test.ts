@@ -75,7 +75,7 @@ describe('election safety, log matching, leader completeness, state machine safe
 });
 
 describe('after any schedule', () => {
-  it('a group without faults commits again, and every voter applies all committed entries', () => {
+  it('the group commits again once the faults stop, and every voter applies all committed entries', () => {
     const setting = fc.tuple(fc.nat(), fc.constantFrom<readonly number[]>([4, 5, 6], []), electionOptions);
     fc.assert(
       fc.property(schedules(steps), setting, (schedule, [seed, spares, config]) => {
@@ -93,7 +93,7 @@ describe('after any schedule', () => {
   });
 });
 
-describe('the checker notices', () => {
+describe('the safety checker detects an injected fault', () => {
   it.each(mutants.map((mutant) => [mutant.name, mutant]))('%s', (_name, mutant) => {
     expect(firstViolation(mutant)).toMatch(mutant.violates);
     expect(runMutant(mutant, 'without fault')).toEqual([]);

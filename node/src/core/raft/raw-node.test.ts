@@ -36,7 +36,7 @@ describe('proposals', () => {
     expect(leader.node.propose([])).toBe('proposalDropped');
   });
 
-  it('are dropped if the uncommitted tail exceeds its limit, until it is applied', () => {
+  it('are dropped while the uncommitted entries would exceed their size limit, and accepted once those are applied', () => {
     const network = new Network([1, 2, 3], { maxUncommittedEntriesSizeBytes: 100 });
     const leader = network.elect(1);
     const payload = new Uint8Array(60).fill(1);
@@ -46,7 +46,7 @@ describe('proposals', () => {
     expect(leader.node.propose([payload])).toBe('ok');
   });
 
-  it('of any size are accepted while the tail is empty', () => {
+  it('of any size are accepted while there are no uncommitted entries', () => {
     const network = new Network([1, 2, 3], { maxUncommittedEntriesSizeBytes: 100 });
     expect(network.elect(1).node.propose([new Uint8Array(5_000)])).toBe('ok');
   });
@@ -115,7 +115,7 @@ describe('a read index', () => {
     expect(leader.node.basicStatus().role).toBe('follower');
   });
 
-  it('is forwarded by a follower, which receives the result', () => {
+  it('request is forwarded by a follower to the leader, and the follower receives the result', () => {
     const network = new Network([1, 2, 3]);
     network.elect(1);
     network.get(3).node.readIndex(bytes('ctx'));
@@ -124,7 +124,7 @@ describe('a read index', () => {
     expect(network.get(1).readStates).toEqual([]);
   });
 
-  it('waits for the first commit of a new leader', () => {
+  it('is not confirmed until a new leader has committed an entry in its term', () => {
     const network = new Network([1, 2, 3]);
     network.lose = (message) => message.type === 'MsgApp';
     const leader = network.elect(1);
@@ -203,7 +203,7 @@ describe('flow control', () => {
     run();
     node.propose([1, 2, 3, 4, 5].map(() => new Uint8Array(100).fill(1)));
     run();
-    // The empty entry and two of 106 bytes fit; the third does not.
+    // The empty entry and two entries of 106 bytes fit within the limit; a third entry of that size does not.
     expect(applying.flatMap((message) => message.entries).length).toBe(3);
     for (const response of applying.splice(0).flatMap((message) => message.responses ?? [])) node.step(response);
     run();
@@ -212,7 +212,7 @@ describe('flow control', () => {
 });
 
 describe('leadership', () => {
-  it('goes to the target of a transfer, even under a lease', () => {
+  it("passes to the target of a transfer, even while the current leader's lease is valid", () => {
     const network = new Network([1, 2, 3], { checkQuorum: true, preVote: true });
     const leader = network.elect(1);
     leader.node.transferLeader(2);
@@ -229,7 +229,7 @@ describe('leadership', () => {
     expect(leader.node.basicStatus()).toMatchObject({ role: 'follower', lead: 0 });
   });
 
-  it('is relinquished on removal, if configured', () => {
+  it('is relinquished by a removed leader only if stepDownOnRemoval is set', () => {
     for (const stepDownOnRemoval of [false, true]) {
       const network = new Network([1, 2, 3], { stepDownOnRemoval });
       const leader = network.elect(1);
@@ -241,7 +241,7 @@ describe('leadership', () => {
     }
   });
 
-  it('can be forgotten by a follower, which then votes at once', () => {
+  it('can be won by a candidate immediately after forgetLeader() is called on a follower', () => {
     const network = new Network([1, 2, 3], { checkQuorum: true });
     network.elect(1);
     network.isolate(1);
@@ -286,7 +286,7 @@ describe('a joint configuration', () => {
   });
 });
 
-describe('several ticks at once', () => {
+describe('several ticks in one call', () => {
   it("make a leader send one heartbeat, and advance a follower's timeout like single ticks", () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);

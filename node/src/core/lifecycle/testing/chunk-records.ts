@@ -17,7 +17,10 @@ export function testObject(name: string, fields: Partial<ChunkObject> = {}): Chu
   };
 }
 
-/** Makes a chunk of the generations `[first, last]` with the keys `[firstKey, lastKey]`, each one byte. */
+/**
+ * Creates a chunk record that covers the generations `[firstGeneration, lastGeneration]` and the one-byte keys
+ * `[firstKey, lastKey]`.
+ */
 export function testChunk(
   name: string,
   [firstGeneration, lastGeneration]: readonly [number, number],

@@ -46,7 +46,7 @@ export function runPlaceScript(text: string): readonly { readonly block: Block; 
   return parseScript(text).map((block) => ({ block, actual: `${run(block)}\n` }));
 }
 
-/** Counts the copies on nodes that did not have them before. */
+/** Counts the copies that are on a different node in `after` than in `before`. */
 export function countMoved(before: readonly (readonly string[])[], after: readonly (readonly string[])[]): number {
   return after.flatMap((nodes, i) => nodes.filter((node) => before[i]?.includes(node) !== true)).length;
 }

@@ -30,11 +30,11 @@ describe('MemoryStorage', () => {
     expect(empty.initialState().hardState).toBeUndefined();
   });
 
-  it('still knows the term of the entry before the first one', () => {
+  it('keeps the term of the last compacted entry', () => {
     expect([2, 3, 4, 6, 7].map((index) => storage.term(index))).toEqual(['compacted', 3, 4, 6, 'unavailable']);
   });
 
-  it('returns entries within a limit, but at least one', () => {
+  it('returns entries up to a byte limit, but always at least one entry', () => {
     expect(storage.entries(3, 5, noLimit)).toBe('compacted');
     expect(storage.entries(4, 8, noLimit)).toBe('unavailable');
     expect(storage.entries(4, 7, noLimit)).toEqual([entry(4, 4), entry(5, 5), entry(6, 6)]);
@@ -42,7 +42,7 @@ describe('MemoryStorage', () => {
     expect(storage.entries(4, 7, 8)).toEqual([entry(4, 4), entry(5, 5)]);
   });
 
-  it('replaces entries from the first appended one on', () => {
+  it('replaces all existing entries from the index of the first appended entry onwards', () => {
     storage.append([entry(5, 9)]);
     expect(storage.entries(4, 6, noLimit)).toEqual([entry(4, 4), entry(5, 9)]);
     expect(storage.lastIndex()).toBe(5);

@@ -73,7 +73,7 @@ describe('the wire format of configuration changes', () => {
 describe('entering joint consensus', () => {
   const add = { type: 'addNode', nodeId: 1 } as const;
 
-  it('happens for several changes or on request, and ends as requested', () => {
+  it('is used for several changes or on request, and is left automatically unless it was entered explicitly', () => {
     expect(jointMode(confChangeV2([add]))).toBe('simple');
     expect(jointMode(confChangeV2([add, add]))).toBe('autoLeave');
     expect(jointMode(confChangeV2([add], { transition: 'jointImplicit' }))).toBe('autoLeave');

@@ -11,7 +11,7 @@ function entry(index: number, dataBytes: number, type: Entry['type'] = 'normal')
 }
 
 describe('the size of an entry', () => {
-  it('counts term and index always, type and data only if they are not the default', () => {
+  it('always includes term and index, and includes type and data only if they differ from the default', () => {
     expect(entrySize(entry(1, 0))).toBe(4);
     expect(entrySize(entry(128, 0))).toBe(5);
     expect(entrySize(entry(1, 10))).toBe(4 + 2 + 10);
@@ -19,7 +19,7 @@ describe('the size of an entry', () => {
     expect(entrySize(entry(1, 0, 'confChangeV2'))).toBe(6);
   });
 
-  it('has no payload when it is empty', () => {
+  it('counts no payload bytes for an entry without data', () => {
     expect(payloadSize([entry(1, 0), entry(2, 7), entry(3, 0, 'confChange')])).toBe(7);
   });
 
@@ -28,10 +28,10 @@ describe('the size of an entry', () => {
   });
 });
 
-describe('a byte limit', () => {
+describe('a byte limit on entries', () => {
   const sizes = fc.array(fc.nat({ max: 300 }), { minLength: 1, maxLength: 20 });
 
-  it('returns the longest prefix that fits, and at least one entry', () => {
+  it('selects the longest prefix that fits, but always at least one entry', () => {
     fc.assert(
       fc.property(sizes, fc.nat({ max: 3_000 }), (lengths, maxBytes) => {
         const entries = lengths.map((length, at) => entry(at + 1, length));

@@ -18,7 +18,7 @@ function supporters(config: MajorityConfig, known: Readonly<Record<string, numbe
 }
 
 describe('the committed index of a majority', () => {
-  it('is acknowledged by more than half of the voters, and the next one is not', () => {
+  it('is the highest index that more than half of the voters have acknowledged', () => {
     fc.assert(
       fc.property(voters, acks, (config, known) => {
         const index = majorityCommittedIndex(config, lookup(known));
@@ -28,7 +28,7 @@ describe('the committed index of a majority', () => {
     );
   });
 
-  it('is the smaller index of both halves in a joint configuration', () => {
+  it("is the smaller of the incoming and outgoing voters' committed indexes in a joint configuration", () => {
     fc.assert(
       fc.property(voters, voters, acks, (incoming, outgoing, known) => {
         const halves = [incoming, outgoing].map((config) => majorityCommittedIndex(config, lookup(known)));
@@ -38,8 +38,8 @@ describe('the committed index of a majority', () => {
   });
 });
 
-describe('the votes of a majority', () => {
-  it('are won or lost only if the missing votes cannot change the result', () => {
+describe('a majority vote', () => {
+  it('is won or lost only if the missing votes cannot change the result, and is pending otherwise', () => {
     const votes = fc.dictionary(fc.integer({ min: 1, max: 12 }).map(String), fc.boolean());
     fc.assert(
       fc.property(voters, votes, (config, cast) => {

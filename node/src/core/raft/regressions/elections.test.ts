@@ -29,7 +29,7 @@ describe('servers with pre-vote and different terms (etcd#8243, etcd#8501, openr
     { name: 'a plain configuration', confState: votersOnly([1, 2, 3]) },
     { name: 'a joint configuration', confState: { ...votersOnly([1, 3]), votersOutgoing: [1, 2, 3] } },
   ])('do not deadlock in $name when the most up-to-date server has the lower term', ({ confState }) => {
-    // Replica 3 has been candidate for a long time. Only replica 1 can win, and replica 2 is dead.
+    // Replica 3 has been a candidate for a long time. Only replica 1 can win, and replica 2 is down.
     const network = pair(confState, [1, 1], [1], 7);
     network.elect(3);
     expect(network.get(3).node.basicStatus().role).not.toBe('leader');
@@ -52,7 +52,7 @@ describe('servers with pre-vote and different terms (etcd#8243, etcd#8501, openr
   );
 });
 
-it('a leader that steps down without a quorum forgets that it was the leader (etcd#8334, raft-rs#83)', () => {
+it('a leader that steps down after losing its quorum clears its leader ID (etcd#8334, raft-rs#83)', () => {
   const member = winElection(loneMember({ config: { checkQuorum: true, preVote: true } }), 2);
   const { term } = member.node.basicStatus().hardState;
   tickTimes(member, electionTicks);
@@ -63,8 +63,8 @@ it('a leader that steps down without a quorum forgets that it was the leader (et
   expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 2, reject: false }]);
 });
 
-describe('a vote is valid for its whole term (CCF pre_vote_double_leader)', () => {
-  it('for a candidate that becomes follower in that term', () => {
+describe('a server does not vote twice in one term (CCF pre_vote_double_leader)', () => {
+  it('if it is a candidate that becomes a follower in that term', () => {
     const member = loneMember();
     member.node.campaign();
     member.drain();
@@ -74,7 +74,7 @@ describe('a vote is valid for its whole term (CCF pre_vote_double_leader)', () =
     expect(sent(member, 'MsgVoteResp')).toMatchObject([{ to: 2, reject: true }]);
   });
 
-  it('for a leader that steps down in that term', () => {
+  it('if it is a leader that steps down in that term', () => {
     const member = winElection(loneMember({ config: { checkQuorum: true } }), 2);
     tickTimes(member, electionTicks);
     member.drain();
@@ -83,7 +83,7 @@ describe('a vote is valid for its whole term (CCF pre_vote_double_leader)', () =
     expect(sent(member, 'MsgVoteResp')).toMatchObject([{ to: 3, reject: true }]);
   });
 
-  it('for a pre-candidate that has voted for another candidate', () => {
+  it('if it becomes a pre-candidate after voting for another candidate', () => {
     const member = loneMember({ config: { preVote: true } });
     member.node.step(messageFrom(2, 'MsgVote', { term: 1 }));
     member.drain();
@@ -188,7 +188,7 @@ describe('a server with an unapplied configuration change (raft-rs#221, etcd#762
     member.drain();
     member.node.applyConfChange(confChangeV1('removeNode', 4));
     member.node.applyConfChange(confChangeV1('removeNode', 5));
-    // The vote of a removed voter does not count; in the group of three one more vote is a majority.
+    // The vote of a removed voter does not count. In the remaining group of three, one more vote makes a majority.
     expect(member.node.step(messageFrom(4, 'MsgVoteResp', { term: 1 }))).toBe('peerNotFound');
     expect(member.node.basicStatus().role).toBe('candidate');
     member.node.step(messageFrom(2, 'MsgVoteResp', { term: 1 }));

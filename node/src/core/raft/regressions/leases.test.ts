@@ -35,11 +35,11 @@ it('a paused leader does not serve stale reads (tikv#964, sofa-jraft#34, etcd#20
   expect(old.readStates).toEqual([]);
 });
 
-it('leases allow stale reads, so reads are confirmed by a quorum by default (sofa-jraft#26)', () => {
+it('lease-based reads can be stale, so reads are confirmed by a quorum by default (sofa-jraft#26)', () => {
   const old = pausedLeader('leaseBased').get(1);
   old.node.readIndex(bytes('ctx'));
   old.drain();
-  // This read index precedes the write above, which shows the danger of leases.
+  // This read index precedes the write that the new leader committed in `pausedLeader`, so the read would be stale.
   expect(old.readStates).toEqual([{ index: 1, requestContext: bytes('ctx') }]);
   const storage = emptyStorage(votersOnly([1]));
   expect(resolveConfig({ ...testConfig, id: 1, storage }).readOnlyOption).toBe('safe');

@@ -42,7 +42,7 @@ describe('a leader that is removed or demoted (etcd#11038, raft#77, raft-rs#584,
 describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', () => {
   const commitsNewEntries = (message: Message): boolean => message.type === 'MsgApp' && message.entries.length === 0;
 
-  it('learns of the removal from a leader that continues to lead until it is stopped', () => {
+  it('informs the remaining replica of the removal if the removed leader continues to lead until it is stopped', () => {
     const network = new Network([1, 2]);
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -56,7 +56,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
     expect(network.elect(2).node.basicStatus().role).toBe('leader');
   });
 
-  it('elects the remaining replica with the vote of the one that stepped down', () => {
+  it('elects the remaining replica with the vote of the removed leader after that leader steps down', () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true, preVote: true, checkQuorum: true });
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -101,7 +101,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
     expect(member.node.status().confState.voters).toEqual([1, 2, 3, 4]);
   });
 
-  it('leave an inherited joint configuration only after the new leader has committed it in its own term', () => {
+  it('a new leader exits an inherited joint configuration only after it has committed an entry in its own term', () => {
     const joint = { ...votersOnly([1, 2, 4]), votersOutgoing: [1, 2, 3], autoLeave: true };
     const storage = emptyStorage(joint);
     storage.append(entriesOf(1, 1, 1, 1));
@@ -136,7 +136,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
   });
 });
 
-it('the checker detects an empty disk under an old id (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
+it('the checker detects a replica ID reused with an empty disk (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
   // The engine prevents this case (node/src/engine/regressions/replica-ids-are-not-reused.test.ts). This test shows
   // that it would break safety.
   const mutant = mutants.find(({ name }) => name.includes('empty disk'));

@@ -8,8 +8,8 @@ import { bytes, emptyStorage, Member, Network, votersOnly } from '../testing/net
 it('a new leader serves no read before the first commit of its term (etcd#7331, redisraft#22)', () => {
   const network = new Network([1, 2, 3]);
   network.elect(1);
-  // Replica 2 has the entry, but does not know that it is committed. Replica 1 has confirmed it to its client and
-  // fails.
+  // Replica 2 has the entry, but does not know that it is committed. Replica 1 acknowledges the entry to its client and
+  // then fails.
   network.lose = (message) => message.type === 'MsgApp' && message.entries.length === 0;
   network.get(1).node.propose([bytes('acknowledged')]);
   network.settle();
@@ -46,7 +46,7 @@ it('the target of a leadership transfer serves no read before its first commit (
   expect(network.get(3).readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it('a repeated read is not confirmed by heartbeats that began before it (raft#397, etcd#20418)', () => {
+it('a repeated read request is not confirmed by heartbeats that were sent before it (raft#397, etcd#20418)', () => {
   const network = new Network([1, 2, 3]);
   const leader = network.elect(1);
   leader.node.readIndex(bytes('first'));
@@ -80,14 +80,15 @@ it('lost heartbeats delay a read but do not lose it (etcd#21375)', () => {
   expect(leader.readStates).toEqual([{ index: 1, requestContext: bytes('ctx') }]);
 });
 
-it('a single-member group also waits for the first commit of its term', () => {
+it('the leader of a single-member group serves no read before the first commit of its term', () => {
   const before = new Member(1, emptyStorage(votersOnly([1])));
   before.node.campaign();
   before.drain();
   before.node.propose([bytes('acknowledged')]);
   before.drain();
   expect(before.appliedTexts()).toEqual(['acknowledged']);
-  // The commit index is written without fsync: a power failure reverts it, and the state machine with it.
+  // The commit index is written without fsync, so a power failure can revert both the commit index and the state
+  // machine.
   before.storage.setHardState({ term: 1, vote: 1, commit: 1 });
   const after = new Member(1, before.storage);
   after.node.campaign();
@@ -102,7 +103,7 @@ it('a single-member group also waits for the first commit of its term', () => {
   expect(after.readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it('a removed leader does not mistake the one remaining voter for itself', () => {
+it("a removed leader does not confirm reads on its own when the group's only voter is another replica", () => {
   const network = new Network([1, 2]);
   const old = network.elect(1);
   old.node.proposeConfChange(confChangeV2([{ type: 'removeNode', nodeId: 1 }]));

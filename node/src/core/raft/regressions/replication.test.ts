@@ -9,8 +9,8 @@ import { RawNode } from '../raw-node.ts';
 import { entriesOf, loneMember, messageFrom, sent, termsInLog, tickTimes, winElection } from '../testing/harness.ts';
 import { bytes, emptyStorage, Member, testConfig, votersOnly } from '../testing/network.ts';
 
-describe('an acknowledgement (CCF#4485, CCF#5927, CCF#6000, CCF#6016)', () => {
-  it('alone does not commit entries of earlier terms', () => {
+describe('an append response (CCF#4485, CCF#5927, CCF#6000, CCF#6016)', () => {
+  it('does not commit entries of earlier terms until an entry of the current term is acknowledged', () => {
     const member = winElection(loneMember({ log: [1, 2] }), 2);
     for (const from of [2, 3]) member.node.step(messageFrom(from, 'MsgAppResp', { term: 3, index: 2 }));
     expect(member.node.basicStatus().hardState.commit).toBe(0);
@@ -24,7 +24,7 @@ describe('an acknowledgement (CCF#4485, CCF#5927, CCF#6000, CCF#6016)', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(0);
   });
 
-  it('covers the entries of its append only, even if the follower holds more', () => {
+  it("acknowledges only the entries of the append that it responds to, even if the follower's log is longer", () => {
     const member = loneMember({ log: [1, 1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1, entries: entriesOf(2, 1) }));
     expect(sent(member, 'MsgAppResp')).toMatchObject([{ index: 2, reject: false }]);
@@ -46,7 +46,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
     { maxLength: 60 },
   );
 
-  it('always has next above match, for any messages in any order', () => {
+  it('always has a next index above its match index, for any messages in any order', () => {
     fc.assert(
       fc.property(responses, fc.constantFrom(1, 256), (inputs, maxInflightMsgs) => {
         const member = winElection(loneMember({ log: [1, 1, 2, 2, 3], config: { maxInflightMsgs } }), 2);
@@ -109,7 +109,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
   });
 });
 
-it('the removal of a voter commits the entries that the smaller majority has (etcd#4246)', () => {
+it('removing a voter commits the entries that a majority of the remaining voters has stored (etcd#4246)', () => {
   const member = winElection(loneMember({ voters: [1, 2, 3, 4] }), 2, 3);
   for (const from of [2, 3, 4]) member.node.step(messageFrom(from, 'MsgAppResp', { term: 1, index: 1 }));
   member.drain();
@@ -153,7 +153,7 @@ it('a leader commits exactly the entries that a majority of the voters has (open
 });
 
 describe('a late disk acknowledgement (etcd#1690, cockroach#124440)', () => {
-  it('does not count for entries that have replaced the written ones', () => {
+  it('does not mark entries as durable if they replaced the written entries while the write was in progress', () => {
     const storage = emptyStorage(votersOnly([1, 2, 3]));
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const appends: Message[] = [];
@@ -183,7 +183,7 @@ describe('a late disk acknowledgement (etcd#1690, cockroach#124440)', () => {
     expect(applied).toEqual([1, 2, 2]);
   });
 
-  it('does not count for entries that were replaced and then restored in a later term (ABA)', () => {
+  it('does not mark entries as durable if they were replaced and then restored in a later term (ABA)', () => {
     const storage = emptyStorage(votersOnly([1, 2, 3]));
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const appends: Message[] = [];

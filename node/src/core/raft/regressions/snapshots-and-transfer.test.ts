@@ -16,7 +16,7 @@ function snapshotAt(index: number, term: number): Snapshot {
 }
 
 describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
-  it('is ignored if it is behind the commit index, which the response reports', () => {
+  it('is ignored if it is behind the commit index, and the response reports the commit index', () => {
     const member = loneMember({ log: [1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 3, logTerm: 1, commit: 3 }));
     member.drain();
@@ -25,7 +25,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(termsInLog(member)).toEqual([1, 1, 1]);
   });
 
-  it('commits a longer log that contains it instead of replacing that log', () => {
+  it("only advances the commit index if the log already contains the snapshot's last entry", () => {
     const member = loneMember({ log: [1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgSnap', { term: 2, snapshot: snapshotAt(2, 1) }));
     expect(member.node.basicStatus()).toMatchObject({ lastIndex: 3, hardState: { commit: 2 } });
@@ -34,7 +34,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(member.applied.map(({ index }) => index)).toEqual([1, 2]);
   });
 
-  it('replaces a log that differs from it, including the tail', () => {
+  it("replaces the whole log if the log conflicts with it, including entries beyond the snapshot's index", () => {
     const member = loneMember({ log: [1, 1, 1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgSnap', { term: 3, snapshot: snapshotAt(3, 2) }));
     member.drain();
@@ -70,7 +70,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(applied).toEqual([6]);
   });
 
-  it('is not confused with a second snapshot that overtakes it', () => {
+  it('is acknowledged separately from a newer snapshot that arrives before the first is durable', () => {
     const storage = emptyStorage(voters);
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const step = (message: Message): Message | undefined => {
@@ -107,7 +107,7 @@ describe('a follower that has received a snapshot (hashicorp#212, cockroach#8659
     return member;
   }
 
-  it('gets the entries after it while the log still has them, even if there is a newer snapshot', () => {
+  it('is sent the entries that follow the snapshot while the log still has them, even if a newer snapshot exists', () => {
     const member = leaderThatSent(3);
     member.node.propose([bytes('x'), bytes('y')]);
     member.drain();
@@ -164,7 +164,7 @@ it('an idle group keeps sending heartbeats and notices the loss of its leader (c
 
 describe('a leader whose transfer is interrupted (hashicorp#487, hashicorp#696)', () => {
   const lost: readonly { readonly name: string; readonly lose: (message: Message) => boolean }[] = [
-    { name: 'the order to the target is lost', lose: ({ type }) => type === 'MsgTimeoutNow' },
+    { name: 'the MsgTimeoutNow to the target is lost', lose: ({ type }) => type === 'MsgTimeoutNow' },
     { name: 'the target never catches up', lose: ({ to }) => to === 2 },
     { name: 'the target loses its election', lose: ({ type, from }) => type === 'MsgVote' && from === 2 },
   ];
@@ -206,7 +206,7 @@ describe('a leader whose transfer is interrupted (hashicorp#487, hashicorp#696)'
     expect(leader.node.propose([bytes('x')])).toBe('ok');
   });
 
-  it('abandons the transfer even if it is requested repeatedly for the same target', () => {
+  it('abandons the transfer after an election timeout, even if it is requested repeatedly for the same target', () => {
     const member = winElection(loneMember(), 2);
     for (let tick = 0; tick < electionTicks; tick++) {
       member.node.transferLeader(2);

@@ -46,7 +46,7 @@ export class LogMirror {
     return this.baseIndex + this.#chains.length - 1;
   }
 
-  /** Returns undefined below the base and above the end. */
+  /** Returns undefined if `index` is below the base index or above the last index. */
   chainAt(index: LogIndex): Chain | undefined {
     return this.#chains[index - this.baseIndex];
   }
@@ -60,7 +60,7 @@ export class LogMirror {
     return index < this.baseIndex || this.chainAt(index) === chain;
   }
 
-  /** Stores an entry and removes the ones after it. Returns false if that would leave a gap. */
+  /** Stores an entry and removes all later entries. Returns false if the entry would leave a gap in the log. */
   put(entry: Entry, chains: Chains): boolean {
     const before = this.chainAt(entry.index - 1);
     if (before === undefined) return false;
