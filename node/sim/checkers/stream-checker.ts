@@ -36,8 +36,8 @@ export class StreamChecker {
   readonly #texts = new Map<number, string>();
   readonly #numbers = new Map<string, number>();
   /**
-   * When a client first observed each sequence number. The message is at least that old, but may have been sent long
-   * before it was accepted.
+   * When a client first observed each sequence number, which gives a lower bound on the message's age. The send time
+   * does not, because a message may be accepted long after it was sent.
    */
   readonly #knownSinceUs = new Map<number, number>();
   /** The highest next sequence number that a client has observed. */
@@ -69,8 +69,8 @@ export class StreamChecker {
   }
 
   /**
-   * Records a successful append. `observation` was made before the request, or undefined if an earlier attempt
-   * may have taken effect.
+   * Records a successful append. `observation` dates from before the request. It is undefined if an earlier attempt may
+   * have taken effect.
    */
   wrote(batch: SentBatch, { first }: StreamResult, observation: Observation | undefined): void {
     const { texts, expected } = batch;
@@ -78,7 +78,10 @@ export class StreamChecker {
     if (expected !== undefined && first !== expected)
       this.#report('stream conditions', `a message with the expected number ${expected} was assigned ${first}`);
     if (observation !== undefined && first < observation.tail)
-      this.#report('stream order', `${texts[0]} got the number ${first} when the next one was ${observation.tail}`);
+      this.#report(
+        'stream order',
+        `${texts[0]} was assigned the number ${first}, although the stream had already reached ${observation.tail}`,
+      );
     this.#tail = Math.max(this.#tail, first + texts.length);
   }
 
@@ -120,7 +123,7 @@ export class StreamChecker {
     this.#tail = Math.max(this.#tail, next);
   }
 
-  /** Forgets the messages lost with a cluster. Only those known in `observation` must survive. */
+  /** Forgets the messages that were lost with a cluster. Only the messages known in `observation` must survive. */
   rewound(observation: Observation): void {
     this.#tail = observation.tail;
     if (observation.tail > 1) return;
@@ -137,8 +140,8 @@ export class StreamChecker {
   }
 
   /**
-   * Checks a page of messages. `observation` was made before the request, or undefined if the page may come
-   * from another client's earlier request.
+   * Checks a page of messages. `observation` dates from before the request. It is undefined if the page may come from
+   * another client's earlier request.
    */
   recordPage({ head, messages, next }: StreamPage, from: number, observation: Observation | undefined): void {
     const start = Math.max(from, head.first);
@@ -146,12 +149,18 @@ export class StreamChecker {
     if (observation !== undefined) this.#checkFreshness(head, messages, observation);
     const numbers = new Set(messages.map(({ number }) => number));
     if (numbers.size < messages.length || messages.some(({ number }) => number < start || number >= next))
-      this.#report('stream order', `messages ${[...numbers].join()} come between ${start} and ${next}`);
+      this.#report(
+        'stream order',
+        `the page from ${start} to ${next} repeats a number or exceeds its range: ${[...numbers].join()}`,
+      );
     for (let number = start; number < next; number++) {
       const rewind = head.rewinds.find((one) => one.next <= number && number < numberAfter(one));
       if (rewind !== undefined) number = numberAfter(rewind) - 1;
       else if (!numbers.has(number) && !this.#erasing.has(number))
-        this.#report('retained messages', `${number} (${this.#texts.get(number)}) is missing from ${start} to ${next}`);
+        this.#report(
+          'retained messages',
+          `${number} (${this.#texts.get(number)}) is missing in the page from ${start} to ${next}`,
+        );
     }
     for (const { number, value } of messages) this.#place(number, fromUtf8(value));
     this.#tail = Math.max(this.#tail, head.next);
@@ -187,9 +196,9 @@ export class StreamChecker {
       );
     const deleted = new Set(this.#erased.slice(0, observation.erased));
     const late = messages.find(({ number }) => number < observation.first || deleted.has(number));
-    if (late !== undefined) this.#report('deleted messages', `${late.number} is read again, after it was deleted`);
+    if (late !== undefined) this.#report('deleted messages', `message ${late.number} was read after its deletion`);
     const old = this.limits.overdue(head, this.#knownSinceUs.get(head.first), observation.atUs);
-    if (old !== undefined) this.#report('deleted messages', `${head.first} is read, although ${old}`);
+    if (old !== undefined) this.#report('deleted messages', `message ${head.first} is still readable, although ${old}`);
   }
 
   #sentUs(number: number): number | undefined {
@@ -198,9 +207,11 @@ export class StreamChecker {
 
   #place(number: number, text: string): void {
     const existing = this.#texts.get(number) ?? text;
-    if (existing !== text) this.#report('stream numbers', `${number} is ${existing}, and ${text}`);
+    if (existing !== text)
+      this.#report('stream numbers', `the number ${number} was assigned to both ${existing} and ${text}`);
     const known = this.#numbers.get(text) ?? number;
-    if (known !== number) this.#report('messages once', `${text} has the numbers ${known} and ${number}`);
+    if (known !== number)
+      this.#report('messages once', `${text} was stored twice, with the numbers ${known} and ${number}`);
     this.#texts.set(number, text);
     if (!this.#knownSinceUs.has(number)) this.#knownSinceUs.set(number, this.#nowUs());
     this.#numbers.set(text, number);

@@ -5,7 +5,7 @@ import type { Retention } from '../../src/core/statemachine/rows/stream-retentio
 /** The maximum error of a shard's time: twice the allowed clock error (`clock.maxJumpMs`). */
 const errorUs = 20_000_000;
 const second = 1_000_000;
-/** A message may outlive its retention period by this fraction (`docs/spec/streams.md`). */
+/** A message may outlive its retention period by this fraction of the period (`docs/spec/streams.md`). */
 const delay = 1 / 16;
 
 /** Tracks a stream's retention limits, and decides which messages must or must not exist. */
@@ -37,7 +37,8 @@ export class StreamLimits {
    */
   overdue({ first, next, rewinds }: StreamHead, knownUs: number | undefined, atUs: number): string | undefined {
     const { messages = Infinity, seconds = Infinity } = this.#set;
-    if (rewinds.length === 0 && next - first > messages) return `only ${messages} messages are kept of ${next - first}`;
+    if (rewinds.length === 0 && next - first > messages)
+      return `the stream has ${next - first} messages and its limit is ${messages}`;
     const ageUs = atUs - (knownUs ?? atUs);
     if (first === next || ageUs <= seconds * second * (1 + delay) + errorUs) return undefined;
     return `it is ${Math.round(ageUs / second)} s old, and messages are kept for ${seconds} s`;

@@ -24,9 +24,9 @@ export interface OrderProblem {
 }
 
 /**
- * Checks a stream's messages in sequence order. A fenced writer's message must not follow a newer writer's, and each
- * producer's batches must be in the order that it numbered them. `fences` maps each fence to the position at which it
- * was set.
+ * Checks a stream's messages in sequence order. A fenced writer's message must not follow a newer writer's message, and
+ * each producer's batches must be in the order of their sequence numbers. `fences` maps each fence to the position at
+ * which it was set.
  */
 export function orderProblem(
   messages: readonly PlacedMessage[],
@@ -38,12 +38,15 @@ export function orderProblem(
     const { fence, producer } = batch;
     for (const [set, at] of fences) if (at <= number) held = Math.max(held, set);
     if (fence !== undefined && fence < held)
-      return { breaks: 'stream conditions', message: `${number} is ${text} of fence ${fence}, behind fence ${held}` };
+      return {
+        breaks: 'stream conditions',
+        message: `message ${number} (${text}) was accepted with fence ${fence} after the newer fence ${held} was set`,
+      };
     held = Math.max(held, fence ?? 0);
     if (producer === undefined) continue;
     const last = lastByProducer.get(producer.id) ?? producer;
     lastByProducer.set(producer.id, producer);
-    const where = `${number} is ${text}, behind batch ${last.sequence} of epoch ${last.epoch}`;
+    const where = `message ${number} (${text}) is stored after a later batch (${last.sequence} in epoch ${last.epoch})`;
     if (producer.epoch < last.epoch) return { breaks: 'stream conditions', message: where };
     if (producer.epoch === last.epoch && producer.sequence < last.sequence)
       return { breaks: 'stream order', message: where };

@@ -58,7 +58,7 @@ describe('FakeDisk after a crash', () => {
     expect([...seen]).toEqual(['a', 'ab', 'abc', 'abcd']);
   });
 
-  it('keeps either all or nothing of a batch', () => {
+  it('keeps or loses each batch atomically', () => {
     const platter = new FakePlatter();
     const disk = new FakeDisk(platter);
     const batch = disk.batch();
@@ -69,7 +69,7 @@ describe('FakeDisk after a crash', () => {
     expect(keys(new FakeDisk(platter))).toEqual([]);
   });
 
-  it('loses a range delete after the last sync together with the later writes', () => {
+  it('can keep an unsynced range delete and lose the writes after it', () => {
     const platter = new FakePlatter();
     const first = new FakeDisk(platter);
     put(first, 'a', true);
@@ -81,7 +81,7 @@ describe('FakeDisk after a crash', () => {
     expect(keys(second)).toEqual([]);
   });
 
-  it('loses nothing that a later synchronous write has covered', () => {
+  it('keeps all changes that precede a synchronous write', () => {
     const platter = new FakePlatter();
     const disk = new FakeDisk(platter);
     put(disk, 'a');
@@ -92,7 +92,7 @@ describe('FakeDisk after a crash', () => {
     expect(keys(new FakeDisk(platter))).toEqual(['b', 'c']);
   });
 
-  it('keeps the data that survived one crash in the next one', () => {
+  it('keeps the data that survived the first crash after a second crash', () => {
     const platter = new FakePlatter();
     const first = new FakeDisk(platter);
     put(first, 'a');
@@ -114,7 +114,7 @@ describe('FakeDisk after a crash', () => {
 });
 
 describe('FakeDisk with a failing write', () => {
-  it('fails one write and all later calls', () => {
+  it('fails the write and all later calls', () => {
     const disk = new FakeDisk(new FakePlatter());
     put(disk, 'a', true);
     disk.failNextWrite();
@@ -123,7 +123,7 @@ describe('FakeDisk with a failing write', () => {
     expect(() => disk.get('state', utf8('a'))).toThrow(StoreFailedError);
   });
 
-  it('does not reveal whether the failed write is on disk', () => {
+  it('may keep or lose the failed write after a crash', () => {
     const outcomes = [keepNothing, keepAll].map((random) => {
       const platter = new FakePlatter();
       const disk = new FakeDisk(platter);
@@ -144,7 +144,7 @@ describe('FakeDisk with a failing write', () => {
     expect(keys(new FakeDisk(platter))).toEqual([]);
   });
 
-  it('reports corruption when it is opened, instead of an empty store', () => {
+  it('throws on open if the platter is corrupt, instead of opening an empty store', () => {
     const platter = new FakePlatter();
     const disk = new FakeDisk(platter);
     put(disk, 'a', true);

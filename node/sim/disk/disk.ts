@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Simulates RocksDB on a disk: which writes survive a crash, and how failed writes and corruption show.
+// Simulates RocksDB on a disk: which writes survive a crash, and how failed writes and corruption are reported.
 import { assert } from '@shortlink/common/assert.ts';
 import type {
   Column,
@@ -47,8 +47,9 @@ function apply(maps: Maps, record: LogRecord): void {
 }
 
 /**
- * The data on one node's disk, shared by its successive processes. It consists of rows that a synchronous write has
- * made durable, and of later log records, of which a crash keeps a prefix, like a write-ahead log does.
+ * The data on one node's disk, shared by its successive processes. It consists of the rows that a synchronous write has
+ * made durable and of the unsynced log records. As in a write-ahead log, a crash keeps a prefix of the unsynced
+ * records.
  */
 export class FakePlatter {
   readonly #durable: Maps;

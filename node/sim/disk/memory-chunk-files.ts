@@ -4,8 +4,8 @@ import { ChunkDiskFullError } from '../../src/ports/chunk-files.ts';
 import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
 
 /**
- * Keeps a node's copies of chunks in memory, and simulates a full disk and bit rot. Complete copies survive the
- * processes that use them; incomplete ones do not.
+ * Keeps a node's copies of chunks in memory, and simulates a full disk and bit rot. Complete copies survive a process
+ * restart; incomplete copies do not.
  */
 export class MemoryChunkFiles implements ChunkFiles {
   readonly files = new Map<string, Uint8Array>();

@@ -25,7 +25,7 @@ export class SortedBytesMap {
   #epoch = 1;
 
   constructor(snapshot?: RowsSnapshot) {
-    // With epoch 0 the page counts as shared.
+    // Epoch 0 marks a page as shared, so it is copied before it is changed.
     this.#pages = (snapshot?.pages ?? [{ rows: [] }]).map((page) => ({ rows: page.rows, epoch: 0 }));
   }
 
@@ -117,7 +117,7 @@ export function* iterateRows(
   }
 }
 
-/** Returns the last page whose first key is not above `key`, or else the first page. */
+/** Returns the index of the last page whose first key is less than or equal to `key`, or 0 if there is no such page. */
 function pageOf(pages: readonly Page[], key: Uint8Array): number {
   let low = 0;
   let high = pages.length;
@@ -130,7 +130,7 @@ function pageOf(pages: readonly Page[], key: Uint8Array): number {
   return low;
 }
 
-/** Returns the index of the first row whose key is not below `key`. */
+/** Returns the index of the first row whose key is greater than or equal to `key`. */
 function lowerBound(rows: readonly Row[], key: Uint8Array): number {
   let low = 0;
   let high = rows.length;

@@ -38,7 +38,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a checkpoint releases objects that it still needs',
-    knownFrom: 'invariant M-I4: nothing that the newest checkpoint names is deleted',
+    knownFrom: 'invariant M-I4: no object that the newest checkpoint references is deleted',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches'],
     source: [
@@ -47,7 +47,7 @@ export const backupMutants: readonly Mutant[] = [
         from: '[...next.parts.map(({ object }) => object.name), ...old.map(({ name }) => name)]',
         to: 'old.map(({ name }) => name)',
       },
-      // An hour is longer than a run.
+      // Removes the one-hour delay, which is longer than a run.
       { file: 'core/backup/checkpoint-plan.ts', from: 'number = 60 * 60_000;', to: 'number = 0;' },
     ],
     mutation: rebuilt,
@@ -123,7 +123,8 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'the formation guard detects only clusters whose ids begin with a digit',
-    knownFrom: 'docs/spec/formation.md: no cluster forms where the object store has a manifest of any other one',
+    knownFrom:
+      'docs/spec/formation.md: a new cluster does not form if the object store has a manifest of another cluster',
     breaks: 'formation guard',
     source: [{ file: 'engine/recovery/backup/find-clusters.ts', from: "'0123456789abcdef'", to: "'0123456789'" }],
     mutation: rebuilt,

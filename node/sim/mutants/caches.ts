@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Breaks the rules of caches (docs/spec/caches.md), each of which the simulator must notice.
+// Mutants that each break one rule of caches (docs/spec/caches.md).
 import type { Mutation, Mutant } from '../run/mutant.ts';
 import type { FaultName } from '../run/profile.ts';
 

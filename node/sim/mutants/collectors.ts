@@ -41,7 +41,7 @@ const orphanAgeMs = 1_000;
 
 const lastManifest = 3;
 
-/** Publishes only the first few manifests of a shard, and reports success for the others. */
+/** Publishes only the first few manifests of a shard. Later manifests are reported as stored, but are discarded. */
 function publishesLazily(ports: ChunkWorkPorts): ChunkWorkPorts {
   const isLeftOut = (name: string): boolean =>
     name.includes('/manifests/') && !name.includes('/cluster/') && (sequenceOfName(name) ?? 0) > lastManifest;
@@ -66,8 +66,8 @@ export const collectorMutants: readonly Mutant[] = [
     mutation: { chunkPorts: (ports) => sweepsListings(ports, () => true) },
   },
   {
-    name: 'age alone makes an orphan',
-    knownFrom: 'SlateDB #1707, #1758, #1822 (RFC-0029): uploaded, not yet published, deleted',
+    name: 'an object without a record is deleted as an orphan because of its age alone',
+    knownFrom: 'SlateDB #1707, #1758, #1822 (RFC-0029): an uploaded object was deleted before it was published',
     breaks: 'referenced objects are retained',
     alsoAccepts: ['referenced objects exist'],
     mutation: {
@@ -82,8 +82,8 @@ export const collectorMutants: readonly Mutant[] = [
     mutation: { chunkPorts: publishesLazily },
   },
   {
-    name: 'deletes as soon as nothing refers to it',
-    knownFrom: 'SlateDB #984: deleted while readers of older versions still used it',
+    name: 'an unreferenced object is deleted without a grace period',
+    knownFrom: 'SlateDB #984: an object was deleted while readers of older versions still used it',
     breaks: 'garbage grace period',
     mutation: { chunkSettings: withoutAge },
   },

@@ -19,7 +19,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a candidate does not store its own vote',
-    knownFrom: 'NebulaGraph #3415: after a crash it could take part in the same election as if nothing had happened',
+    knownFrom: 'NebulaGraph #3415: after a crash, a candidate could take part in the same election again',
     breaks: 'durable term',
     source: [
       {
@@ -45,7 +45,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'one vote too few elects a leader',
-    knownFrom: 'xraft #27: a candidate counted more votes than there were voters for it',
+    knownFrom: 'xraft #27: a candidate counted more votes than it had received',
     breaks: 'election safety',
     source: [
       {
@@ -58,7 +58,7 @@ export const electionMutants: readonly Mutant[] = [
   },
   {
     name: 'a replica votes twice in a term',
-    knownFrom: 'NebulaGraph #2405, CCF #8094: it had forgotten its vote, and two candidates won the same term',
+    knownFrom: 'NebulaGraph #2405, CCF #8094: a replica forgot its vote, and two candidates won the same term',
     breaks: 'one vote per term',
     source: [
       {

@@ -12,7 +12,7 @@ import { changedEngine } from './changed-engine.ts';
 import { changedFiles, changedReader, changedStore } from './changed-store.ts';
 import { commandsOf, withCommands } from './request-commands.ts';
 
-/** Treats a conflict (409), which another request for the same name causes, as success. */
+/** Treats a conflict (409) as success. A concurrent request for the same object name causes such a conflict. */
 function conflictIsSuccess(store: ObjectStore): ObjectStore {
   return changedStore(store, {
     put: async (name, body, options) => {
@@ -53,7 +53,7 @@ function lost(result: CommandResult): CommandResult {
   return result.kind === 'lifecycle' && result.verdict === 'late' ? { ...result, verdict: 'otherObject' } : result;
 }
 
-/** Reads back the bytes that it has written instead of those in the store. */
+/** Reports the digest of the uploaded bytes as the read-back result, instead of the digest of the stored object. */
 function trustsThePut(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
   const digests = new Map<string, string>();
@@ -88,7 +88,10 @@ function storesWrongBytes(store: ObjectStore): ObjectStore {
   });
 }
 
-/** Drops the last row from reads of sealed rows. Every replica does so, so their digests still agree. */
+/**
+ * Drops the last row from reads of sealed rows. Every replica drops the same row, so the digests of the replicas still
+ * agree.
+ */
 function missesTheLastRow({ reader, ...ports }: ChunkWorkPorts): ChunkWorkPorts {
   const withoutLast = (rows: Row[]): Row[] => (rows.length > 1 ? rows.slice(0, -1) : rows);
   return {
@@ -164,8 +167,8 @@ export const exportMutants: readonly Mutant[] = [
   },
   {
     name: 'uploads are not verified',
-    knownFrom: 'NATS #7549: only reading the bytes again shows that they were stored wrong',
-    // Other nodes detect the corruption when they copy the object and reject it, so generations stop retiring.
+    knownFrom: 'NATS #7549: only a read-back detects bytes that were stored incorrectly',
+    // Other nodes detect the corruption when they copy the object, and reject it. Generations then stop retiring.
     breaks: 'rows survive',
     alsoAccepts: ['liveness'],
     mutation: { chunkPorts: trustsThePut, objectStore: storesWrongBytes },

@@ -22,7 +22,7 @@ import { commandsOf } from './request-commands.ts';
 /** Higher than any chunk-set version in a run. */
 const anyVersion = 2 ** 40;
 
-/** Removes the fence, so that the leader's cold lookup results never become stale. */
+/** Removes the fence, so that the leader's cold lookup results are never rejected as stale. */
 function withoutFence(machine: ShardMachine): void {
   const apply = machine.apply.bind(machine);
   machine.apply = (entries, batch) =>
@@ -102,7 +102,10 @@ function replayed(ports: ChunkWorkPorts): ChunkWorkPorts {
   };
 }
 
-/** Lets every exported object replace the existing one, even if it was previously abandoned. */
+/**
+ * Lets every exported object replace the generation's current object, even if the exported object was already
+ * abandoned.
+ */
 function takesEveryExport(machine: ShardMachine, shard: ShardId, { store }: ProcessParts): void {
   const apply = machine.apply.bind(machine);
   const objectNow = (generation: number): string | undefined => {

@@ -70,7 +70,7 @@ export const gatewayMutants: readonly Mutant[] = [
     name: 'changes do not invalidate caches',
     knownFrom: 'invariant H-I12: a cached link is used only while the version of its code is current',
     breaks: 'linearizability',
-    // The engine raises versions in an object that no cache reads.
+    // The engine increments link versions in an object that no cache reads.
     mutation: { linkVersionsFor: () => new LinkVersions() },
   },
   {
@@ -94,7 +94,7 @@ export const gatewayMutants: readonly Mutant[] = [
   },
   {
     name: 'rejects changes permanently',
-    knownFrom: 'hashicorp/raft #487, #696: after an interrupted transfer of leadership nothing was accepted any more',
+    knownFrom: 'hashicorp/raft #487, #696: all writes were rejected after an interrupted leadership transfer',
     breaks: 'liveness',
     mutation: { engineFor: staysClosed },
   },

@@ -10,8 +10,8 @@ const faultyUs = 40_000_000;
 const checkEveryUs = 5_000_000;
 
 /**
- * Invariants whose violations appear only, or mostly, after the faults are healed. For example, objects are only then
- * old enough to be deleted.
+ * Invariants whose violations appear only, or mostly, after the faults are healed. For example, objects are not old
+ * enough to be deleted before that phase.
  */
 const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'liveness',
@@ -36,7 +36,7 @@ export interface Outcome {
   readonly simulatedUs: number;
 }
 
-/** Runs a mutant with some seeds, one after the other. */
+/** Runs a mutant with each of the given seeds in turn. */
 export async function* hunt(mutant: Mutant, seeds: Iterable<number>): AsyncGenerator<Outcome, void, void> {
   const { mutation, source, breaks, alsoAccepts = [] } = mutant;
   const expected = new Set<string>([breaks, ...alsoAccepts]);

@@ -18,7 +18,7 @@ function broken({ name, knownFrom, source, profile }: BrokenRule): Mutant {
   return { name, knownFrom, breaks: 'linearizability', source, mutation: { profile: popularLinks(profile) } };
 }
 
-/** Few writes, because an uncommitted entry stops an isolated leader from extending its lease. */
+/** Uses few writes, because an uncommitted entry stops an isolated leader from extending its lease. */
 const fewEditors = {
   clients: 1,
   thinkMs: 20_000,
@@ -28,17 +28,17 @@ const fewEditors = {
 export const leaseMutants: readonly Mutant[] = [
   broken({
     name: 'a restore does not wait for leases',
-    knownFrom: 'invariant L-I1: every command that changes a link must be known to the leases',
+    knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'restoreLink':", to: '' }],
   }),
   broken({
     name: 'changes do not wait for leases',
-    knownFrom: 'invariant L-I1: a change waits forevery replica with a lease',
+    knownFrom: 'invariant L-I1: a change waits for every replica with a lease',
     source: [{ file: engine, from: 'Math.max(before, grantor.ackedByHolders(nowMs))', to: 'Number.POSITIVE_INFINITY' }],
   }),
   broken({
     name: 'changes are not noted',
-    knownFrom: 'invariant L-I2: a change is noted before it is acknowledged',
+    knownFrom: 'invariant L-I2: a replica records the changed links before it acknowledges an entry',
     source: [{ file: engine, from: 'if (codes.length === 0) continue;', to: 'if (codes.length >= 0) continue;' }],
   }),
   broken({
@@ -52,8 +52,8 @@ export const leaseMutants: readonly Mutant[] = [
     source: [{ file: engine, from: 'isFirst ? nowMs : nowMs + leaseLengthMs', to: 'isFirst ? nowMs : nowMs' }],
   }),
   broken({
-    name: 'a lease counts before its holder has caught up',
-    knownFrom: 'invariant L-I5: a lease counts once the last index of its grant is settled',
+    name: 'a lease is used before its holder has caught up',
+    knownFrom: 'invariant L-I5: a lease becomes usable once the last index of its grant is settled',
     source: [
       { file: holder, from: 'if (grant.lastIndex > index) return true;', to: '' },
       // The leader denies leases to lagging replicas so that writes do not wait for them. That would hide the bug.
@@ -67,7 +67,7 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   broken({
     name: 'lease reads do not check for changes',
-    knownFrom: 'invariant L-I6: a row that is read by lease shows no change before its release, and each one after it',
+    knownFrom: 'invariant L-I6: a lease read reflects every released change and no unreleased change',
     source: [
       {
         file: 'engine/client/link-cache/leased-link-reader.ts',
@@ -82,7 +82,7 @@ export const leaseMutants: readonly Mutant[] = [
     ],
   }),
   broken({
-    name: 'a leader has a lease without its followers',
+    name: 'a leader extends its lease without a quorum',
     knownFrom: 'invariant L-I8: a lease expires 2 s after the newest round that a quorum has confirmed',
     source: [
       {
@@ -94,8 +94,8 @@ export const leaseMutants: readonly Mutant[] = [
     profile: fewEditors,
   }),
   broken({
-    name: 'a lease runs from the grant',
-    knownFrom: 'invariant L-I8: a lease runs from the time of the request',
+    name: 'a lease period starts at the grant',
+    knownFrom: 'invariant L-I8: a lease period starts at the time of the request',
     source: [
       {
         file: holder,
@@ -105,7 +105,7 @@ export const leaseMutants: readonly Mutant[] = [
     ],
   }),
   {
-    name: 'a replica that had a lease is up to date',
+    name: 'a replica with an expired lease reports that it is up to date',
     knownFrom: 'invariant L-I7: a stale read reflects every write that is older than its reported age',
     breaks: 'bounded staleness',
     source: [

@@ -8,7 +8,7 @@ const mutation = { profile: popularLinks({ hasLinkOwners: true, popularity }) };
 
 export const linkOwnerMutants: readonly Mutant[] = [
   {
-    name: 'a transfer does not note the former owner',
+    name: 'a transfer does not record the former owner',
     knownFrom: 'a watch by creator must report a link that was transferred to another creator',
     breaks: 'link owners',
     source: [{ file: 'core/statemachine/reads/link-owners.ts', from: "'transferLink',", to: '' }],
@@ -16,14 +16,14 @@ export const linkOwnerMutants: readonly Mutant[] = [
   },
   {
     name: 'a transfer does not wait for leases',
-    knownFrom: 'invariant L-I1: every command that changes a link must be known to the leases',
+    knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     breaks: 'link owners',
     source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'transferLink':", to: '' }],
     mutation,
   },
   {
     name: 'a block does not wait for leases',
-    knownFrom: 'invariant L-I1: every command that changes a link must be known to the leases',
+    knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     breaks: 'blocked links',
     source: [{ file: 'core/statemachine/changed-links.ts', from: "case 'blockLink':", to: '' }],
     mutation,

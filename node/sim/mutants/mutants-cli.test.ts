@@ -14,7 +14,7 @@ async function run(...args: string[]): Promise<{ readonly exitCode: number; read
 }
 
 describe('sim:mutants', { tags: ['slow'] }, () => {
-  it('reports the invariant, seed and time that caught a mutant, and its origin', async () => {
+  it('reports the invariant, seed and time that caught a mutant, and the known bug that it models', async () => {
     const { exitCode, lines } = await run('exports lack rows');
     expect(lines[0]).toMatch(/^caught exports lack rows: rows survive, seed \d+ after \d+\.\d simulated s \(shard \d+/);
     expect(lines[1]).toContain('Quickwit #1987');
@@ -22,7 +22,7 @@ describe('sim:mutants', { tags: ['slow'] }, () => {
     expect(exitCode).toBe(0);
   });
 
-  it('replaces source while Node.js loads it', async () => {
+  it('catches a mutant whose source text is patched at load time', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, [main, 'mutants', 'one vote too few']);
     expect(stdout).toMatch(/^caught one vote too few elects a leader: election safety, seed \d+/);
   });

@@ -6,8 +6,8 @@ import { hunt } from './hunt.ts';
 import type { Outcome } from './hunt.ts';
 
 /**
- * Any change to production code changes what a seed does, so mutants have no fixed seeds. About one seed in 20 catches
- * the rarest mutant.
+ * Any change to production code changes what a seed does, so mutants have no fixed seeds. The mutant that is hardest to
+ * detect is caught by about one seed in 20.
  */
 const lastSeed = 100;
 
@@ -58,7 +58,9 @@ async function catchOne(mutant: Mutant, { print, nowMs }: Terminal): Promise<boo
     );
     return true;
   }
-  print(`MISSED ${name}: ${breaks} is not violated first with any of ${lastSeed} seeds\n    known from ${knownFrom}\n`);
+  print(
+    `MISSED ${name}: none of ${lastSeed} seeds reported ${breaks} as its first violation\n    known from ${knownFrom}\n`,
+  );
   return false;
 }
 

@@ -94,7 +94,7 @@ function sweepsNothing(machine: ShardMachine): void {
 export const readMutants: readonly Mutant[] = [
   {
     name: 'an unavailable tier is treated as empty',
-    knownFrom: 'Bufstream 0.1.0 (Jepsen): failures of storage read as empty; Neon #5635: index without its layer',
+    knownFrom: 'Bufstream 0.1.0 (Jepsen): storage failures read as empty; Neon #5635: an indexed layer was missing',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches'],
     mutation: { coldTier: failuresAreMisses('row') },

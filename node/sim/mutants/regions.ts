@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Breaks the rules of readers (docs/spec/regions.md), each of which the simulator must notice.
+// Mutants that each break one rule of readers (docs/spec/regions.md).
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 import { popularLinks } from './base/profiles.ts';
 
 const grantor = 'core/lease/lease-grantor.ts';
 
-/** The third node of the second region has no replica, and reads under the leases of the others. */
+/** The third node of the second region has no replica, so it reads under the leases of the other nodes. */
 const withReaders: Partial<Profile> = { spares: 3, regions: { roundTripUs: 250_000, hasTwoHomes: false } };
 const oftenEdited: Partial<Profile> = {
   thinkMs: 20_000,
@@ -16,7 +16,7 @@ const oftenEdited: Partial<Profile> = {
 export const regionMutants: readonly Mutant[] = [
   {
     name: 'a release skips readers',
-    knownFrom: 'invariant RG-I2: a change waits forevery reader with a lease',
+    knownFrom: 'invariant RG-I2: a change waits for every reader with a lease',
     breaks: 'linearizability',
     source: [
       {
@@ -45,7 +45,7 @@ export const regionMutants: readonly Mutant[] = [
   },
   {
     name: 'a read for another node does not check for changes',
-    knownFrom: 'invariant RG-I3: a read under the lease of another node makes the checks of a local one',
+    knownFrom: 'invariant RG-I3: a read under the lease of another node performs the same checks as a local read',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
     // The new destination is wrong only while an isolated replica still serves the old one under its lease.

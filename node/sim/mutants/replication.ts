@@ -34,7 +34,7 @@ export const replicationMutants: readonly Mutant[] = [
     mutation: { profile: busyShard(['disconnect', 'transfer leadership'], { thinkMs: 300 }) },
   },
   {
-    name: 'a heartbeat commits what a follower may not have',
+    name: 'a heartbeat commits entries that a follower may not have',
     knownFrom: 'etcd #3519, CockroachDB #25173: followers exited because the commit index was beyond their logs',
     breaks: 'no defects',
     source: [
@@ -48,7 +48,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'a snapshot lacks the configuration',
-    knownFrom: 'async-raft #133, SwarmKit #238: after a snapshot a replica did not know who may vote',
+    knownFrom: 'async-raft #133, SwarmKit #238: after a snapshot, a replica did not know the voters',
     breaks: 'configuration',
     source: [
       {

@@ -6,7 +6,7 @@ import { busyShard, popularLinks } from './base/profiles.ts';
 export const requestMutants: readonly Mutant[] = [
   {
     name: 'a new leader serves reads before its first commit',
-    knownFrom: 'etcd #7331: it did not yet know what the previous leader had committed',
+    knownFrom: 'etcd #7331: a new leader did not yet know what the previous leader had committed',
     breaks: 'linearizability',
     source: [
       {
@@ -20,14 +20,15 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     name: 'a leader serves reads until it steps down',
-    knownFrom: 'TiKV #964, SOFAJRaft #34: it may have a successor before it notices that it lost its followers',
+    knownFrom:
+      'TiKV #964, SOFAJRaft #34: a new leader may be elected before the old leader detects that it lost its quorum',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/replica.ts', from: 'vouchedReads: true,', to: "readOnlyOption: 'leaseBased'," }],
     mutation: { profile: popularLinks({ isUpgraded: true }) },
   },
   {
-    name: 'each process counts its forwarded requests from 1',
-    knownFrom: 'invariant H-I16: in release 0.1 a reply from before a restart could complete a request sent after it',
+    name: 'the ids of forwarded requests start at 1 after each restart',
+    knownFrom: 'invariant H-I16: in release 0.1, a reply from before a restart could complete a new request',
     breaks: 'linearizability',
     source: [
       { file: 'engine/host/forwarder.ts', from: 'random.int(2 ** 26) * 2 ** 26 + random.int(2 ** 26)', to: '1' },
@@ -35,7 +36,7 @@ export const requestMutants: readonly Mutant[] = [
     mutation: { profile: popularLinks({ founders: 5, faults: ['quick restarts'] }) },
   },
   {
-    name: 'a state hash is compared with that of another index',
+    name: 'state hashes from different log indexes are compared',
     knownFrom: 'invariant H-I8: only a replica whose state differs from its leader’s is taken out of service',
     breaks: 'state hash',
     source: [
@@ -101,7 +102,7 @@ export const requestMutants: readonly Mutant[] = [
     mutation: { profile: busyShard([]) },
   },
   {
-    name: 'a key has the revision of its shard',
+    name: 'a key reports the shard revision instead of its own revision',
     knownFrom: 'the API: a key reports the revision of its own last change, separately from the shard revision',
     breaks: 'revisions',
     source: [

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Breaks the rules of splits and merges (docs/spec/splits.md), each of which the simulator must notice.
+// Mutants that each break one rule of splits and merges (docs/spec/splits.md).
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard, popularLinks, quietChunks } from './base/profiles.ts';
 
@@ -13,7 +13,7 @@ const lostRows = {
 
 export const reshardingMutants: readonly Mutant[] = [
   {
-    name: 'a successor accepts a late inherit',
+    name: 'a target shard accepts a delayed inherit command',
     knownFrom: 'invariant SP-I2: a delayed copy changes nothing',
     ...lostRows,
     source: [
@@ -26,8 +26,8 @@ export const reshardingMutants: readonly Mutant[] = [
     mutation: splitting,
   },
   {
-    name: 'a successor opens before the split is complete',
-    knownFrom: 'invariant SP-I1: only the deciding map lets a successor open',
+    name: 'a target shard opens before the split is complete',
+    knownFrom: 'invariant SP-I1: a target shard opens only after the meta group has committed the completion',
     breaks: 'one owner',
     source: [
       { file: housekeeping, from: 'map?.shards.some(', to: 'map?.shards.concat(map.succession?.into ?? []).some(' },
@@ -36,7 +36,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'a closed shard reopens before the split is abandoned',
-    knownFrom: 'invariant SP-I1: only a committed abandonment lets a predecessor reopen',
+    knownFrom: 'invariant SP-I1: a source shard reopens only after the abandonment is committed',
     breaks: 'one owner',
     source: [{ file: housekeeping, from: 'return isAbandoned ?', to: 'return closure !== undefined ?' }],
     mutation: splitting,
@@ -69,7 +69,7 @@ export const reshardingMutants: readonly Mutant[] = [
     mutation: { profile: popularLinks({ hasSplits: true, compactEntries: 200, faultEveryUs: 4_000_000 }) },
   },
   {
-    name: 'the deciding map is published before the successors have checkpoints',
+    name: 'the map of a completed split is published before the target shards have checkpoints',
     knownFrom: 'invariant SP-I5: a rebuild must not find empty shards',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches', 'rebuild'],

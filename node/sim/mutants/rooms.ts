@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bugs in rooms that make a subscriber miss messages without being interrupted.
+// Mutants of rooms that make a subscriber miss messages without being notified of an interruption.
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 
@@ -16,7 +16,7 @@ export const roomMutants: readonly Mutant[] = [
   },
   {
     name: 'room subscribers are not interrupted after a reconnect',
-    knownFrom: 'invariant RM-I1: messages published during a partition are reported when it ends',
+    knownFrom: 'invariant RM-I1: when a partition ends, subscribers are notified that they may have missed messages',
     breaks: 'rooms',
     source: [{ file, from: "if (isFirst) this.#interrupt(this.#active, 'nodes');", to: '' }],
     mutation,

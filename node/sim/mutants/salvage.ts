@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts mistakes into the salvage of a surviving node. The simulator must catch them.
+// Mutants of the salvage of data from a surviving node.
 import type { Mutant, Mutation } from '../run/mutant.ts';
 import { quietChunks } from './base/profiles.ts';
 

@@ -5,8 +5,8 @@ import { busyShard } from './base/profiles.ts';
 
 export const stateMutants: readonly Mutant[] = [
   {
-    name: 'an entry does not see those before it in its batch',
-    knownFrom: 'invariant S-I1: the rows end up the same for every grouping of entries',
+    name: 'an entry does not see the writes of earlier entries in its batch',
+    knownFrom: 'invariant S-I1: the resulting rows do not depend on how entries are batched',
     breaks: 'equal states',
     source: [
       { file: 'core/statemachine/state/state-tx.ts', from: 'row.value = value;', to: '' },
@@ -16,7 +16,7 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     name: 'a random code is assumed to be free',
-    knownFrom: 'invariant S-I4: when many links want the same code, one gets it',
+    knownFrom: 'invariant S-I4: when many clients create a link with the same code, one succeeds',
     breaks: 'unique codes',
     source: [
       {

@@ -57,7 +57,7 @@ export const streamMutants: readonly Mutant[] = [
     mutation: { profile: streamsInChunks },
   },
   {
-    name: 'a batch overtakes the one before it',
+    name: 'the batches of a producer are accepted out of order',
     knownFrom: 'docs/spec/streams.md: an append is rejected if its producer has skipped a batch',
     breaks: 'stream order',
     source: [
@@ -84,7 +84,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'reads ignore messages in the cold tier',
-    knownFrom: 'docs/spec/streams.md: cold and live messages are read as one',
+    knownFrom: 'docs/spec/streams.md: a read merges the messages of the hot and cold tiers',
     breaks: 'retained messages',
     source: [{ file: reading, from: ' && isComplete(hot, start, head.next)', to: '' }],
     mutation: { profile: streamsInChunks },
@@ -107,7 +107,7 @@ export const streamMutants: readonly Mutant[] = [
     mutation: { profile: streamsInChunks },
   },
   {
-    name: 'a writer may hold any fence',
+    name: 'an append with a stale fence is accepted',
     knownFrom: 'S2: a writer that was replaced can append nothing more',
     breaks: 'stream conditions',
     source: [{ file: conditions, from: 'fence !== head.fence', to: 'head.fence === undefined' }],

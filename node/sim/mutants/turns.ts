@@ -10,7 +10,7 @@ import type { Turn } from '../../src/engine/host/turn.ts';
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 
-/** Sends votes and acknowledgements before the batch that they promise is durable, which violates H-I1. */
+/** Sends votes and acknowledgements before the state that they confirm is durable, which violates H-I1. */
 const respondBeforePersist: Turn = async (phases) => {
   const { work } = phases.step();
   void phases.sendEarly(work);

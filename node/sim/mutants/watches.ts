@@ -28,7 +28,7 @@ function changesFirst(shards: Shards): Shards {
   });
 }
 
-/** Omits one of several changed links and keys. */
+/** Omits one entry from each list of changed links and keys that has several entries. */
 function forgetsOne(shards: Shards): Shards {
   const shortened = (result: ReadResult): ReadResult =>
     result.kind === 'changes' && (result.points?.length ?? 0) > 1
@@ -42,7 +42,7 @@ const watched = (profile: Profile): Profile => ({ ...profile, watchers: 4 });
 export const watchMutants: readonly Mutant[] = [
   {
     name: 'a bookmark is sent without a second read',
-    knownFrom: 'invariant W-I1: a bookmark is sent only after the rows that changed while others were read',
+    knownFrom: 'invariant W-I1: rows that changed during a read are sent before the bookmark',
     breaks: 'watches',
     mutation: { watchedShards: changesFirst, profile: watched },
   },

@@ -9,8 +9,8 @@ interface InFlight {
 }
 
 /**
- * The maximum number of frames that wait for a slow or blocked direction. More are dropped, like in a transport with a
- * bounded queue.
+ * The maximum number of frames that wait for a slow or blocked direction. Further frames are dropped, as in a transport
+ * with a bounded queue.
  */
 const maxInFlight = 4_000;
 /** The delay of late frames after their stream broke. */

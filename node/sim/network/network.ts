@@ -5,7 +5,9 @@ import type { World } from '../world/world.ts';
 import type { Endpoint, NetworkOptions, StreamNetwork } from './endpoint.ts';
 import { NetworkStream } from './network-stream.ts';
 
-/** A blocked direction breaks both streams between the pair after this keep-alive timeout. */
+/**
+ * If one direction between two nodes is blocked, the streams in both directions break after this keep-alive timeout.
+ */
 const keepAliveUs = { least: 1_000_000, most: 15_000_000 };
 
 /** TCP's initial and maximum retransmission timeouts. */

@@ -62,7 +62,7 @@ export class SnapshotStream {
     this.#attempt(() => this.#sink?.end());
     if (this.#over) return;
     this.#over = true;
-    // The receiver has all parts, but the sender may still see the transfer fail.
+    // The receiver has all parts, but the confirmation may be lost, so the sender may still see the transfer fail.
     const isConfirmed = !this.#isCut() && !this.#network.random.chance(0.1);
     this.#network.world.after(1_000, () => source.close(isConfirmed ? 'finished' : 'failed'), from);
   }

@@ -77,7 +77,7 @@ export class MemoryBucket {
     this.#change(name, undefined);
   }
 
-  /** Lists objects. With `behind`, the list lacks that many of the latest changes. */
+  /** Lists objects. The result omits the latest `behind` changes. */
   list({ prefix, limit, cursor }: ListQuery, behind = 0): ObjectPage {
     const then = new Map(this.#objects);
     for (const { name, before } of this.#history.slice(Math.max(0, this.#history.length - behind)).reverse()) {

@@ -80,7 +80,7 @@ export interface FaultRates {
   readonly maxDelayMs: number;
 }
 
-/** Chooses faults by random numbers from a seed. The rates may be changed or set to zero during the run. */
+/** Chooses faults with a seeded random generator. The rates may be changed or set to zero during the run. */
 export class SeededFaults implements ObjectFaults {
   rates: FaultRates;
   readonly #random: SimRandom;

@@ -63,7 +63,7 @@ describe('a fault of the simulated object store', () => {
     expect(bucket.head('a') !== undefined).toBe(isDone);
   });
 
-  it('existsAfterOwn reports a completed upload as missing', async () => {
+  it('existsAfterOwn makes a successful multipart upload report that the upload is gone', async () => {
     const { store, bucket } = faulty({}, {}, { fault: 'existsAfterOwn' });
     const upload = await store.startUpload('a', { ...call, partBytes: 10 });
     await upload.writePart(1, body, call);
@@ -88,7 +88,7 @@ describe('a fault of the simulated object store', () => {
     expect(page.objects.map((object) => object.name)).toEqual(['a', 'b']);
   });
 
-  it('does not cancel a call whose caller has timed out', async () => {
+  it('delays a call past its timeout, but the store still executes it', async () => {
     const { store, bucket, outcome } = faulty({ delayMs: 5000 });
     expect(await outcome(store.put('a', body, call))).toEqual(['timeout', 1000]);
     expect(bucket.get('a')).toEqual(body);
@@ -125,7 +125,7 @@ describe('seeded faults', () => {
     ]);
   };
 
-  it('are the same for the same seed, and different for another one', () => {
+  it('are the same for the same seed, and differ between seeds', () => {
     expect(draw(7)).toEqual(draw(7));
     expect(draw(7)).not.toEqual(draw(8));
   });

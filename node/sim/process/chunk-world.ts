@@ -21,8 +21,8 @@ export interface ChunkWorld {
   readonly settings: ChunkWorkSettings;
   readonly caches: ColdCaches;
   /**
-   * Hooks for checkers and mutants. In order, they wrap the object store below the retry layer, the reader from which
-   * cold reads load the chunk set, and a process's chunk work ports.
+   * Hooks for checkers and mutants. `objectStore` wraps the object store below the retry layer, `coldReader` wraps the
+   * reader from which cold reads load the chunk set, and `alterPorts` wraps a process's chunk work ports.
    */
   readonly objectStore: (store: ObjectStore) => ObjectStore;
   readonly coldReader: (reader: KvReader) => KvReader;

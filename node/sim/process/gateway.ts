@@ -197,7 +197,7 @@ export class Gateway {
   async destinationOf(code: string): Promise<string> {
     if (this.#reads++ % 2 === 0)
       return (await this.links.get(code, { timeoutMs: this.timeoutMs, consistency: linearizable })).url;
-    // Other visitors follow recent links at the same time, so that those are cached when they change.
+    // Also resolves recently used links, as other visitors would, so that those links are cached when they change.
     const recent = this.#recentCodes.slice(-recentCodes);
     this.#recentCodes = [...recent, code];
     const [resolution] = await Promise.all((await this.#redirects.resolve([code, ...recent])).map(async (one) => one));
@@ -226,8 +226,8 @@ export class Gateway {
   }
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
-    // Some links get attributes, so that snapshots, chunks and backups carry both row formats, and caches both
-    // kinds of resolution.
+    // Some links get attributes, so that snapshots, chunks and backups contain both row formats, and caches contain
+    // both kinds of resolution.
     const title = url.endsWith('/titled') ? url : undefined;
     const forwardQuery = title === undefined ? undefined : true;
     await this.links.update(code, { url, title, forwardQuery }, { timeoutMs: this.timeoutMs, idempotencyKey });

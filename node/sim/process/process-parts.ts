@@ -13,7 +13,7 @@ export interface ProcessParts extends Owner {
   readonly engine: Engine;
   readonly timers: SimTimers;
   readonly store: SimStore;
-  /** All threads of the process share it. */
+  /** The clock that all threads of the process share. */
   readonly clock: Clock;
   readonly random: SimRandom;
   newThread(): SimThread;

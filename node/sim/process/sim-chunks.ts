@@ -46,15 +46,18 @@ interface CopyNotice {
   readonly name: string;
 }
 
-/** Uploads, merges and reads chunks in a simulated process, with the two threads of production on simulated ports. */
+/**
+ * Uploads, merges and reads chunks in a simulated process. It runs the same two threads as production, with simulated
+ * ports.
+ */
 export class SimChunks {
   readonly #world: World;
   readonly #process: ProcessParts;
   readonly #shared: ChunkWorld;
   readonly #random: SimRandom;
-  /** Uploads, merges and deletes. */
+  /** The thread that uploads, merges and deletes chunks. */
   readonly #worker: SimThread;
-  /** Reads chunks for the other threads. */
+  /** The thread that reads chunks for the other threads. */
   readonly #reader: SimThread;
   readonly #work: ChunkWork;
   readonly #cold: ColdService;

@@ -42,7 +42,10 @@ export interface ProcessHooks {
   /** Returns the turn that the process runs. */
   readonly turnFor: (process: SimProcess) => Turn;
   readonly honoursSync: boolean;
-  /** Returns the versions that the engine raises, if they are not those that the serving threads read. */
+  /**
+   * Returns separate link versions for the engine to increment. By default, the engine shares them with the serving
+   * threads.
+   */
   readonly linkVersionsFor?: (() => LinkVersions) | undefined;
   /** Wraps the cold tier for its users. */
   readonly coldTier: (tier: ColdTier, process: SimProcess) => ColdTier;

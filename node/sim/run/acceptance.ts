@@ -9,7 +9,7 @@ import type { SimNode } from '../process/sim-node.ts';
 import type { Cluster } from './cluster.ts';
 
 const second = 1_000_000;
-/** The maximum time until a repaired cluster accepts everything again. */
+/** The maximum time until a healed cluster accepts every kind of request again. */
 const acceptanceUs = 60 * second;
 const firstLetters = Array.from({ length: 36 }, (_, digit) => digit.toString(36));
 

@@ -48,7 +48,8 @@ export class AckWriter {
       version++;
       const reads = replicas.map(async ({ id, nodeId }) => {
         const found = await callNode(this.#options, node, async (gateway) => gateway.staleRevisionOf(key, nodeId));
-        // A restarted replica applies its log again, and a removed one is not waited for.
+        // The check is skipped after a restart, because a restarted replica applies its log again. It is also skipped
+        // for a removed replica, because writes do not wait for that replica.
         const isUndisturbed =
           nodes.every((one, i) => gatewayOf(one) === gateways[i]) && this.#replicas().some((one) => one.id === id);
         if (found !== undefined && found < revision && isUndisturbed)
@@ -58,7 +59,7 @@ export class AckWriter {
     }
   }
 
-  /** A gateway may not know the newest learners yet. */
+  /** Returns only the shard's initial replicas, because a gateway may not know the newest learners yet. */
   #replicas(): readonly ReplicaInfo[] {
     const map = this.#options.newestMap();
     const shard = map && shardOf(map, key);

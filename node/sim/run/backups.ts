@@ -22,7 +22,10 @@ export async function makeBackups(cluster: Cluster, write: () => Promise<void>):
   return run(cluster, { kind: 'verify', backup: kept });
 }
 
-/** A backup fails if the cluster deletes an object before it is copied, which takes only seconds here. */
+/**
+ * Runs a backup job, with retries. A backup fails if the cluster deletes an object before it is copied, and the
+ * simulated cluster deletes objects within seconds.
+ */
 async function run(cluster: Cluster, request: BackupRequest): Promise<string> {
   const { world, live } = cluster;
   const backups = defined(world.random(`backup node ${world.nowUs}`).pick(live).process?.backups, 'backups of a node');

@@ -3,11 +3,11 @@ import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { NewLink } from '../../src/services/links/link-fields.ts';
 import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 
-/** Holds links that a client creates in one request, and checks that retries created none twice. */
+/** Holds links that a client creates in one request, and checks that retries did not create duplicates. */
 export class Batch {
   /** Unique to each batch, so that its links can be listed even if the request got no response. */
   readonly creatorId: string;
-  /** Every second batch has a key. */
+  /** Every second batch has an idempotency key. */
   readonly idempotencyKey: string | undefined;
   readonly links: readonly NewLink[];
   readonly #codeByUrl = new Map<string, string>();
@@ -28,7 +28,7 @@ export class Batch {
   /** Describes any mismatch between the stored links and the responses, including a link that a retry created twice. */
   faultOf(found: readonly Link[]): string | undefined {
     const codes = new Map(found.map(({ url, code }) => [url, code]));
-    if (codes.size < found.length) return `${this.creatorId} created each link once, but has ${describe(found)}`;
+    if (codes.size < found.length) return `${this.creatorId} has duplicate links: ${describe(found)}`;
     for (const [url, code] of this.#codeByUrl) {
       if (codes.get(url) !== code)
         return `${url} was acknowledged with code ${code}, but the cluster has ${describe(found)}`;

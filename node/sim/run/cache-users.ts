@@ -27,17 +27,17 @@ const cache = 'sim';
 const timeoutMs = 3000;
 const thinkUs = 300_000;
 const ttlMs = 3000;
-/** A TTL is measured by clocks that run up to 1 % slowly. */
+/** A TTL is measured by clocks that run up to 1% slow. */
 const ttlMaxUs = ttlMs * 1020;
 
 /**
- * Simulates a client at each node. The clients overwrite and delete one key, let another expire, and increment a third. A
- * cache may lose any of them, but must never serve an outdated value or apply an increment twice.
+ * Simulates a cache client at each node. The clients overwrite and delete one key, let a second key expire, and
+ * increment counters. A cache may lose any key, but must never serve an outdated value or apply an increment twice.
  */
 export class CacheUsers {
   readonly #options: CacheUsersOptions;
   readonly #threads = new WeakMap<SimProcess, CacheThread>();
-  /** A value is the index of its write. */
+  /** The writes to each key. Each write stores its own index in this list as the value. */
   readonly #writes = { changing: [] as Write[], expiring: [] as Write[] };
   #increments = 0;
   #isStopped = false;
@@ -82,7 +82,7 @@ export class CacheUsers {
     if ((await this.#call(node, [argsOf(String(index))])) !== undefined) write.ackedUs = world.nowUs;
   }
 
-  /** Each increment has its own key, so any result above 1 is a repetition. */
+  /** Each increment has its own key, so a result above 1 means that the increment was applied more than once. */
   async #increment(node: SimNode): Promise<void> {
     const [sum = 1] = (await this.#call(node, [['incr', `counter ${this.#increments++}`]])) ?? [];
     if (sum !== 1) this.#options.violations.add('cached increments', `an increment through ${node.name} was repeated`);

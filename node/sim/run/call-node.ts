@@ -37,7 +37,10 @@ export async function callNode<T>(
     const response = gateway.arrival().then(async () => work(gateway));
     const outcome = await Promise.race([response, gateway.death, deadline]);
     if (outcome !== timedOut) return outcome;
-    violations.add('deadlines', `${node.name} did not respond within ${gateway.timeoutMs} ms and ${graceUs} µs`);
+    violations.add(
+      'deadlines',
+      `${node.name} did not respond within ${gateway.timeoutMs} ms plus a grace period of ${graceUs} µs`,
+    );
     return undefined;
   } catch (error) {
     if (error instanceof ServiceError && error.kind !== 'internal' && retryableKinds.has(error.kind)) return undefined;

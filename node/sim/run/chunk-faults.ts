@@ -55,8 +55,8 @@ export class ChunkFaults implements ObjectFaults {
   }
 
   /**
-   * Corrupts uploads only for chunks. In other documents, a checksum detects the corruption and the next version
-   * replaces it.
+   * Corrupts only the uploads of chunks. For other objects, a checksum would detect the corruption, and the next
+   * version would replace the object.
    */
   next(operation: ObjectOperation, name: string): CallOutcome {
     const outcome = this.#rates.next(operation);
@@ -66,7 +66,7 @@ export class ChunkFaults implements ObjectFaults {
 
   /**
    * Injects a fault.
-   * @returns false if it is not possible now.
+   * @returns false if the fault cannot be injected now.
    */
   inject(name: ChunkFaultName, node: SimNode, repairLater: RepairLater): boolean {
     const random = this.#random;

@@ -16,7 +16,7 @@ export function isServing(cluster: Cluster): boolean {
   );
 }
 
-/** Returns true if all shards are at the level at which replicas have read leases. */
+/** Returns true if all shards have reached the feature level that enables read leases. */
 export function hasLeases(cluster: Cluster): boolean {
   return (cluster.newestMap()?.shards ?? []).every(({ id }) =>
     cluster.replicasOf(id).every(({ machine }) => machine.hasLeases),

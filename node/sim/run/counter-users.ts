@@ -19,11 +19,11 @@ export interface CounterUsersOptions extends Connections {
 
 const clients = 3;
 const thinkMaxUs = 600_000;
-/** Spread over the key space, and so over the shards. */
+/** These prefixes are spread over the key space, so that the series are in different shards. */
 const prefixes = ['B', 'b', 'k', 's'];
-/** Each process has two sums, and a series holds 100. */
+/** Each process uses two sums, and a series holds at most 100 sums. */
 const processesPerSeries = 40;
-/** Additions fall into four minutes around a midnight. */
+/** The timestamps of additions fall within four minutes around midnight. */
 const fromMs = Date.UTC(2020, 0, 1, 23, 58);
 const toMs = fromMs + 4 * bucketMs.minute;
 const readAttemptsMax = 10;
@@ -61,7 +61,7 @@ export class CounterUsers {
     this.#isStopped = true;
   }
 
-  /** Checks after healing that a node reports every addition of every process that has not crashed, exactly once. */
+  /** Checks after healing that a node counts each addition exactly once, for every process that has not crashed. */
   async readThrough(node: SimNode): Promise<void> {
     const members = this.#members();
     const isMember = (process: number): boolean => members.some((gateway) => gateway === this.#processes[process]);

@@ -21,7 +21,7 @@ export interface EventUsersOptions extends Connections {
 const writers = 3;
 const thinkMaxUs = 500_000;
 const stepsPerLink = 8;
-/** Spread over the key space, and so over the shards. */
+/** These prefixes are spread over the key space, so that the links are in different shards. */
 const prefixes = ['B', 'b', 'k', 's'];
 const batchCreator = 'audited batches';
 const batchesMax = 200;
@@ -118,7 +118,7 @@ export class EventUsers {
         const attempt = async (gateway: Gateway) => change(gateway, type, step).catch(rejectionText);
         outcome = (await callNode(this.#options, random.pick(nodes), attempt)) ?? outcome;
       }
-      // A retry is rejected if wrong clocks have expired its idempotency key.
+      // A retry is rejected if its idempotency key has expired early because of clock errors.
       if (typeof outcome === 'string') return this.#ledger.abandon(code);
       this.#ledger.expect(code, type, (ifRevision = outcome));
       const others = ['link.updated', 'link.updated', 'link.transferred', 'link.deleted'] as const;

@@ -51,7 +51,7 @@ export function changedText(change: SourceChange, text = readFileSync(fileURLToP
   const [before, after, ...more] = text.split(change.from);
   if (before === undefined || after === undefined || more.length > 0)
     throw new Error(
-      `${change.file} has ${more.length + (after === undefined ? 0 : 1)} occurrences, instead of one, of ${change.from}`,
+      `${change.file} must contain this text once, not ${more.length + (after === undefined ? 0 : 1)} times: ${change.from}`,
     );
   return before + change.to + after;
 }

@@ -8,7 +8,7 @@ type ChangeProfile = (profile: Profile) => Profile;
 
 const hardlyVisited = { links: 1, editEveryUs: 2_000_000, visitEveryUs: 500_000 };
 
-/** One shard of three replicas with many writes and reads, without chunks, and with these faults only. */
+/** Selects one shard with three replicas, many writes and reads, no chunks, and only the given faults. */
 export function busyShard(faults: readonly FaultName[], more: Partial<Profile> = {}): ChangeProfile {
   return (profile) => ({
     ...profile,
@@ -29,7 +29,7 @@ export function busyShard(faults: readonly FaultName[], more: Partial<Profile> =
   });
 }
 
-/** Three nodes with few clients and no faults, whose rows soon move to chunks. */
+/** Selects three nodes, few requests and no faults. Rows are soon moved to chunks. */
 export function quietChunks(more: Partial<Profile>): ChangeProfile {
   return (profile) => {
     const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));
