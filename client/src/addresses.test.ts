@@ -9,7 +9,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** Returns the URLs that get requested. */
+/** Stubs `fetch` with `respond`, and returns an array that collects the requested URLs. */
 function respondWith(respond: (url: string) => Response): readonly string[] {
   const urls: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
@@ -50,7 +50,7 @@ it('keeps the path prefix of an advertised live URL', async () => {
 });
 
 it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-resource"}'])(
-  'does not treat a foreign 404 as missing data: %s',
+  "throws instead of reporting missing data if a 404 is not the API's not-found error: %s",
   async (body) => {
     respondWith(() => new Response(body, { status: 404 }));
     const shortlink = connect({ nodes: [proxy] });
@@ -65,7 +65,7 @@ it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-
   },
 );
 
-it('does not treat a web page, or a redirect that a browser hides, as a successful write', async () => {
+it('rejects a write if the response is an HTML page or an opaque redirect', async () => {
   const shortlink = connect({ nodes: [proxy], timeoutMs: 10 });
   respondWith(() => new Response('Sign in', { headers: { 'content-type': 'text/html' } }));
   await expect(shortlink.links.delete('a')).rejects.toThrow('returned a web page');

@@ -9,7 +9,7 @@ const problem = (status: number, kind: string, field?: string): Response =>
 const networkError = (code: string): TypeError =>
   new TypeError('fetch failed', { cause: Object.assign(new Error(code), { code }) });
 
-/** The first request fails in this way, and later ones succeed. */
+/** Returns a cache client whose first request fails with `failure`, and whose later requests succeed. */
 function cacheAfter(failure: Response | Error) {
   const fetch = vi.fn<() => Promise<Response>>(async () => Response.json({ value: '1' }));
   vi.stubGlobal(
@@ -25,17 +25,20 @@ it.each([
   ['a timeout', problem(503, 'timeout'), 1],
   ['a broken connection', networkError('ECONNRESET'), 1],
   ['an error of a proxy', new Response('', { status: 502 }), 1],
-])('after %s, a cache write is repeated only if it had no effect', async (_, failure, attempts) => {
-  const { cache, fetch } = cacheAfter(failure);
-  const [{ status }] = await Promise.allSettled([cache.increment('n')]);
-  expect([status, fetch.mock.calls.length]).toEqual([attempts === 2 ? 'fulfilled' : 'rejected', attempts]);
-});
+])(
+  'after %s, a cache write is retried only if the failed attempt cannot have taken effect',
+  async (_, failure, attempts) => {
+    const { cache, fetch } = cacheAfter(failure);
+    const [{ status }] = await Promise.allSettled([cache.increment('n')]);
+    expect([status, fetch.mock.calls.length]).toEqual([attempts === 2 ? 'fulfilled' : 'rejected', attempts]);
+  },
+);
 
-it('a cache read is repeated after a timeout', async () => {
+it('a cache read is retried after a timeout', async () => {
   expect(await cacheAfter(problem(503, 'timeout')).cache.get('n')).toEqual({ value: '1' });
 });
 
-it('a missing key is undefined, but a missing cache is an error', async () => {
+it('get returns undefined for a missing key, but throws for a missing cache', async () => {
   expect(await cacheAfter(problem(404, 'not-found')).cache.get('n')).toBeUndefined();
   await expect(cacheAfter(problem(404, 'not-found', 'cache')).cache.get('n')).rejects.toMatchObject({ status: 404 });
 });

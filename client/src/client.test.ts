@@ -58,14 +58,14 @@ it('sets, reads and deletes messages by their numbers', async () => {
   expect(await orders.get(3)).toMatchObject({ value: { item: '3' } });
 });
 
-it('appends only at the expected number', async () => {
+it("appends with the expect option only if it matches the stream's next message number", async () => {
   const log = shortlink.stream<string[]>('expecting');
   await expect(log.append(['a'], { expect: 42 })).rejects.toMatchObject({ status: 412 });
   expect(await log.append(['a', 'b'], { expect: 1 })).toEqual({ firstNumber: 1, nextNumber: 2 });
   expect([(await log.get(1))?.value, await log.get(2)]).toEqual([['a', 'b'], undefined]);
 });
 
-it('changes a link, a key and a stream together', async () => {
+it('changes a link, a key and a stream in one atomic request', async () => {
   const { revision, results } = await shortlink.change([
     { createLink: { code: 'team', url: 'https://example.com/' } },
     { putKey: { key: 'team', value: '1', ifRevision: 0 } },
@@ -81,7 +81,7 @@ it('changes a link, a key and a stream together', async () => {
   expect(await shortlink.keys.get('team')).toMatchObject({ value: '1' });
 });
 
-it('reports the cause of a failure', async () => {
+it('reports an invalid token, an unreachable node and an empty node list as distinct errors', async () => {
   const wrong = connect({ nodes: [api.origin], token: 'nobody' });
   await expect(wrong.keys.get('a')).rejects.toMatchObject({ status: 401 });
   const unavailable = connect({ nodes: ['http://127.0.0.1:1'], timeoutMs: 300 });
@@ -89,7 +89,7 @@ it('reports the cause of a failure', async () => {
   expect(() => connect({ nodes: [] })).toThrow('at least one URL');
 });
 
-it('a code or a number is not interpreted as a path', async () => {
+it('prevents path traversal through a link code or a message number', async () => {
   const { links, keys } = shortlink;
   await links.create({ url: 'https://example.com/', code: 'spared' });
   await keys.set('spared', 'yes');
@@ -105,7 +105,7 @@ it('a code or a number is not interpreted as a path', async () => {
   expect(await keys.get('spared')).toMatchObject({ value: 'yes' });
 });
 
-it.each(['.', '..', 'x/../y', '%2e%2e'])('the key %s is an ordinary key', async (key) => {
+it.each(['.', '..', 'x/../y', '%2e%2e'])('treats the key %s as a literal key, not as a relative path', async (key) => {
   const { keys } = shortlink;
   await keys.set(`${key}longer`, 'other');
   expect(await keys.get(key)).toBeUndefined();

@@ -16,7 +16,7 @@ async function eventsOf(parts: readonly Uint8Array[]): Promise<ServerEvent[]> {
   return events;
 }
 
-it('gives the same events however the bytes are cut, and with any line ends', async () => {
+it('parses the same events regardless of how the bytes are split and which line endings are used', async () => {
   const text =
     ': hello\nretry: 500\n\nevent: change\nid: 1\ndata: {"a":\ndata: "ü"}\n\ndata:x\n\nevent: lost\ndata: y\n';
   const expected = [

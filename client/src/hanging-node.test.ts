@@ -58,15 +58,18 @@ async function after(ms: number, call: Promise<unknown>): Promise<string> {
 }
 
 for (const [name, call] of Object.entries(calls)) {
-  it.each([silent, stalling])(`${name}: with the defaults, a node that hangs fails no call: %s`, async (node) => {
-    const shortlink = connectTo(node);
-    expect(await after(10_000, call(shortlink))).toBe('done');
-    expect(await after(0, call(shortlink))).toBe('done');
-    expect(requests).toEqual([node, up, up]);
-  });
+  it.each([silent, stalling])(
+    `${name}: with the default timeout, a call fails over from a hanging node: %s`,
+    async (node) => {
+      const shortlink = connectTo(node);
+      expect(await after(10_000, call(shortlink))).toBe('done');
+      expect(await after(0, call(shortlink))).toBe('done');
+      expect(requests).toEqual([node, up, up]);
+    },
+  );
 
   it.each([silent, stalling])(
-    `${name}: a call meets its deadline, and the next one uses another node: %s`,
+    `${name}: a call to a hanging node times out, and the next call uses another node: %s`,
     async (node) => {
       const shortlink = connectTo(node, { timeoutMs: 1000 });
       expect(await after(1000, call(shortlink))).toBe('TimeoutError');
@@ -81,14 +84,14 @@ for (const [name, call] of Object.entries(calls)) {
     expect(await after(9000, called)).toBe('done');
   });
 
-  it(`${name}: a call meets its deadline when the wall clock jumps back`, async () => {
+  it(`${name}: a call times out at its deadline even if the wall clock jumps back`, async () => {
     const called = call(connectTo(silent, { timeoutMs: 1000 }));
     expect(await after(500, called)).toBe('waits');
     vi.setSystemTime(Date.now() - 3_600_000);
     expect(await after(500, called)).toBe('TimeoutError');
   });
 
-  it(`${name}: a call meets its deadline when the token request hangs`, async () => {
+  it(`${name}: a call times out at its deadline if the token request hangs`, async () => {
     const shortlink = connectTo(up, { timeoutMs: 1000, token: async () => new Promise(() => {}) });
     expect(await after(1000, call(shortlink))).toBe('TimeoutError');
   });
@@ -116,13 +119,13 @@ it('a timer that fires early does not start an attempt with no time left', async
   expect(requests).toEqual([silent]);
 });
 
-it('a watch starts at the node that responded last', async () => {
+it('a watch connects first to the node that most recently responded', async () => {
   const shortlink = connectTo(silent);
   await after(10_000, shortlink.keys.get('a'));
   expect(await after(0, shortlink.watch({ keys: ['a'] }).next())).toBe('done');
 });
 
-it('a call that times out during an attempt reports the previous failure', async () => {
+it('a call that times out during a retry reports the error of the previous attempt', async () => {
   const hanging = fetch;
   vi.stubGlobal('fetch', vi.fn<typeof fetch>(hanging).mockResolvedValueOnce(new Response('', { status: 503 })));
   const shortlink = connect({ nodes: [silent], timeoutMs: 1000 });

@@ -17,7 +17,10 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** Stubs nodes that return this status, and a backend that numbers its tokens from 1. */
+/**
+ * Stubs two nodes that respond with the status from `statusFor`, and a token backend that issues the tokens 1, 2, 3 and
+ * so on.
+ */
 function start(statusFor: (token: string, node: string) => number, options: Partial<ConnectOptions> = {}) {
   const sent: string[] = [];
   vi.stubGlobal('fetch', async (url: string, { headers }: RequestInit) => {
@@ -38,7 +41,10 @@ function start(statusFor: (token: string, node: string) => number, options: Part
   return { sent, getToken, shortlink: connect({ nodes, live: nodes, token: renewedToken(getToken), ...options }) };
 }
 
-/** Returns `done`, the status of the error, or `waits`, after a minute of the fake time. */
+/**
+ * Advances the fake clock by a minute. Returns `done` if the call succeeded, the error's status if it failed, or
+ * `waits` if it is still pending.
+ */
 async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
   let outcome: unknown = 'waits';
   call.then(
@@ -75,7 +81,7 @@ for (const [name, call] of Object.entries(calls)) {
     expect(await outcomeOf(call(shortlink))).toBe(401);
   });
 
-  it(`${name}: fails immediately without permission, or with a fixed token`, async () => {
+  it(`${name}: does not retry after a 403, or after a 401 for a fixed token`, async () => {
     const forbidden = start(() => 403);
     expect([await outcomeOf(call(forbidden.shortlink)), forbidden.sent]).toEqual([403, ['1']]);
     const fixed = start(() => 401, { token: 'fixed' });

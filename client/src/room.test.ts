@@ -6,7 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from './index.ts';
 
-/** Connects to a node that handles its requests with these functions in turn. */
+/**
+ * Connects to a fake node that handles its first request with the first handler, its second request with the second,
+ * and so on.
+ */
 async function connectTo(...handlers: readonly ((response: ServerResponse) => void)[]) {
   const urls: string[] = [];
   const server = createServer((request, response) => handlers[urls.push(request.url ?? '') - 1]?.(response));
@@ -16,7 +19,7 @@ async function connectTo(...handlers: readonly ((response: ServerResponse) => vo
   return { shortlink: connect({ nodes, live: nodes }), urls };
 }
 
-it('retries a publish that was rejected, but not one whose outcome is unknown', async () => {
+it('retries a publish after a 503, but not after a broken connection, where the outcome is unknown', async () => {
   const { shortlink, urls } = await connectTo(
     (response) => response.writeHead(503).end('{"type":"unavailable","detail":"try again"}'),
     (response) => response.end('{"subscribers":2}'),
@@ -28,7 +31,7 @@ it('retries a publish that was rejected, but not one whose outcome is unknown', 
   expect(urls).toEqual(Array.from({ length: 3 }, () => '/api/v1/rooms/messages?room=a%2Fb+%231'));
 });
 
-it('reports a reconnection as an interruption, passes on messages that are not JSON, and stops at a final error', async () => {
+it('yields an interrupted event after a reconnect and raw events for non-JSON messages, and throws on a 403', async () => {
   const subscribed = 'event: subscribed\ndata: {"isComplete":true}\n\n';
   const message = (data: string): string => `event: message\ndata: ${JSON.stringify({ room: 'r', data })}\n\n`;
   const { shortlink } = await connectTo(

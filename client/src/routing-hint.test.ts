@@ -18,7 +18,7 @@ function failing(code: string) {
     Promise.reject(new TypeError('fetch failed', { cause: Object.assign(new Error(code), { code }) }));
 }
 
-it('a call keeps its hint when it fails over, and the next call uses the new region', async () => {
+it("a call keeps its routing hint when it fails over, and the next call uses the new region's hint", async () => {
   const [hints, sent] = [new RoutingHints(), [] as string[]];
   const call = hints.forCall(true);
   await call(nodeWith('eu', sent, 503));
@@ -38,7 +38,7 @@ it.each([
   expect(sent).toEqual(expected);
 });
 
-it('a known hint is dropped if its node refuses the connection', async () => {
+it("a retry requests a new routing hint if the first attempt's connection was refused", async () => {
   const [hints, sent] = [new RoutingHints(), [] as string[]];
   await hints.forCall(true)(nodeWith('eu', []));
   const call = hints.forCall(true);
@@ -58,7 +58,7 @@ it.each([
   expect(sent).toEqual(expected);
 });
 
-it('an offer is ignored once an overlapping attempt has gone without it', async () => {
+it('a call ignores an offered routing hint if a concurrent attempt was already sent without a hint', async () => {
   const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
   await Promise.all([call(nodeWith('eu', sent)), call(nodeWith('us', sent))]);
   expect(sent).toEqual(['ask', undefined, undefined]);

@@ -50,7 +50,7 @@ export async function benchMessages(plan: BenchPlan, processes: Processes): Prom
     const cluster = await startCluster(processes, {
       directory: join(directory, 'shortlink'),
       nodes,
-      // The ports of the last cluster may not be free yet.
+      // Use new ports, because those of the previous cluster may not be free yet.
       basePort: plan.basePort + nodes * i,
       settings: [],
     });

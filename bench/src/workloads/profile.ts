@@ -45,7 +45,7 @@ const minBusy = 0.02;
 /** Runs the leader and a follower of a three-node cluster under the V8 profiler, for creates and for redirects. */
 export async function profileNode(plan: BenchPlan, processes: Processes): Promise<ProfileReport> {
   const directory = join(plan.directory, 'shortlink');
-  // Profiles of the bundles would name neither files nor threads.
+  // Run from source, because a profile of the bundled build would not identify files or threads.
   const build = { program: join(root, 'node', 'bin', 'shortlink'), name: 'sources of this checkout' };
   const cluster = await startCluster(processes, { directory, nodes: 3, basePort: plan.basePort, settings: [], build });
   const profiled: { role: string; child: ChildProcess; directory: string }[] = [];

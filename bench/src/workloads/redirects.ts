@@ -21,7 +21,10 @@ import { peerPorts, secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const seed = 4_000_000;
-/** The target ratio to the bare server without click counting, for both persistent and new connections. */
+/**
+ * The target throughput relative to the bare server, with click counting off. It applies to both persistent and new
+ * connections.
+ */
 const bareTargetRatio = 0.9;
 const startTimeoutMs = 10_000;
 const wrkNote = 'wrk, one thread, browser headers, Zipf distribution';
@@ -42,7 +45,7 @@ interface Ours {
   readonly files: Pick<WrkPlan, 'script' | 'codes'>;
 }
 
-/** Compares redirects of cached links with a bare server and nginx: with click counting, and then without. */
+/** Compares redirects of cached links, with click counting on and off, against a bare server and nginx. */
 export async function benchRedirects(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const command = findProgram('wrk');
   if (command === undefined) {
@@ -96,7 +99,10 @@ export async function benchRedirects(plan: BenchPlan, processes: Processes): Pro
   });
 }
 
-/** Returns a function that runs wrk. Before it loads another server, it lets the counting cluster commit its clicks. */
+/**
+ * Returns a function that runs wrk. When that function switches from the counting cluster to another server, it first
+ * waits until the pending clicks are committed.
+ */
 function loadRunner(wrk: Pick<WrkPlan, 'command' | 'connections'>, counting: Ours, uncounted: Ours) {
   let hasPendingClicks = false;
   return async (listener: Listener, ms: number, isClosing: boolean): Promise<Round> => {

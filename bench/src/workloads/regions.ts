@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures each operation in the home of a shard and in another region, one request at a time, while the home takes 100
-// creates a second. The nodes delay their messages to simulate the distance.
+// Measures each operation in a shard's home region and in another region, one request at a time, while the home region
+// handles 100 creates per second. The nodes delay their messages to simulate the latency between regions.
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -28,7 +28,9 @@ type Operation = (node: TestNode) => Promise<unknown>;
 
 const body = { url: 'https://example.com/' };
 const samples = 300;
-/** Operations that cross the regions stop earlier. */
+/**
+ * The time limit for each cell of the table. Cross-region operations reach it before they have collected all samples.
+ */
 const cellMaxMs = 3000;
 const copyMs = 5000;
 const apis = new Map<TestNode, ReturnType<typeof connect>>();
@@ -87,7 +89,10 @@ async function prepare(cluster: TestCluster): Promise<ReadonlyMap<string, Operat
   ]);
 }
 
-/** Returns a node in the home, one with a reader, and one in the same region without a replica. */
+/**
+ * Returns three nodes: a voter in the home region, a reader in the other region, and a node in the other region without
+ * a replica.
+ */
 async function placesOf(cluster: TestCluster): Promise<readonly TestNode[]> {
   const { nodes, shards } = await clientOf(cluster.node(0)).api.getCluster();
   return ['voter', 'reader', undefined].map((role) => {

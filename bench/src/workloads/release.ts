@@ -22,14 +22,17 @@ import type { BenchPlan } from './plan.ts';
 
 const release = '0.3.0';
 const seed = 38;
-/** So few links that both versions commit their clicks every two seconds. The `clicks` workload covers wide traffic. */
+/**
+ * With this few links, both versions commit their clicks every two seconds. The `clicks` workload measures traffic that
+ * is spread over many links.
+ */
 const visitedLinks = 100;
 /** No workload should be more than 5% slower. */
 const targetRatio = 0.95;
 
 /**
- * Short rounds sit close to their counterparts, so that changes in the machine's speed cancel out in the ratio.
- * The warm-up opens the connections.
+ * Rounds are short, so that the two rounds of a pair run close together and changes in the machine's speed cancel out
+ * in the ratio. The warm-up opens the connections.
  */
 const shortRound = { warmUpMs: 200, measureMs: 300 };
 
@@ -37,7 +40,10 @@ interface Workload {
   readonly workload: string;
   readonly clients: number;
   readonly targetOf: (cluster: TestCluster) => Promise<Target>;
-  /** Clicks are committed seconds later, so these rounds are long and end with a wait for the commits. */
+  /**
+   * Whether the workload generates clicks. Clicks are committed seconds later, so such a workload uses long rounds and
+   * waits for the commits after each.
+   */
   readonly countsClicks?: boolean;
 }
 
@@ -58,7 +64,8 @@ const workloads: readonly Workload[] = [
 export async function benchRelease(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const tree = await releasedTree(commitOf(release));
   if ('missing' in tree) throw new Error(tree.missing);
-  // This release had no bundles. Its image ran the sources, and its npm package the same modules without types.
+  // This release has no bundled build. Its image runs the sources, and its npm package runs the same modules with the
+  // types stripped.
   const program = join(tree.path, 'node', 'bin', 'shortlink');
   const build = { program, name: `sources of release ${release}, as in its image`, lacksAuditLog: true };
   const location = (i: number) => ({
@@ -84,7 +91,8 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     const { warmUpMs, measureMs } = countsClicks ? plan : shortRound;
     const rounds = await interleave(
       runs.map((run) => async () => run(warmUpMs, measureMs)),
-      // Short rounds of both clusters together measure as long as the long rounds of one.
+      // Choose the number of short rounds so that both clusters together are measured for `plan.rounds *
+      // plan.measureMs`.
       countsClicks ? plan.rounds : Math.ceil((plan.rounds * plan.measureMs) / (2 * measureMs)),
     );
     const [ours, peer] = sides.map(({ target }, i) => ({

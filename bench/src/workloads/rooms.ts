@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Publishes at a fixed rate to many rooms on three nodes. Subscribers are connected to the first two, and publishers to all three.
+// Publishes at a fixed rate to many rooms on three nodes. Subscribers connect to the first two nodes, and publishers to
+// all three.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
@@ -76,7 +77,9 @@ async function sample(node: TestNode) {
   };
 }
 
-/** Each message starts with the time at which it was due, so that a late publisher does not hide latency. */
+/**
+ * Each message starts with its scheduled send time, so that the measured latency includes any delay in the publisher.
+ */
 async function publish(
   nodes: readonly TestNode[],
   durationMs: number,

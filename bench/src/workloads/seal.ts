@@ -59,7 +59,7 @@ export interface SealReport {
   /** Creates per second in the open loops. */
   readonly perSecond: number;
   readonly rounds: readonly SealRound[];
-  /** The median p99 while generations are uploaded, divided by the median p99 before. */
+  /** The median p99 latency during uploads, divided by the median p99 latency without uploads. */
   readonly ratio: number;
   readonly text: string;
 }
@@ -70,7 +70,7 @@ const shareOfMax = 1 / 4;
 const seed = 7_000_000;
 /** Keep the Raft log short, so that the table size reflects only the rows. */
 const shortLog = 'raft.compactEntries=1000';
-/** Threads that used less are not shown. */
+/** Threads that used less than this fraction of a core are omitted from the report. */
 const minCores = 0.005;
 
 interface Bench {
@@ -149,7 +149,8 @@ function latenciesOf({ operations, latency, failures }: OpenLoadResult): Latenci
 }
 
 /**
- * Starts to measure the nodes. The returned function gives the average number of cores that each thread has used since.
+ * Starts measuring the nodes' CPU use. The returned function reports the average number of cores that each thread has
+ * used since the start.
  */
 function coresByThread(cluster: TestCluster): () => ReadonlyMap<string, number> {
   const startMs = performance.now();
@@ -195,7 +196,7 @@ function render({ machine, rounds, maxPerSecond, perSecond, ratio }: Omit<SealRe
   ].join('\n');
 }
 
-/** Returns medians, sorted by usage. */
+/** Returns a table row for each thread with its median CPU use, busiest thread first. */
 function threadRows(rounds: readonly SealRound[]): string[][] {
   const names = new Set(rounds.flatMap(({ coresDuring }) => [...coresDuring.keys()]));
   const cores = (of: (round: SealRound) => ReadonlyMap<string, number>, name: string): number =>

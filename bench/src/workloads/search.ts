@@ -67,7 +67,7 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
     settings,
   });
   const node = cluster.node(0);
-  // A restarted node runs no index until its first search, and has none of the garbage of earlier load.
+  // A restart stops the index until the node's next search, and discards the heap garbage from earlier load.
   const restart = async (): Promise<void> => {
     await node.terminate();
     await node.startUntilReady();
@@ -132,7 +132,7 @@ async function measureCreates(plan: SearchPlan, cluster: TestCluster, restart: (
     await restart();
     if (state === 'on') await untilComplete(node);
     const round = await measure(createTarget(cluster, seed++), load);
-    // Catching up after every round avoids a scan, which log compaction would otherwise force.
+    // Let the index catch up after every round. Otherwise, log compaction would force it to scan the shard.
     const seconds = await untilComplete(node);
     if (state === 'on') lagSeconds.push(seconds);
     plan.note(`index ${state}: ${round.opsPerSecond.toFixed(0)} creates/s`);
@@ -147,7 +147,10 @@ async function measureCreates(plan: SearchPlan, cluster: TestCluster, restart: (
   return `${table}\nthe index caught up within ${Math.max(...lagSeconds).toFixed(1)} s of the last create`;
 }
 
-/** The returned function ends the sampling and describes the growth. */
+/**
+ * Starts sampling the resident memory of a process. The returned function stops the sampling and describes how much the
+ * memory grew.
+ */
 function trackMemory(pid: number): () => string {
   const before = residentBytesOf(pid);
   const added = (): number => residentBytesOf(pid) - before;
@@ -159,7 +162,7 @@ function trackMemory(pid: number): () => string {
   };
 }
 
-/** Returns the seconds that it took. */
+/** Waits until the search index is complete, and returns the elapsed time in seconds. */
 async function untilComplete(node: TestNode): Promise<number> {
   const startedMs = performance.now();
   while ((await search(node, { limit: '1' }))?.complete !== true) {

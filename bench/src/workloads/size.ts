@@ -87,8 +87,8 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
 }
 
 /**
- * Creates the links and returns an even sample of their codes. The sample size does not depend on the number of links,
- * so the same fraction of it fits in memory.
+ * Creates the links and returns an evenly spaced sample of their codes. The sample size does not depend on the number
+ * of links, so the same fraction of the sample fits in memory in every run.
  */
 async function fill(node: TestNode, { links, codes, progress }: SizePlan): Promise<string[]> {
   const nextRow = rowSource(seed);

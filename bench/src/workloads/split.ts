@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the split of a shard whose links are half cold, under load: time, CPU, memory and what clients notice.
+// Splits a shard under load, with half of its links in the cold tier. Measures the duration, CPU time and memory of the
+// split, and the latency and errors that clients see.
 import { Agent, get } from 'node:http';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';

@@ -34,7 +34,7 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
   const targets = [target, ...(peer === undefined ? [] : [peer])];
   const load = { warmUpMs: plan.warmUpMs, measureMs: plan.measureMs };
   const comparisons: Comparison[] = [];
-  // Run the single-client case last, because one client would take a minute to warm up a new process.
+  // Run the single-client case last, because a single client would need a minute to warm up a newly started server.
   for (const clients of plan.clients.toSorted((a, b) => b - a)) {
     for (const one of targets) await measure(one, { clients, warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
     const runs = targets.map((one) => async (): Promise<Round> => {

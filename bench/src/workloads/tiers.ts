@@ -36,9 +36,12 @@ export interface TiersReport {
 }
 
 const seed = 8_000_000;
-/** A cache for only a few hundred links, so that nearly every redirect reads the next tier. */
+/** Limits the link cache to a few hundred links, so that nearly every redirect reads from the next tier. */
 const noMemory = 'redirect.cacheBytes=100KiB';
-/** Port offset between clusters. A cluster's listeners are 100 ports apart, and its nodes 1 apart. */
+/**
+ * Port offset between clusters. Within a cluster, the listeners of a node are 100 ports apart, and nodes use
+ * consecutive ports.
+ */
 const clusterPorts = 10;
 
 /** Compares redirects of links in the serving thread's cache, in RocksDB and in a local chunk. */
@@ -95,7 +98,7 @@ async function startTier(
     directory,
     nodes: 3,
     basePort: plan.basePort + index * clusterPorts,
-    // Deferred commits of clicks would be charged to the next tier.
+    // Disable click counting, because its deferred commits would slow down the measurement of the next tier.
     settings: ['clicks.enabled=false', ...settings],
   });
   const { leader } = await rolesOf(cluster);

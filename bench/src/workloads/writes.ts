@@ -20,9 +20,9 @@ import type { BenchPlan } from './plan.ts';
 
 const seeds = { create: 1_000_000, put: 2_000_000, etcd: 3_000_000, bare: 4_000_000 };
 
-/** A cold single client is measured over this many writes. */
+/** The number of writes that a single client sends in a cold-start measurement. */
 const coldWrites = 2000;
-/** Bounds the runs that end after a number of writes. */
+/** The time limit for runs that otherwise end after a fixed number of writes. */
 const timeoutMs = 600_000;
 
 interface Protocol {
@@ -52,10 +52,13 @@ const creates: readonly Protocol[] = [
   { workload: 'create, unary gRPC', target: (cluster) => unaryCreateTarget(cluster, seeds.create) },
 ];
 const put: Protocol = { workload: 'put, gRPC stream', target: (cluster) => putTarget(cluster, seeds.put) };
-/** The upper bound for Node.js, grpc-js and RocksDB. */
+/** The baseline row, which shows the highest rate that Node.js, grpc-js and RocksDB allow. */
 const barePut = 'bare put, gRPC stream';
 
-/** Compares durable writes over each protocol with unary puts to three etcd members, after a warm-up and cold. */
+/**
+ * Compares durable writes over each protocol with unary puts to three etcd members, both after a warm-up and after a
+ * cold start.
+ */
 export async function benchWrites(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const comparisons = await measureWarm(plan, processes);
   const most = Math.max(...plan.clients);
@@ -92,7 +95,8 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   await warmUp({ clients: Math.max(...plan.clients), warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
   const comparisons: Comparison[] = [];
   for (const clients of plan.clients) {
-    // Concurrent writes are batched, so they leave the code that runs once per batch unoptimized.
+    // Concurrent writes are batched, so per-batch code has not run often enough for the JIT compiler to optimize it.
+    // Warm it up with sequential writes.
     if (clients === 1) await warmUp(sequential(plan.warmUpWrites));
     const rounds = await interleave(
       targets.map((target) => async () => {
@@ -145,7 +149,7 @@ async function measureCold(plan: BenchPlan, processes: Processes, load: LoadPlan
 
 async function startOurs({ directory, basePort }: BenchPlan, processes: Processes, name: string): Promise<TestCluster> {
   const cluster = await startCluster(processes, { directory: join(directory, name), nodes: 3, basePort, settings: [] });
-  // The first clients use the leader, as all clients of etcd do.
+  // Clients are assigned to nodes in order, so the first client connects to the leader, as all etcd clients do.
   await putLeaderFirst(cluster);
   return cluster;
 }

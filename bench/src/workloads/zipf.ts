@@ -33,7 +33,10 @@ const seed = 10_000_000;
 const updateRates = [0, 100];
 /** The size of a cached link. The cache is sized for a tenth of the links. */
 const linkBytes = 300;
-/** wrk's request list has this many entries per link, so rare links are evicted long before it repeats. */
+/**
+ * wrk's request list has this many entries per link, so rare links are evicted from the cache long before the list
+ * repeats.
+ */
 const requestsPerLink = 5;
 /** Threads report their metrics once a second. */
 const metricsMs = 1200;
