@@ -28,7 +28,7 @@ function node(stop: Promise<void> = new Promise(() => {})) {
   return waitWhileFenced({ fence, ops, maxConnections: 10, metrics, logger, stop });
 }
 
-test('a fence may be UTF-16, as PowerShell writes it', () => {
+test('the fence file may be encoded in UTF-16, which PowerShell writes', () => {
   writeFileSync(path, '\uFEFFtrue\r\n', 'utf16le');
   fence = new Fence(path, logger);
   expect(fence.isRaised).toBe(true);

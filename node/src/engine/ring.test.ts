@@ -26,7 +26,7 @@ describe('the loss of a node', () => {
     expect(fleet.map.ringEpoch).toBe(3);
   });
 
-  it('changes nothing if it returns before it is OUT', async () => {
+  it('changes nothing if the node returns before it is marked OUT', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     for (const until of ['SUSPECT', 'DOWN']) {
@@ -41,7 +41,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds().filter((kind) => /node|replica/.test(kind))).toEqual([]);
   });
 
-  it('preserves its ID, but its reassigned replicas are destroyed and their IDs not reused', async () => {
+  it('is repaired, and the returning node keeps its node ID but destroys its old replicas, whose IDs are not reused', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.has(1)) ?? fleet.other;
@@ -60,7 +60,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds()).toEqual(expect.arrayContaining(['nodeOut', 'nodeBack']));
   });
 
-  it('in a cluster of three marks it OUT but keeps its voters, which resume when it returns', async () => {
+  it('in a three-node cluster marks the node OUT but keeps its voters, which catch up when the node returns', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const victim = fleet.other;
@@ -89,8 +89,8 @@ describe('the loss of a node', () => {
   });
 });
 
-describe('the brake', () => {
-  it('suspends repair while too many nodes are down, until one is marked OUT by command', async () => {
+describe('the limit on automatic repair (the brake)', () => {
+  it('suspends repair while too many nodes are DOWN, until an admin command marks one of them OUT', async () => {
     const fleet = await RingFleet.of(5);
     const { cluster } = fleet;
     // Picks nodes without replicas, so that no group loses its quorum.
@@ -110,26 +110,29 @@ describe('the brake', () => {
     expect(fleet.view?.liveness.brake).toBeUndefined();
   });
 
-  it.each(['a', 'b'])('permits repair after machine %s fails with two of five nodes', async (lost) => {
-    const fleet = await RingFleet.of(5, { initialShards: 3, supportedLevel: machineLevel });
-    const { cluster } = fleet;
-    await write(cluster, fleet.leader, create('0kept', 'https://kept.example/'));
-    for (const [i, machine] of ['a', 'a', 'b', 'b', 'c'].entries()) {
-      await cluster.stop(i);
-      const restarted = cluster.start(i, { machine });
-      await cluster.until('its machine', () => fleet.node(restarted)?.machine === machine, outTicks);
-    }
-    const machineOf = (nodeId: string) => fleet.map.nodes.find(({ id }) => id === nodeId)?.machine;
-    const isSpread = (): boolean =>
-      [fleet.map.meta, ...fleet.map.shards.map(({ replicas }) => replicas)].every(
-        (replicas) => new Set(replicas.map(({ nodeId }) => machineOf(nodeId))).size === 3,
-      );
-    await cluster.until('one voter on each machine', () => isSpread() && fleet.isFullyReplicated(3), 2000);
+  it.each(['a', 'b'])(
+    'permits repair after the failure of machine %s, which hosts two of the five nodes',
+    async (lost) => {
+      const fleet = await RingFleet.of(5, { initialShards: 3, supportedLevel: machineLevel });
+      const { cluster } = fleet;
+      await write(cluster, fleet.leader, create('0kept', 'https://kept.example/'));
+      for (const [i, machine] of ['a', 'a', 'b', 'b', 'c'].entries()) {
+        await cluster.stop(i);
+        const restarted = cluster.start(i, { machine });
+        await cluster.until('its machine', () => fleet.node(restarted)?.machine === machine, outTicks);
+      }
+      const machineOf = (nodeId: string) => fleet.map.nodes.find(({ id }) => id === nodeId)?.machine;
+      const isSpread = (): boolean =>
+        [fleet.map.meta, ...fleet.map.shards.map(({ replicas }) => replicas)].every(
+          (replicas) => new Set(replicas.map(({ nodeId }) => machineOf(nodeId))).size === 3,
+        );
+      await cluster.until('one voter on each machine', () => isSpread() && fleet.isFullyReplicated(3), 2000);
 
-    for (const engine of fleet.living.filter(({ nodeId }) => machineOf(nodeId) === lost)) await fleet.kill(engine);
-    await cluster.until('repair', () => fleet.isFullyReplicated(3), 1000);
-    for (const engine of fleet.living) expect((await read(cluster, engine, '0kept')).kind).toBe('link');
-  });
+      for (const engine of fleet.living.filter(({ nodeId }) => machineOf(nodeId) === lost)) await fleet.kill(engine);
+      await cluster.until('repair', () => fleet.isFullyReplicated(3), 1000);
+      for (const engine of fleet.living) expect((await read(cluster, engine, '0kept')).kind).toBe('link');
+    },
+  );
 
   it('keeps a partitioned leader from marking the other nodes OUT', async () => {
     const fleet = await RingFleet.of(3);
@@ -165,7 +168,7 @@ describe('a new leader of the meta group', () => {
 });
 
 describe('an operator', () => {
-  it('can hold a restarting node, which stays DOWN until the hold expires', async () => {
+  it('can place a hold on a restarting node, so that the node is not marked OUT until the hold expires', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.other;
@@ -182,7 +185,7 @@ describe('an operator', () => {
 });
 
 describe('a node that restarts with a different weight or zone', () => {
-  it('reports it to the cluster, and the ring changes', async () => {
+  it('reports the new values to the cluster, which updates the ring', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const node = fleet.other;
@@ -278,7 +281,7 @@ describe('an unhealthy node', () => {
     await cluster.until('it is back', () => fleet.node(unhealthy)?.isOut === false, outTicks);
   });
 
-  it('is avoided by nodes without a replica, which can choose any replica', async () => {
+  it('receives no reads from nodes that have no local replica and can choose among all replicas', async () => {
     const fleet = await RingFleet.of(5);
     const { cluster } = fleet;
     const idle = fleet.living.find((engine) => !engine.host.replicasByShard.has(1)) ?? fleet.other;
@@ -301,7 +304,7 @@ describe('an unhealthy node', () => {
     await cluster.until('all nodes to know', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
   });
 
-  it('fails chunk copy requests to it immediately', async () => {
+  it('is not sent chunk copy requests, which fail immediately instead', async () => {
     const fleet = await RingFleet.of(3);
     const { leader, other: unhealthy } = fleet;
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);

@@ -52,7 +52,7 @@ describe('the state hash (H-I8)', () => {
     expect((await read(cluster, engineAt(cluster, victim), 's199')).kind).toBe('link');
   });
 
-  it('stops the followers of a corrupt leader, which can lead again after clearDiverged', async () => {
+  it('stops the followers of a corrupt leader, and clearDiverged lets those followers elect a new leader', async () => {
     const cluster = await formedCluster(3);
     const { leader, follower: damaged, other } = await rolesIn(cluster);
     const correct = [leader, other];

@@ -76,7 +76,7 @@ describe('a watch', () => {
     client.close();
   });
 
-  it('fails without bookmarks on a partitioned node, and resumes on another without a gap', async () => {
+  it('fails on a partitioned node instead of sending more bookmarks, and resumes on another node without a gap', async () => {
     const cluster = await formedCluster(3);
     const engine = engineAt(cluster, 2);
     const client = new WatchingClient();
@@ -94,7 +94,7 @@ describe('a watch', () => {
     client.close();
   });
 
-  it('keeps its latency when the local replica moves to another node', async () => {
+  it('still delivers changes promptly after the local replica has moved to another node', async () => {
     const cluster = await formedCluster(4, { removalNoticeMs: 60_000 });
     const [writer, leaving] = [engineAt(cluster, 1), engineAt(cluster, 0)];
     const client = new WatchingClient();
@@ -138,7 +138,7 @@ describe('a watch', () => {
     await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
     const slot = localSlot(behind.deps.kv, 1)?.slot;
     cluster.network.cut(behind.nodeId);
-    // Writes enough for the others to compact their logs, quickly enough for the watch to stay open.
+    // Writes enough data for the other nodes to compact their logs, and does so before the watch times out.
     const { dedup } = create('unused', 'https://a.example/') as { dedup: Dedup };
     await write(cluster, writer, { type: 'kvDelete', dedup, key: utf8('k1'), ifRevision: undefined });
     for (let i = 0; i < 8; i++) await put(cluster, writer, 'k2', `${i}`.repeat(1_000_000));

@@ -20,29 +20,32 @@ it.each([
   { failing: 'list', message: 'injected failure', marks: 0 },
   { failing: 'put', message: 'injected failure', marks: 0 },
   { failing: undefined, message: 'reached the volume step', marks: 1 },
-] as const)('a rebuild marks the old cluster only when the new store works; failing call: $failing', async (test) => {
-  const old = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
-  await checkpointWith(old, 'a');
-  const from = rebuildContext(old.bucket, old.cluster.nowMs).from.objects;
-  const to = rebuildContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
-  if (test.failing !== undefined)
-    vi.spyOn(to, test.failing).mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
-  vi.mocked(openRetryingStore).mockImplementation(async ({ url }) => (url === 's3://old' ? from : to));
-  const self = ['--node.name=a', '--data.dir=/data', '--cluster.initialNodes=a=127.0.0.1:8083'];
-  const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });
-  if (!('config' in loaded)) throw new Error(JSON.stringify(loaded));
-  const { config } = loaded;
-  const rebuilt = rebuildClusterAt({
-    from: { ...config.objectStore, url: 's3://old' },
-    nodes: [{ config, dataDir: 'unused' }],
-    cluster: undefined,
-    adopt: false,
-    again: false,
-    resumes: false,
-    skipDamaged: false,
-    policy: {},
-    onProgress: () => {},
-  });
-  await expect(rebuilt).rejects.toThrow(test.message);
-  expect(old.objects('superseded-by')).toHaveLength(test.marks);
-});
+] as const)(
+  'a restore marks the old cluster as superseded only if the new object store works (failing call: $failing)',
+  async (test) => {
+    const old = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
+    await checkpointWith(old, 'a');
+    const from = rebuildContext(old.bucket, old.cluster.nowMs).from.objects;
+    const to = rebuildContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
+    if (test.failing !== undefined)
+      vi.spyOn(to, test.failing).mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
+    vi.mocked(openRetryingStore).mockImplementation(async ({ url }) => (url === 's3://old' ? from : to));
+    const self = ['--node.name=a', '--data.dir=/data', '--cluster.initialNodes=a=127.0.0.1:8083'];
+    const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });
+    if (!('config' in loaded)) throw new Error(JSON.stringify(loaded));
+    const { config } = loaded;
+    const rebuilt = rebuildClusterAt({
+      from: { ...config.objectStore, url: 's3://old' },
+      nodes: [{ config, dataDir: 'unused' }],
+      cluster: undefined,
+      adopt: false,
+      again: false,
+      resumes: false,
+      skipDamaged: false,
+      policy: {},
+      onProgress: () => {},
+    });
+    await expect(rebuilt).rejects.toThrow(test.message);
+    expect(old.objects('superseded-by')).toHaveLength(test.marks);
+  },
+);

@@ -21,7 +21,7 @@ it('a node that waits for a snapshot forwards reads until it has caught up (H-I1
   await write(cluster, engineAt(cluster, leader), create('new', 'https://example.com/new'));
   expect(engine.health().ready).toBe(true);
 
-  // Serving threads try again after a failure.
+  // The first barrier fails. A serving thread then retries, and is directed to another node.
   expect([await barrier(), await barrier()]).toEqual(['failed', 'elsewhere']);
   expect(await read(cluster, engine, 'new')).toMatchObject({ link: { url: 'https://example.com/new' } });
 

@@ -15,7 +15,7 @@ it('a node that lost its disk comes back under a new identity (openraft FAQ 09-r
   expect(engine.nodeId).not.toBe(before.node);
   await cluster.until('the join', () => engine.volume.clusterId !== undefined);
   await cluster.run(50);
-  // If it runs a replica by now, that is a new one with an unused id.
+  // If the node runs a replica by now, that replica must be new and have an unused ID.
   expect(engine.volume.map?.nodes.map(({ id }) => id)).toContain(engine.nodeId);
   const added = engine.host.replicasByShard.get(1)?.key.replicaId ?? Number.MAX_SAFE_INTEGER;
   for (const i of [0, 1, 2].filter((at) => at !== lost)) {
@@ -23,7 +23,7 @@ it('a node that lost its disk comes back under a new identity (openraft FAQ 09-r
   }
 });
 
-it('a replica that was destroyed here never starts again, even if a map names it', async () => {
+it('a replica that was destroyed on a node never starts there again, even if the cluster map lists it', async () => {
   const cluster = await new CrashCluster().form();
   cluster.crash(0, Number.MAX_SAFE_INTEGER);
   const platter = cluster.platters[0] ?? new FakePlatter();

@@ -21,7 +21,7 @@ async function restartWithoutReplies(cluster: CrashCluster, i: number): Promise<
   return replies;
 }
 
-it('a reply to a request from before a restart completes no later request (H-I16)', async () => {
+it('a delayed reply to a request from before a restart does not complete a newer request (H-I16)', async () => {
   const cluster = await new CrashCluster({ nodes: 3 }).form();
   await cluster.run(40);
   const leader = cluster.leader();

@@ -17,7 +17,7 @@ describe('a node whose disk is full (P-I18, H-I15)', () => {
     expect(replicas.byShard.size).toBe(0);
   });
 
-  it('gets a replica that a shard lacks, when no other node can take it', async () => {
+  it('still gets a replica of an under-replicated shard if no other node can take that replica', async () => {
     const cluster = await formedCluster(1);
     cluster.shortagesByNode.set(1, 'rows');
     const { replicas } = cluster.start(1);
@@ -25,7 +25,7 @@ describe('a node whose disk is full (P-I18, H-I15)', () => {
     expect(replicas.byShard.size).toBe(2);
   });
 
-  it('lets a snapshot use the reserved space, but not all of it', async () => {
+  it('accepts a snapshot into its reserved space, but aborts the transfer if too little space remains', async () => {
     const cluster = await formedCluster(3, { compactEntries: 10 });
     const { leader, follower } = await rolesIn(cluster);
     cluster.freeBytesByNode.set(follower, 1000 * mib);

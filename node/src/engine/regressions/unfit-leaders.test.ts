@@ -46,7 +46,7 @@ describe('a replica that cannot lead (P-I17)', () => {
     expect(blockedTicks).toBeLessThan(100);
   });
 
-  it('is rarely offered leadership while its clock is wrong, and leads once it is corrected', async () => {
+  it('is rarely offered leadership while its clock is wrong, and leads again once the clock is corrected', async () => {
     const cluster = await balanced(3);
     const node = (leaderOf(cluster, 0) + 1) % 3;
     const terms = (): number =>
@@ -60,7 +60,7 @@ describe('a replica that cannot lead (P-I17)', () => {
   });
 
   it.each([1, 2])(
-    'is skipped as a transfer target by a leader with a wrong clock, as follower %i',
+    'is skipped when a leader with a wrong clock transfers leadership (follower %i has diverged)',
     async (follower) => {
       const cluster = await balanced(1);
       const leader = leaderOf(cluster, 1);

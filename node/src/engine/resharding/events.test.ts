@@ -79,7 +79,7 @@ describe.each([
   });
 });
 
-it('a split copies the events that are recorded behind its scan', async () => {
+it('a split also copies events that are recorded after its scan has finished', async () => {
   const cluster = await ReshardingCluster.start(hot);
   await cluster.write(createLink('a'));
   const { router } = cluster.node.engine;
@@ -104,7 +104,7 @@ it('a split copies the events that are recorded behind its scan', async () => {
   expect((await list(cluster)).events).toEqual(events);
 });
 
-it('a restore from the object store or a backup has the events, and a cursor continues in it', async () => {
+it('a restore from the object store or a backup keeps the events, and existing cursors remain valid', async () => {
   const backups = { bucket: new MemoryBucket(), policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: eventsKeepMs } };
   const cluster = await ReshardingCluster.start({ backups, config: cold.config });
   const { chunks } = cluster;
@@ -132,7 +132,7 @@ it('a restore from the object store or a backup has the events, and a cursor con
   await check(backups.bucket, { backup: 'one' });
 });
 
-it('a snapshot carries events to a node, whose different setting is reported', async () => {
+it("a snapshot transfers events to a node, and the status reports that the node's events.keepDays differs", async () => {
   const cluster = await ReshardingCluster.start({ nodes: 3, config: { eventsKeepMs, compactEntries: 5 } });
   const { chunks } = cluster;
   const replicaOf = (i: number) => defined(chunks.cluster.engines[i]?.replicas.byShard.get(1), 'replica');

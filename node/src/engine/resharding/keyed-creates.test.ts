@@ -8,11 +8,11 @@ import { ReshardingCluster, splitAt, timeout } from './testing/resharding-cluste
 const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
 const rows = Array.from({ length: 8 }, (_, i) => ({ url: `https://example.com/${i}` }));
 
-it('recognizes retries of batched creates that were applied during a split, or were delayed by it', async () => {
+it('retries of batch creates are deduplicated if the original was applied during a split or delayed by it', async () => {
   const cluster = await ReshardingCluster.start();
   const links = newLinksService(cluster.dependencies, policy);
   const create = async (idempotencyKey: string) => links.createBatch(rows, { ...timeout, idempotencyKey });
-  // Hold back `close`, so that the targets learn of the first batch only from the log.
+  // Holds back the `close` command, so that the new shards receive the first batch only from the log.
   const { router } = cluster.node.engine;
   const route = router.route.bind(router);
   const held: (() => void)[] = [];

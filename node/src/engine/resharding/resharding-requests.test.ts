@@ -40,7 +40,7 @@ describe('a request to split', () => {
     expect(cluster.map.nextShardId).toBeUndefined();
   });
 
-  it('is visible on every node as soon as it is accepted, and so is its cancellation', async () => {
+  it('is visible on every node as soon as it is accepted, as is its cancellation', async () => {
     const cluster = await ReshardingCluster.start({ nodes: 3 });
     const clients = cluster.chunks.nodes.map(
       ({ engine, context, cold }) => new ShardsClient({ ...context, engine, coldTier: cold }),
@@ -58,12 +58,12 @@ describe('a request to split', () => {
     for (const client of clients) await cluster.chunks.atRest(splitAndCancel(client));
   });
 
-  it('is rejected below the feature level', async () => {
+  it('is rejected below the feature level that resharding requires', async () => {
     const cluster = await ReshardingCluster.start({ config: { supportedLevel: 3 } });
     expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
   });
 
-  it('needs force between keys unless recorded batches stay on one side', async () => {
+  it('needs force if it would separate keys, unless all recorded batches lie on one side of the split key', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));
     const automatic = { isAutomatic: true, force: true };
@@ -93,7 +93,7 @@ describe('a request to split', () => {
     { flags: {}, command: batch, before: 'close', shards: [1] },
     { flags: { force: true }, command: batch, before: 'close', shards: [2, 3] },
   ])(
-    'with $flags is checked against a $command.type sent before $before',
+    'with $flags is rechecked if a $command.type command arrives just before the $before step',
     async ({ flags, command, before, shards }) => {
       const cluster = await ReshardingCluster.start();
       const { router } = cluster.node.engine;

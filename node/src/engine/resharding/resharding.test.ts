@@ -117,7 +117,7 @@ describe.each([
     expect(await cluster.write(createLink('z-dead'))).toEqual([{ kind: 'taken', dead: true }]);
   });
 
-  it('copies changes behind the scan, including deletions and new messages', async () => {
+  it('copies changes made after the scan, including deletions and new messages', async () => {
     const cluster = await ReshardingCluster.start(options);
     await populate(cluster);
     if (tier === 'cold') await cluster.makeCold();
@@ -149,7 +149,7 @@ describe.each([
 });
 
 describe('requests for a replaced shard', () => {
-  it('get the original response again, even after the shard has been deleted', async () => {
+  it('get the original response when they are retried, even after the shard has been deleted', async () => {
     const cluster = await ReshardingCluster.start({ config: { retiredKeepMs: 0 } });
     const create = createLink('z-once');
     const [first] = await cluster.write(create);
@@ -161,7 +161,7 @@ describe('requests for a replaced shard', () => {
     expect(linkOf(defined(next, 'result')).revision).toBeGreaterThan(linkOf(defined(first, 'result')).revision);
   });
 
-  it('are routed by key if they are point reads, and fail as moved otherwise', async () => {
+  it('are rerouted by key if they are point reads, and otherwise fail with a "moved" error', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.write(createLink('a1'), createLink('z1'));
     await cluster.complete(splitAt(1, 'm'));
@@ -173,7 +173,7 @@ describe('requests for a replaced shard', () => {
   });
 
   it.each([true, false])(
-    'apply writes on both sides once if the response is lost (committed: %s)',
+    'apply a write to each new shard exactly once if the first response is lost (committed: %s)',
     async (isCommitted) => {
       const cluster = await ReshardingCluster.start();
       const { router } = cluster.node.engine;
@@ -196,7 +196,7 @@ describe('requests for a replaced shard', () => {
   );
 });
 
-describe('the list of a creator', () => {
+describe("listing a creator's links", () => {
   it('returns each link once and in order while its shards merge and split', async () => {
     const cluster = await ReshardingCluster.start({ config: { initialShards: 2 } });
     const codes: string[] = [];
@@ -222,7 +222,7 @@ describe('the list of a creator', () => {
     expect(listed).toEqual(codes);
   });
 
-  it('rejects a cursor of an earlier level once its shard is gone', async () => {
+  it("rejects a cursor from an earlier feature level once the cursor's shard has been replaced", async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.complete(splitAt(1, 'm'));
     const { dependencies } = cluster;
@@ -294,7 +294,7 @@ describe('interrupted resharding', () => {
   });
 });
 
-describe('the object store', () => {
+describe('the object store after a split', () => {
   async function rebuilt({ chunks }: ReshardingCluster): Promise<ReshardingCluster> {
     const bucket = new MemoryBucket();
     const nowMs = chunks.cluster.nowMs;
@@ -303,7 +303,7 @@ describe('the object store', () => {
     return ReshardingCluster.start({ ...withStore, bucket, platters, seed: 9 });
   }
 
-  it('restores the predecessor until the successors have checkpoints, and then deletes its objects', async () => {
+  it("provides the old shard to restores until the new shards have checkpoints, then drops the old shard's objects", async () => {
     const config = { ...withStore.config, retiredKeepMs: 0 };
     const cluster = await ReshardingCluster.start({ ...withStore, config, collector: { minAgeMs: 3000 } });
     await populate(cluster);

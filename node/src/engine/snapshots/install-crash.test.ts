@@ -11,7 +11,7 @@ import { appliedIndex, liveRows, strayRows } from '../testing/shard-rows.ts';
 import type { TestCluster } from '../testing/test-cluster.ts';
 
 const shard = 1;
-/** More than fits into one part of a snapshot. */
+/** These values do not fit into one snapshot part. */
 const values = { count: 2, bytes: 140_000 };
 
 interface OneBehind {
@@ -68,7 +68,7 @@ async function oneBehind(): Promise<OneBehind> {
 
 interface Crash {
   readonly of: 'receiver' | 'sender';
-  /** The step of the receiver after which the crash comes. */
+  /** The crash occurs after this step of the receiver. */
   readonly step: number;
   /** Which of the records that were not fsynced survive the crash. */
   readonly survives: 'nothing' | 'everything';
@@ -82,7 +82,10 @@ interface Installed {
   readonly problems: readonly string[];
 }
 
-/** Starts the node again. It, or the sender of the snapshot, may crash and restart during the transfer. */
+/**
+ * Restarts the lagging node. If `crash` is given, that node or the snapshot's sender crashes and restarts during the
+ * transfer.
+ */
 async function rejoin({ left, node, slots }: OneBehind, crash?: Crash): Promise<Installed> {
   const rowsByIndex = new Map(slots.map(({ index, rows }) => [index, rows]));
   const staged: number[] = [];
@@ -109,19 +112,20 @@ async function rejoin({ left, node, slots }: OneBehind, crash?: Crash): Promise<
   const problems: string[] = [];
   if (restarted !== undefined) {
     if (rowsByIndex.get(restarted.index) !== restarted.rows) problems.push('a mixture');
-    if (restarted.strays.length > 0) problems.push('leftovers after the start');
+    if (restarted.strays.length > 0) problems.push('stray rows remain after the restart');
   }
   const back = lifecycle.chunks.restarted(node);
   await lifecycle.caughtUp(back);
   const after = slotRowsOf(back.engine.deps.kv);
-  if (after.rows !== slotRowsOf(lifecycle.leader.engine.deps.kv).rows) problems.push('other rows than the leader');
-  if (after.strays.length > 0) problems.push('leftovers after the install');
+  if (after.rows !== slotRowsOf(lifecycle.leader.engine.deps.kv).rows)
+    problems.push('rows differ from those of the leader');
+  if (after.strays.length > 0) problems.push('stray rows remain after the snapshot was installed');
   if ((await lifecycle.misread(back)).length > 0) problems.push('links that are not found');
   if (crash !== undefined && restarted === undefined) problems.push('no crash');
   return { staged, restarted, problems };
 }
 
-describe('C9 and CL-I15: a crash in the middle of an install', () => {
+describe('C9 and CL-I15: a crash during snapshot installation', () => {
   let behind: OneBehind;
   let staged: readonly number[] = [];
   beforeAll(async () => {
@@ -138,19 +142,23 @@ describe('C9 and CL-I15: a crash in the middle of an install', () => {
     { of: 'receiver', survives: 'everything' },
     { of: 'sender', survives: 'nothing' },
     { of: 'sender', survives: 'everything' },
-  ])('of the $of leaves one slot (unsynced data kept: $survives)', { tags: ['slow'] }, async (crash) => {
-    const first = Math.min(...staged) - 1;
-    const last = Math.max(...staged) + 3;
-    const found = new Set<number | undefined>();
-    const problems: string[] = [];
-    for (let step = first; step <= last; step++) {
-      const outcome = await rejoin(behind, { ...crash, step });
-      problems.push(...outcome.problems.map((problem) => `step ${step}: ${problem}`));
-      found.add(outcome.restarted?.index);
-    }
-    expect(problems).toEqual([]);
-    if (crash.of === 'sender') return;
-    expect(found, 'the old rows').toContain(behind.slots[behind.node]?.index);
-    expect(found.size, 'and newer ones').toBeGreaterThan(1);
-  });
+  ])(
+    'on the $of leaves one consistent slot and no stray rows (unsynced data kept: $survives)',
+    { tags: ['slow'] },
+    async (crash) => {
+      const first = Math.min(...staged) - 1;
+      const last = Math.max(...staged) + 3;
+      const found = new Set<number | undefined>();
+      const problems: string[] = [];
+      for (let step = first; step <= last; step++) {
+        const outcome = await rejoin(behind, { ...crash, step });
+        problems.push(...outcome.problems.map((problem) => `step ${step}: ${problem}`));
+        found.add(outcome.restarted?.index);
+      }
+      expect(problems).toEqual([]);
+      if (crash.of === 'sender') return;
+      expect(found, 'the old rows').toContain(behind.slots[behind.node]?.index);
+      expect(found.size, 'and newer ones').toBeGreaterThan(1);
+    },
+  );
 });

@@ -45,7 +45,7 @@ it('packs small rows together', () => {
   expect(partsOf(Array.from({ length: 100 }, () => 10)).length).toBeLessThan(5);
 });
 
-it('accepts a part full of the smallest rows, and rejects one with too many rows', () => {
+it('accepts a part full of the smallest possible rows, and rejects a part with too many rows', () => {
   const row = { key: new Uint8Array(keyPrefixBytes), value: new Uint8Array(0) };
   const partWith = (length: number): Uint8Array => encodeRowsPart(Array.from({ length }, () => row));
   expect(decodePart(partWith(Math.floor((256 * 1024) / keyPrefixBytes))).kind).toBe('rows');

@@ -70,7 +70,7 @@ describe('the log of a replica', () => {
     const scan = vi.spyOn(kv, 'scan');
     expect(log.entries(19_000, 20_001, 1_000_000)).toHaveLength(1001);
     expect(scan).not.toHaveBeenCalled();
-    // All of them would take 10 MB.
+    // Caching all entries would take 10 MB, so this older entry is read from disk.
     expect(log.entries(8_000, 8_001, 1_000_000)).toHaveLength(1);
     expect(scan).toHaveBeenCalled();
   });
@@ -98,7 +98,7 @@ describe('a reopened log with large entries', () => {
     [mib, 3],
     [mib + 4 * 16, 4],
     [Number.POSITIVE_INFINITY, 64],
-  ])('reads at most one entry more than it returns for %d bytes', (maxBytes, count) => {
+  ])('reads at most one entry more than it returns, with a limit of %d bytes', (maxBytes, count) => {
     const { kv, takeScannedBytes } = written();
     const log = open(kv);
     takeScannedBytes();

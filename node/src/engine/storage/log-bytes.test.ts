@@ -4,7 +4,7 @@ import { LogBytes } from './log-bytes.ts';
 
 const kib = 1024;
 
-/** Entries 1…n of 6 KiB: three make a segment. */
+/** Returns a log with the given number of 6 KiB entries, starting at index 1. Three entries fill a segment. */
 function filled(entries: number): LogBytes {
   const log = new LogBytes();
   for (let index = 1; index <= entries; index++) log.add(index, 6 * kib);
@@ -22,7 +22,7 @@ describe('LogBytes', () => {
     expect(log.indexBehind(0)).toBe(Infinity);
   });
 
-  it('shrinks at either end with the log', () => {
+  it('reduces its total when the log is truncated at either end', () => {
     const log = filled(12);
     log.dropUpTo(6);
     expect(log.total).toBe(36 * kib);

@@ -28,7 +28,7 @@ function withEntry(kv: KvReader, index: number, commands: readonly Command[]): K
   };
 }
 
-it('names the creator of a deleted link, also when the leader had not yet applied its creation', async () => {
+it('reports the creator of a deleted link, even if the leader proposed the deletion before applying the create', async () => {
   const cluster = await formedCluster(1);
   const engine = engineAt(cluster, 0);
   const { kv } = engine.deps;

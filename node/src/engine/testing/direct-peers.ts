@@ -105,7 +105,7 @@ export class DirectNetwork {
       sink.end();
       source.close('finished');
     } catch {
-      // Either end may be the one that has failed.
+      // Either the sender or the receiver may have failed.
       attempt(() => sink?.abort());
       attempt(() => source.close('failed'));
     }

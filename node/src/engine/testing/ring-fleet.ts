@@ -10,7 +10,7 @@ import type { Engine } from '../engine.ts';
 import { formedCluster } from './engine-client.ts';
 import type { TestCluster } from './test-cluster.ts';
 
-/** Ten ticks make a node suspect. */
+/** A node becomes SUSPECT after ten ticks without a heartbeat. */
 const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
 /** Supporting only level 1 prevents level raises, so all events come from the ring. */
 const short: Partial<EngineConfig> = { ring, supportedLevel: 1 };

@@ -29,14 +29,14 @@ export function liveRows(kv: KvReader, shard: ShardId): readonly string[] {
   return record === undefined ? [] : rowsOfSlot(kv, shard, record.slot);
 }
 
-/** Returns the index of the last entry that is applied in that slot. */
+/** Returns the applied index in the slot that a node uses for a shard. */
 export function appliedIndex(kv: KvReader, shard: ShardId): number {
   const record = readReplicaRecords(kv).find((one) => one.shard === shard);
   const row = record && kv.get('state', shardStateKey(record));
   return row === undefined ? 0 : decodeShardState(row).appliedIndex;
 }
 
-/** Returns the rows of a shard in other slots, and the staging marks of those slots. */
+/** Returns a shard's rows in slots that are not in use, and the staging markers of those slots. */
 export function strayRows(kv: KvReader, shard: ShardId): readonly string[] {
   const live = readReplicaRecords(kv).find((one) => one.shard === shard)?.slot;
   const next = kv.get('meta', nextSlotKey);

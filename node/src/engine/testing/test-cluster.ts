@@ -60,9 +60,9 @@ const { tickMs } = testConfig;
 const shortMs = 5;
 
 export interface TestVolumes {
-  /** Disks with data for the nodes; the other nodes start with empty ones. */
+  /** Existing disks for the first nodes. The remaining nodes start with empty disks. */
   readonly platters?: readonly FakePlatter[] | undefined;
-  /** Clusters of different seeds have different ids. */
+  /** Clusters with different seeds have different IDs. */
   readonly seed?: number | undefined;
   /**
    * Called after each step of node `i` whose effect other nodes or a restart can observe. A test may crash the node at
@@ -88,7 +88,7 @@ export class TestCluster {
   /** The disk shortage that each node reports. */
   readonly shortagesByNode = new Map<number, Shortage>();
   readonly freeBytesByNode = new Map<number, number>();
-  /** How far the wall clocks of nodes are ahead. */
+  /** How far each node's wall clock is ahead of `nowMs`. */
   readonly aheadMsByNode = new Map<number, number>();
   /** The reason for which the formation guard rejects a new cluster, or undefined to allow it. */
   rejection: string | undefined | Promise<never>;

@@ -22,7 +22,7 @@ export function describeCacheFiles(title: string, fixtureOf: () => CacheFilesFix
       fixture = undefined;
     });
 
-    it('appends to numbered files and reads exactly a range of them', async () => {
+    it('appends to numbered files and reads exact byte ranges from them', async () => {
       const files = await open();
       expect(await files.append(1, utf8('abc'))).toBeUndefined();
       expect(await files.append(2, utf8('xyz'))).toBeUndefined();

@@ -23,7 +23,7 @@ export function describeChunkCodecContract(name: string, codec: ChunkCodec): voi
       }
     });
 
-    it('makes text shorter, and with a dictionary shorter still', () => {
+    it('compresses text, and compresses it better with a dictionary', () => {
       const plain = codec.compress(sentence, { level: 9, dictionary: undefined }).length;
       const withDictionary = codec.compress(sentence, { level: 9, dictionary: text }).length;
       expect(codec.compress(text, { level: 9, dictionary: undefined }).length).toBeLessThan(text.length / 10);

@@ -153,7 +153,7 @@ export class CrashCluster {
     if (pending.status !== 'ok') throw new Error(`write of ${code}: ${pending.status}, ${pending.text}`);
   }
 
-  /** Reads from the applied state of the node's own replica, whether it leads or not. */
+  /** Returns whether the link exists in the applied state of node `i`'s replica, regardless of leadership. */
   holds(i: number, code: string): boolean {
     const payload = encodeList([{ type: 'link', code } as const], encodeReadOp);
     const outcome = this.replica(i).machine.read(payload, 0);
@@ -212,7 +212,7 @@ function randomOf(seed: number): Random {
   return { int: next, bytes: (length) => Uint8Array.from({ length }, () => next(256)) };
 }
 
-/** Returns a store over the disk, in which a test replaces some methods. */
+/** Returns a store that delegates to `disk`, except for the methods in `replaced`. */
 export function storeOver(disk: FakeDisk, replaced: Partial<KvEngine>): KvEngine {
   return {
     get: (column, key) => disk.get(column, key),

@@ -32,7 +32,7 @@ export class HeldSnapshots {
     }
   }
 
-  /** Lets the open streams run to their ends. */
+  /** Delivers all parts of the open snapshot streams. */
   finish(): void {
     for (const { source, sink } of this.#streams.splice(0)) {
       try {
