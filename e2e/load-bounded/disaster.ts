@@ -15,7 +15,7 @@ export interface DisasterPlan {
   readonly set: readonly string[];
   /** The data directory of the new nodes. */
   readonly folder: string;
-  /** The data directory of the old nodes, which will be deleted. */
+  /** The data directory of the old nodes, which `disaster` deletes. */
   readonly oldFolder: string;
   readonly basePort: number;
   readonly links: readonly CreatedLink[];
@@ -23,7 +23,7 @@ export interface DisasterPlan {
   readonly onProgress: (label: string, done: number) => void;
 }
 
-/** Durations are measured from the start of the restore. */
+/** The result of the restore. Durations are measured from its start. */
 export interface Disaster {
   readonly rebuiltMs: number;
   readonly readyMs: number;

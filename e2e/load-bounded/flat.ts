@@ -3,7 +3,7 @@ import type { Measurement } from './measurement.ts';
 
 const mib = 2 ** 20;
 
-/** Values that must not grow with the number of links. `slack` is the growth allowed for unrelated reasons. */
+/** Values that must not grow with the number of links. `slack` is the growth that is tolerated as noise. */
 export const bounded = [
   { name: 'hot keys', of: (measurement: Measurement) => measurement.hotKeys, unit: 'keys', slack: 0 },
   { name: 'RocksDB tables', of: (measurement: Measurement) => measurement.tableBytes, unit: 'bytes', slack: 32 * mib },
@@ -24,10 +24,10 @@ export interface Verdict {
 }
 
 /**
- * Compares the last two measurements, taken with half and with all of the links. A value that is proportional to the
- * link count would double. A value is flat if it grew by at most 50% or by its slack, whichever is larger.
- * `hotKeysSlack` is the number of keys in one generation, because the active generation may be full or empty at any
- * measurement.
+ * Compares the last two measurements, which are taken with half of the links and with all of them. A value that is
+ * proportional to the link count would double between them. A value counts as flat if it grew by at most 50% or by its
+ * slack, whichever is larger. `hotKeysSlack` is the number of keys in one generation, because the active generation may
+ * be full or empty at any measurement.
  */
 export function verdicts(measurements: readonly Measurement[], hotKeysSlack: number): Verdict[] {
   return bounded.map(({ name, of, unit, slack }) => {

@@ -95,10 +95,10 @@ describe('report', () => {
   it.each<[string, Partial<BoundedReport>]>([
     ['a link was not read', { readAll: read(5_999_999) }],
     ['a link was wrong', { readAll: read(6_000_000, { wrongCount: 1, wrong: ['abc: 404'] }) }],
-    ['a link was wrong without the store', { whileCut: read(500, { wrongCount: 1 }) }],
+    ['a redirect was wrong during the object store outage', { whileCut: read(500, { wrongCount: 1 }) }],
     ['a link did not come back', { disaster: { ...good.disaster, read: read(1_999_999) } }],
     [
-      'a link was wrong after a restart',
+      'a redirect was wrong after a restart',
       { measurements: [...measurements.slice(1), measuredAt(2_000_000, { wrongCount: 1 })] },
     ],
     ['something grew', { verdicts: good.verdicts.map((one, i) => ({ ...one, isFlat: i > 0 })) }],
@@ -108,7 +108,7 @@ describe('report', () => {
   });
 });
 
-it('parses options and reports invalid ones', () => {
+it('applies default options, rejects invalid arguments, and lists the options in the usage text', () => {
   expect(parseCommandLine([])).toMatchObject({ links: 2_000_000, 'seal-bytes': 4 * mib });
   expect(parseCommandLine(['--links', '5'])).toContain('--links');
   expect(parseCommandLine(['more'])).toContain('unexpected arguments: more');

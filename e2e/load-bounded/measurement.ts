@@ -16,7 +16,9 @@ export interface Measurement {
   readonly residentBytes: number;
   /** The total size of the snapshots that a replaced node received for all groups. */
   readonly snapshotBytes: number;
-  /** The time from restarting a killed node until it was ready. The next field is the time until its first redirect. */
+  /**
+   * The time from restarting a killed node until it was ready. `firstRedirectMs` is the time until its first redirect.
+   */
   readonly readyMs: number;
   readonly firstRedirectMs: number;
   /** The time from starting a node with an empty disk until all replicas and chunk copies were restored. */

@@ -7,7 +7,7 @@ const mebibyte = 2 ** 20;
 const nameWidth = 20;
 const columnWidth = 12;
 
-/** Returns true when no link was lost and all verdicts are flat. */
+/** Returns true if no link was lost and no measured value grew with the link count. */
 export function isGood(report: BoundedReport): boolean {
   const { created, measurements, verdicts, whileCut, readAll, disaster } = report;
   const reads = [whileCut, readAll, disaster.read];

@@ -40,7 +40,9 @@ const maxCandidates = 4;
 const realLinks = 1_700_000;
 const sampleLinks = 1000;
 const noteEvery = 100_000;
-/** The sample size during the object store outage. It is too large to be cached quickly. */
+/**
+ * The sample size during the object store outage. The sample is large, so that caches cannot quickly hold all of it.
+ */
 const cutSampleLinks = 50_000;
 const shares = [0.1, 0.5, 1];
 /** Approximate size of a row in a generation. */
@@ -55,7 +57,7 @@ function settingsOf(flags: BoundedFlags, store: TestStore, proxy: TcpProxy): str
     `chunks.sealAfterBytes=${flags['seal-bytes']}`,
     `chunks.mergeTargetBytes=${flags['seal-bytes'] * 4}`,
     `chunks.maxCandidates=${maxCandidates}`,
-    // Following every link must not add rows to the measured data.
+    // Disable click counting, because following the links would otherwise add rows to the measured data.
     'clicks.enabled=false',
     // Short intervals make garbage collection, checkpoints and idempotency key expiry happen several times per run.
     'chunks.gcMinAgeMs=30000',
@@ -181,7 +183,7 @@ async function aliveRedirects(cluster: TestCluster): Promise<string[]> {
   return (await Promise.all(answers)).flat();
 }
 
-/** Returns evenly spaced links from the file, which may not contain the newest links yet. */
+/** Returns evenly spaced links from the file. The newest links may not have been written to it yet. */
 async function sampleOf(linkFile: string, links: number, count: number): Promise<CreatedLink[]> {
   const step = Math.max(1, Math.floor(links / count));
   const sample: CreatedLink[] = [];

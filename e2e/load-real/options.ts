@@ -7,18 +7,18 @@ const url = (text: string): string | undefined =>
   /^https?:$/.test(URL.parse(text)?.protocol ?? '') ? undefined : 'not an http or https URL';
 
 const flags = {
-  limit: { kind: 'int', min: 1, max: 1e9, help: 'Links at most (default: all, about 1.8 million).' },
+  limit: { kind: 'int', min: 1, max: 1e9, help: 'Maximum number of links (default: all, about 1.8 million).' },
   nodes: { kind: 'int', default: 3, min: 1, max: 15, help: 'Nodes that are started.' },
   'base-port': { kind: 'int', default: 17_400, min: 1024, max: 65_035, help: 'Base port of the nodes.' },
   data: { kind: 'string', default: '.data/load-real', help: 'Directory for the packages and the nodes.' },
-  keep: { kind: 'bool', default: false, help: 'Keep what the nodes wrote.' },
+  keep: { kind: 'bool', default: false, help: 'Keep the data of the nodes after the run.' },
   api: { kind: 'list', default: [], maxItems: 64, unit: 'URL', help: 'HTTP APIs of a running cluster.', check: url },
   redirect: {
     kind: 'list',
     default: [],
     maxItems: 64,
     unit: 'URL',
-    help: 'Its redirect listeners, in the same order.',
+    help: 'Redirect listeners of that cluster, in the same order as --api.',
     check: url,
   },
   output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Form of the report.' },
@@ -31,7 +31,7 @@ export type LoadFlags = RawValues<typeof flags>;
 export function parseCommandLine(argv: readonly string[]): LoadFlags | string {
   const values = parseOnlyFlags(flags, argv);
   if (typeof values === 'string' || values.api.length > 0 === values.redirect.length > 0) return values;
-  return '--api and --redirect go together';
+  return '--api and --redirect must be used together';
 }
 
 export function usage(): string {

@@ -95,7 +95,7 @@ async function use(cluster: TestCluster, codes: readonly string[]): Promise<void
   }
 }
 
-/** Creates a stream, appends to it, and reads one that does not exist. */
+/** Creates a stream, appends to it, and reads a nonexistent stream. */
 async function useStream(cluster: TestCluster): Promise<void> {
   const url = `${cluster.node(0).live}/streams/news`;
   for (const method of ['PUT', 'POST']) await (await fetch(url, { method, body: 'hello' })).arrayBuffer();
@@ -143,8 +143,8 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('max(max_over_time(shortlink_node_chunks_under_replicated[10s])) == 0');
       return series > 0;
     });
-    // Ratios have no series without recent visits. The total stays below 100 visits, the threshold at which slow
-    // redirects raise alerts.
+    // Keep visiting links, because ratio metrics have no series without recent visits. The total stays below 100
+    // visits, the threshold above which slow redirects can raise alerts.
     let count = 0;
     time = await prometheus.wellScrapedInstant(targets.length, async () => {
       await use(cluster, [`c${count++}`]);
@@ -174,7 +174,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     expect(await prometheus.query(query, time)).toEqual({ series: 1, error: undefined });
   });
 
-  it('the health tiles of a read-only region refer to the home region', async () => {
+  it('the health tiles of a read-only region refer the viewer to the home region', async () => {
     const tiles = queriesOf(`${directory}/shortlink-cluster.json`).filter(([, query]) => query.includes('vector(-3)'));
     expect(tiles).toHaveLength(4);
     for (const [title, query] of tiles) {
@@ -186,7 +186,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     });
   });
 
-  it('metrics listed as absent have no series', async () => {
+  it('the metrics that this test lists as absent have no series', async () => {
     for (const metric of absent.keys())
       expect(await prometheus.query(metric, time)).toEqual({ series: 0, error: undefined });
   });

@@ -24,7 +24,7 @@ interface Tile {
 
 /** A gauge's value, or a counter's increase per minute. */
 type Series = readonly [name: string, value: number];
-/** Only the first matching change applies to a series. */
+/** A new value for the series that match a pattern. If several changes match a series, only the first applies. */
 type Change = readonly [series: RegExp, value: number | 'gone'];
 type Scenario = readonly [
   dashboard: string,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../harness/program.ts';
 
-test('npx runs the current sources in a checkout, even if a bundle exists', () => {
+test('in a checkout, npx runs the current sources even if a bundle exists', () => {
   const copy = mkdtempSync(join(tmpdir(), 'shortlink-checkout-'));
   try {
     for (const path of ['package.json', 'bin', 'tools/bin', 'node/bin', 'node/src', 'node/package.json'])

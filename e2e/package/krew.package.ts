@@ -29,30 +29,35 @@ async function findKrew(): Promise<string> {
   return krew;
 }
 
-test.skipIf(!hasGo)('krew installs the plugin, which needs no Node.js on the PATH (skipped without Go)', async () => {
-  const [krew] = await Promise.all([findKrew(), run(process.execPath, ['tools/krew.ts'], { cwd: root })]);
-  const dist = join(root, 'dist');
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly version: string };
-  const archive = join(dist, `kubectl-shortlink-${version}-${process.platform}-${process.arch}.tar.gz`);
-  const install = ['install', `--manifest=${join(dist, 'shortlink.yaml')}`, `--archive=${archive}`];
-  await run(krew, install, { env: { ...process.env, KREW_ROOT: join(directory, 'krew'), KREW_NO_UPGRADE_CHECK: '1' } });
+test.skipIf(!hasGo)(
+  'the kubectl plugin installs with krew and runs without Node.js on the PATH (skipped without Go)',
+  async () => {
+    const [krew] = await Promise.all([findKrew(), run(process.execPath, ['tools/krew.ts'], { cwd: root })]);
+    const dist = join(root, 'dist');
+    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly version: string };
+    const archive = join(dist, `kubectl-shortlink-${version}-${process.platform}-${process.arch}.tar.gz`);
+    const install = ['install', `--manifest=${join(dist, 'shortlink.yaml')}`, `--archive=${archive}`];
+    await run(krew, install, {
+      env: { ...process.env, KREW_ROOT: join(directory, 'krew'), KREW_NO_UPGRADE_CHECK: '1' },
+    });
 
-  // These two programs are the only ones on the plugin's PATH.
-  const path = join(directory, 'path');
-  mkdirSync(path);
-  for (const name of ['dirname', 'readlink']) symlinkSync(join('/usr/bin', name), join(path, name));
-  const server = await startServer((_request, response) =>
-    json(response, 200, { metadata: { resourceVersion: '1' }, items: [] }),
-  );
-  const kubeconfig = join(directory, 'config');
-  const config = {
-    clusters: [{ name: 'c', cluster: { server: server.url } }],
-    contexts: [{ name: 'x', context: { cluster: 'c' } }],
-    'current-context': 'x',
-  };
-  writeFileSync(kubeconfig, JSON.stringify(config));
-  const plugin = join(directory, 'krew', 'bin', 'kubectl-shortlink');
-  const { stdout, stderr } = await run(plugin, ['status', '-A'], { env: { PATH: path, KUBECONFIG: kubeconfig } });
-  await server.close();
-  expect(`${stdout}${stderr}`).toContain('no ShortLinkCluster');
-});
+    // These two programs are the only ones on the plugin's PATH.
+    const path = join(directory, 'path');
+    mkdirSync(path);
+    for (const name of ['dirname', 'readlink']) symlinkSync(join('/usr/bin', name), join(path, name));
+    const server = await startServer((_request, response) =>
+      json(response, 200, { metadata: { resourceVersion: '1' }, items: [] }),
+    );
+    const kubeconfig = join(directory, 'config');
+    const config = {
+      clusters: [{ name: 'c', cluster: { server: server.url } }],
+      contexts: [{ name: 'x', context: { cluster: 'c' } }],
+      'current-context': 'x',
+    };
+    writeFileSync(kubeconfig, JSON.stringify(config));
+    const plugin = join(directory, 'krew', 'bin', 'kubectl-shortlink');
+    const { stdout, stderr } = await run(plugin, ['status', '-A'], { env: { PATH: path, KUBECONFIG: kubeconfig } });
+    await server.close();
+    expect(`${stdout}${stderr}`).toContain('no ShortLinkCluster');
+  },
+);

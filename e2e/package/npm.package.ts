@@ -9,7 +9,8 @@ import { root } from '../harness/program.ts';
 import { Installation } from './installation.ts';
 
 /**
- * The archive has no dependencies, so this limits the whole download. Node.js accounts for about three quarters of it.
+ * The archive has no dependencies, so this limit applies to the whole download. Node.js accounts for about three
+ * quarters of the archive.
  */
 const archiveMaxBytes = 70e6;
 const destination = 'https://example.com/a';
@@ -46,7 +47,7 @@ describe('npm archive', () => {
   });
 
   test.each([10, 12] as const)(
-    'installs with npm %i without scripts and keeps the project’s Node.js version',
+    'installs with npm %i and --ignore-scripts, and does not change the project’s Node.js version',
     async (npm) => {
       installation = new Installation(npm);
       const before = await installation.run('npm', 'run', '--silent', 'version');

@@ -53,7 +53,7 @@ async function untilServing(host = 'go.test'): Promise<void> {
   await eventually(`a redirect on ${host}`, async () => (await status()) === 302, 120_000);
 }
 
-/** Fails unless Caddy's internal CA is its only issuer, because Caddy would otherwise contact a public CA. */
+/** Fails unless Caddy uses only its internal CA to issue certificates. Caddy would otherwise contact a public CA. */
 async function requireInternalIssuer(): Promise<void> {
   const adapt = ['caddy', 'adapt', '--config', '/etc/caddy/Caddyfile'];
   const { apps } = JSON.parse(await compose('run', '--rm', '--no-deps', '-T', 'caddy', ...adapt)) as {
@@ -109,7 +109,7 @@ test('an image upgrade keeps the links and the token', async () => {
   expect(await clientThrough(proxy).links.get('hello')).toMatchObject({ url });
 });
 
-test('Caddy meets the requirements for proxies', async () => {
+test('Caddy meets the documented requirements for a reverse proxy', async () => {
   await expect(checkProxy(proxy, 'go.test')).resolves.toBeUndefined();
 });
 
@@ -122,7 +122,7 @@ test('a new domain and its alias get certificates, and other hosts do not', asyn
   await expect(visitThrough(proxy, 'https://other.test/hello')).rejects.toThrow('tlsv1 alert internal error');
 });
 
-test('a request waits while the node restarts', async () => {
+test('a request sent while the node restarts is held by the proxy and then succeeds', async () => {
   await compose('stop', 'node');
   const node = await compose('ps', '--all', '--quiet', 'node');
   expect(await inspect('container', node, '{{.State.ExitCode}}')).toBe('0');
@@ -138,7 +138,7 @@ test('links, the token and the CA survive a crash and container recreation', asy
   expect(await clientThrough(proxy).links.get('hello')).toMatchObject({ url });
 });
 
-test('a visitor cannot evade the miss limit with X-Forwarded-For', async () => {
+test('a visitor cannot evade the rate limit on unknown codes by forging X-Forwarded-For', async () => {
   const statuses = new Set<number | undefined>();
   for (let i = 0; i < 60; i++) {
     const headers = { 'x-forwarded-for': `198.18.${i}.1` };

@@ -29,7 +29,7 @@ export async function exchangeDatabases(other: Runtime): Promise<void> {
 
 /**
  * Returns Node.js flags that load the binding from `directory`/prebuilds. The environment variable is set from
- * JavaScript, because shells drop variables with such a name.
+ * JavaScript, because shells drop variables whose names contain `@` or `/`.
  */
 export function bindingFlags(directory: string): string[] {
   const code = `process.env['@NXTEDITION/ROCKSDB_PREBUILD'] = ${JSON.stringify(directory)}`;

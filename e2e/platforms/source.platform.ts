@@ -53,7 +53,7 @@ test('a second make up does not recompile', async () => {
   expect(output).toContain('followed  302');
 });
 
-test('the compiled binding runs on a CPU without AVX, and exchanges databases with npm’s binding', async () => {
+test('the compiled binding runs on a CPU without AVX, and its databases are compatible with npm’s prebuilt binding', async () => {
   const nehalem = [await findQemu('x86_64'), '-cpu', 'Nehalem', process.execPath] as const;
   await expect(exchangeDatabases([...nehalem, ...bindingFlags(rocksdb)])).resolves.toBeUndefined();
 });

@@ -36,14 +36,18 @@ afterAll(async () => cluster[Symbol.asyncDispose]());
 
 const programs = ['ioredis', 'node-redis', 'connect-redis', 'keyv', 'socket-io'];
 
-it.for(programs)('%s works through two nodes', { timeout }, async (name, { skip }) => {
-  const clients = await nodeClients();
-  if ('why' in clients) return skip(clients.why);
-  const urls = cluster.nodes.map(({ respPort }) => `redis://127.0.0.1:${respPort}`);
-  const args = [join(import.meta.dirname, 'clients', `${name}.js`), clients.folder, ...urls];
-  const output = await promisify(execFile)(process.execPath, args, { timeout: 120_000 });
-  expect(output).toEqual({ stdout: 'ok\n', stderr: '' });
-});
+it.for(programs)(
+  'the %s client works against both the cache owner and a forwarding node',
+  { timeout },
+  async (name, { skip }) => {
+    const clients = await nodeClients();
+    if ('why' in clients) return skip(clients.why);
+    const urls = cluster.nodes.map(({ respPort }) => `redis://127.0.0.1:${respPort}`);
+    const args = [join(import.meta.dirname, 'clients', `${name}.js`), clients.folder, ...urls];
+    const output = await promisify(execFile)(process.execPath, args, { timeout: 120_000 });
+    expect(output).toEqual({ stdout: 'ok\n', stderr: '' });
+  },
+);
 
 it.for([0, 1])('the Redis test suite passes on node %i', { timeout }, async (node, { skip }) => {
   if (findOnPath('tclsh') === undefined) return skip('tclsh is not on the PATH');

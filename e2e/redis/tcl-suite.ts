@@ -12,7 +12,7 @@ export const tclExclusions: Exclusions = [
 ];
 
 export async function runTclSuite(directory: string, port: number): Promise<readonly TestResult[]> {
-  // The runner listens for its own worker on one of the 32 ports below the base.
+  // The test runner accepts its worker's connection on one of the 32 ports below `basePort`.
   const basePort = (await freeBasePort(32)) + 32;
   const server = ['--host', '127.0.0.1', '--port', String(port), '--singledb', '--ignore-encoding', '--ignore-digest'];
   const runner = ['--baseport', String(basePort), '--clients', '1', '--durable', '--timeout', '120'];

@@ -12,7 +12,7 @@ import type { ResourceOf } from './objects.ts';
 import { TestedCluster } from './tested-cluster.ts';
 import type { Fields } from './tested-cluster.ts';
 
-/** These timeouts are generous, because each scenario also has its own. */
+/** These timeouts can be generous, because each scenario also has an overall timeout. */
 const startLimitMs = 180_000;
 const endLimitMs = 120_000;
 export const clusterName = 'links';
@@ -65,7 +65,7 @@ export class World {
     await this.objects.apply(kinds.quotas, quota);
   }
 
-  /** Creates a cluster and does not wait for it. */
+  /** Creates a cluster without waiting for it to become ready. */
   async request(spec: Fields = {}, name = clusterName): Promise<TestedCluster> {
     const cluster = new TestedCluster(
       this.objects,

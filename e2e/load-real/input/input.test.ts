@@ -82,7 +82,7 @@ describe('readTarFile', () => {
     Buffer.alloc(1024),
   ]);
 
-  test('extracts one of several files, regardless of chunk size', async () => {
+  test('extracts one file from an archive of several, regardless of chunk size', async () => {
     for (const sizes of [[1], [511, 2], [512], [10_000]]) {
       expect(await textOf(readTarFile(from(cut(archive, sizes)), 'package/wanted'))).toBe(wanted);
     }
@@ -96,7 +96,7 @@ describe('readTarFile', () => {
 });
 
 describe('load input', () => {
-  test('SeenSet still detects duplicates after growing', { tags: ['slow'] }, () => {
+  test('SeenSet still detects duplicates after its table has grown', { tags: ['slow'] }, () => {
     const seen = new SeenSet();
     const texts = Array.from({ length: 100_000 }, (_, i) => `https://example.com/${i}`);
     expect(texts.every((text) => seen.add(text))).toBe(true);

@@ -11,9 +11,9 @@ const stringMaxBytes = 2 ** 20;
  * most one string in memory.
  */
 export class JsonStringScanner {
-  /** An incomplete string, from its opening quote. */
+  /** The bytes of an incomplete string, starting at its opening quote. */
   #carry: Buffer = Buffer.alloc(0);
-  /** A complete string. It is a value unless a colon follows. */
+  /** The last complete string. It is a key if a colon follows it, and otherwise a value. */
   #candidate: string | undefined;
 
   *push(chunk: Buffer): Generator<string> {

@@ -54,7 +54,7 @@ export async function fetchTarball(spec: PackageFile, directory: string): Promis
   throw new Error(`${spec.name}@${spec.version} has the integrity ${found}, expected ${spec.integrity}`);
 }
 
-/** Returns the file name that `npm pack` uses, in which the scope is a prefix. */
+/** Returns the file name that `npm pack` uses. A package's scope becomes a prefix of that name. */
 export function tarballName({ name, version }: PackageFile): string {
   return `${name.replace(/^@/, '').replace('/', '-')}-${version}.tgz`;
 }

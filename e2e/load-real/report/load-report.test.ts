@@ -42,7 +42,7 @@ describe('report', () => {
     { altered: ['a: b'] },
     { restarts: report.restarts.map((restart) => ({ ...restart, wrongCount: 1 })) },
     { created: 0, readBack: { ...report.readBack, read: 0 } },
-  ])('fails with %j', (change) => {
+  ])('reports a failure if the result contains %j', (change) => {
     expect(isGood(report)).toBe(true);
     expect(isGood({ ...report, ...change })).toBe(false);
   });
@@ -61,7 +61,7 @@ describe('command line', () => {
     expect(parseCommandLine(['--api', 'http://a:1', '--redirect', 'http://a:2'])).toMatchObject({
       api: ['http://a:1'],
     });
-    expect(parseCommandLine(['--api', 'http://a:1'])).toBe('--api and --redirect go together');
+    expect(parseCommandLine(['--api', 'http://a:1'])).toBe('--api and --redirect must be used together');
   });
 
   test.each([[['--limit', '0']], [['--api', 'ftp://a', '--redirect', 'http://a']], [['more']], [['--what']]])(
