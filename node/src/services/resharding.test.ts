@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the services that hold on to the list of shards, when one of those shards is replaced.
+// Tests how services that keep a list of shards behave when one of those shards is replaced.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -19,10 +19,10 @@ import { newWatchService } from './watch/watches.ts';
 const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
 const successor = 9;
 
-/** Two shards, of which the upper one can be succeeded by a shard with the same rows. */
+/** Two shards. The second can be replaced by a shard that has a new ID and the same rows. */
 class ReplacedShards extends FakeShards {
   isReplaced = false;
-  /** Replaces the shard when the next read of it arrives. */
+  /** If true, the next read of the second shard triggers its replacement. */
   isReplacedOnRead = false;
 
   override map() {
@@ -61,7 +61,7 @@ function setUp() {
   return { shards, time, dependencies, links, create, put };
 }
 
-it('listings that meet a replaced shard start again with the new map', async () => {
+it('a listing restarts with the new cluster map if a shard is replaced while it runs', async () => {
   const { shards, dependencies, links, create, put } = setUp();
   for (const name of ['a', 'z']) await Promise.all([put(name), create(name)]);
   await links.delete('z', options);
@@ -81,7 +81,7 @@ it('listings that meet a replaced shard start again with the new map', async () 
   expect(await duringReplacement(async () => listRecords(dependencies, 'apiKey', { limit: 10 }, options))).toEqual([]);
 });
 
-it('an idle watch resets when its shard is replaced, and then follows the new one', async () => {
+it('an idle watch resets when its shard is replaced, and then reports changes from the new shard', async () => {
   const { shards, time, dependencies, put } = setUp();
   await put('y');
   const watch = newWatchService({ ...dependencies, clock: time }).open({

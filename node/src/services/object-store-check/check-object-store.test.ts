@@ -215,23 +215,23 @@ const abortsNothing: Break = ({ store }) => changedUpload(store, () => ({ abort:
 
 const hidesUploads: Break = ({ store }) => changed(store, { abortUploads: async () => [] });
 
-describe('a violated guarantee is detected:', () => {
+describe('the check detects a violated guarantee:', () => {
   it.each<[string, Break, string]>([
     ['it replaces objects', overwrites, 'no-overwrite'],
     ['it lets all writers win', acceptsAllWriters, 'create-once'],
     ['it lets no writer win', rejectsAllWriters, 'create-once'],
-    ['the last writer replaces the winner', lastWriterReplaces, 'create-once'],
+    ['a rejected write still replaces the object', lastWriterReplaces, 'create-once'],
     ['uploads replace objects', completionReplaces, 'upload-no-overwrite'],
     ['every upload wins', completionAlwaysSucceeds, 'upload-once'],
     ['parts are mixed up', mixesUpParts, 'upload-whole'],
     ['parts show early', showsPartsEarly, 'upload-whole'],
     ['ranges are off by one', rangesAreOffByOne, 'ranges'],
     ['ranges are ignored', ignoresRanges, 'ranges'],
-    ['something remembers that nothing was there', remembersAbsence, 'read-after-write'],
-    ['something remembers what was there', remembersObjects, 'read-after-write'],
+    ['a cache keeps reporting a new object as missing', remembersAbsence, 'read-after-write'],
+    ['a cache returns outdated objects', remembersObjects, 'read-after-write'],
     ['lists show the past', listsArePast, 'list-after-write'],
     ['pages lose a name', pagesLoseTheirLast, 'pages'],
-    ['small and capital letters are one', foldsLetters, 'names'],
+    ['object names are converted to lowercase', foldsLetters, 'names'],
   ])('%s', async (_, breakIt, id) => {
     const setting = conforming();
     const report = await check(breakIt(setting));
@@ -241,11 +241,11 @@ describe('a violated guarantee is detected:', () => {
   });
 
   it.each<[string, Break, string]>([
-    ['it takes bodies with wrong checksums', ignoresChecksums, 'checksums'],
-    ['it takes parts with wrong checksums', ignoresPartChecksums, 'checksums'],
+    ['it accepts bodies with wrong checksums', ignoresChecksums, 'checksums'],
+    ['it accepts parts with wrong checksums', ignoresPartChecksums, 'checksums'],
     ['aborting does nothing', abortsNothing, 'abort'],
     ['uploads cannot be found', hidesUploads, 'stale-uploads'],
-  ])('%s, which is still safe', async (_, breakIt, id) => {
+  ])('%s, but the store is still rated safe', async (_, breakIt, id) => {
     const report = await check(breakIt(conforming()));
     expect(brokenIds(report)).toEqual([id]);
     expect(report.verdict).toBe('safe');
@@ -254,17 +254,17 @@ describe('a violated guarantee is detected:', () => {
   it.each<[string, Break]>([
     ['it replaces objects', overwrites],
     ['it lets all writers win', acceptsAllWriters],
-    ['the last writer replaces the winner', lastWriterReplaces],
+    ['a rejected write still replaces the object', lastWriterReplaces],
     ['uploads replace objects', completionReplaces],
     ['ranges are off by one', rangesAreOffByOne],
-    ['something remembers that nothing was there', remembersAbsence],
+    ['a cache keeps reporting a new object as missing', remembersAbsence],
     ['lists show the past', listsArePast],
-  ])('%s, also in the short check', async (_, breakIt) => {
+  ])('%s (short check)', async (_, breakIt) => {
     expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });
 });
 
-it('a store that discards uploads which lost a race is safe', async () => {
+it('rates a store as safe if it discards a multipart upload that lost a race', async () => {
   const store = changedUpload(conforming().store, (upload) => ({
     complete: async (options) => {
       const outcome = await upload.complete(options);
@@ -279,16 +279,16 @@ it('rejects a store that overwrites objects, with a reason that names Google Clo
   expect(verdictLine(report)).toMatch(/Details: .* succeeded in creating .* Google Cloud Storage, cannot/);
 });
 
-describe('a store that fails', () => {
+describe('a store with failing requests', () => {
   const unavailable = async (): Promise<never> => {
     throw new ObjectStoreError('unavailable', 'it is unavailable');
   };
 
-  it('every request cannot be checked', async () => {
+  it('makes the check throw if listing objects fails', async () => {
     await expect(check(changed(conforming().store, { list: unavailable }))).rejects.toThrow('it is unavailable');
   });
 
-  it('one check leaves it unknown, and the verdict too if that check is required', async () => {
+  it('gets "unknown" for the affected guarantee, and as the overall verdict only if that guarantee is required', async () => {
     const ranges = await check(changed(conforming().store, { getRange: unavailable }));
     expect(ranges.verdict).toBe('unknown');
     expect(ranges.promises.find(({ id }) => id === 'ranges')).toMatchObject({
@@ -300,13 +300,13 @@ describe('a store that fails', () => {
     expect((await check(changed(conforming().store, { abortUploads: unavailable }))).verdict).toBe('safe');
   });
 
-  it('and also violates a guarantee is unsafe', async () => {
+  it('is rated unsafe if it also violates a guarantee', async () => {
     const setting = conforming();
     const store = changed(acceptsAllWriters(setting), { getRange: unavailable });
     expect((await check(store)).verdict).toBe('unsafe');
   });
 
-  it('with NotImplemented violates the guarantee', async () => {
+  it('is rated unsafe if it rejects writes with NotImplemented', async () => {
     const store = changed(conforming().store, {
       put: async () => {
         throw new ObjectStoreError('invalid', '501 NotImplemented');
@@ -315,7 +315,7 @@ describe('a store that fails', () => {
     expect((await check(store, 'short')).verdict).toBe('unsafe');
   });
 
-  it('during cleanup is reported as having leftover objects', async () => {
+  it('is reported as having leftover objects if the cleanup fails', async () => {
     const report = await check(changed(conforming().store, { delete: unavailable }));
     expect(report.leftBehind).toBe('it is unavailable');
   });

@@ -36,7 +36,7 @@ it('treats an expired record as absent', async () => {
   await keys.put('a', 'new', { ...options, ifRevision: 0 });
 });
 
-it('lists one kind across shards, past pages of expired records', async () => {
+it('lists the records of one kind across shards, and skips whole pages of expired records', async () => {
   for (let i = 0; i < 300; i++) await keys.put(`b${i}`, '', { ...options, expiresAtMs: 1 });
   for (const id of ['z', 'a', 'h', 'c', 'h\0part']) await keys.put(id, '', options);
   await sessions.put('d', '', options);
@@ -46,7 +46,7 @@ it('lists one kind across shards, past pages of expired records', async () => {
   expect(second.next).toBeUndefined();
 });
 
-it('lists a range of IDs without reading the shards after it', async () => {
+it('lists a range of IDs without reading the shards beyond the range', async () => {
   for (const id of ['a', 'c', 'h', 'i', 'z']) await keys.put(id, '', options);
   const read = vi.spyOn(shards, 'read');
   const { records } = await keys.list({ after: 'a', before: 'i', limit: 9 }, options);
@@ -59,12 +59,15 @@ it('rejects an oversized ID or value', async () => {
   await expect(keys.put('a', 'v'.repeat(65_537), options)).rejects.toMatchObject({ kind: 'invalid' });
 });
 
-it.each([4, 5])('sends nothing to the shards below the level %i of a kind', async (level) => {
-  const spy = vi.spyOn(recordKindLevels, 'apiKey', 'get').mockReturnValue(level);
-  onTestFinished(() => spy.mockRestore());
-  shards.level = level - 1;
-  await expect(keys.put('a', '', options)).rejects.toMatchObject({ kind: 'preconditionFailed' });
-  expect(await keys.get('a', options)).toBeUndefined();
-  expect(await keys.list({ limit: 1 }, options)).toEqual({ records: [] });
-  expect(shards.calls).toEqual([]);
-});
+it.each([4, 5])(
+  "does not contact the shards if a record kind needs feature level %i and the cluster's level is lower",
+  async (level) => {
+    const spy = vi.spyOn(recordKindLevels, 'apiKey', 'get').mockReturnValue(level);
+    onTestFinished(() => spy.mockRestore());
+    shards.level = level - 1;
+    await expect(keys.put('a', '', options)).rejects.toMatchObject({ kind: 'preconditionFailed' });
+    expect(await keys.get('a', options)).toBeUndefined();
+    expect(await keys.list({ limit: 1 }, options)).toEqual({ records: [] });
+    expect(shards.calls).toEqual([]);
+  },
+);

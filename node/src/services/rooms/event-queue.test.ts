@@ -8,7 +8,7 @@ const mib = 1024 * 1024;
 const data = new Uint8Array(mib);
 const message = (room: string): RoomEvent => ({ type: 'message', room, data });
 
-it('replaces the backlog of a slow subscriber with an interruption, and keeps its first event', async () => {
+it('replaces a slow subscriber\'s backlog with an "interrupted" event, but keeps the "subscribed" event', async () => {
   const budget = { bytes: 0, observer: noRoomsObserver };
   const queue = new EventQueue(budget);
   queue.push({ type: 'subscribed', isComplete: false });
@@ -22,7 +22,7 @@ it('replaces the backlog of a slow subscriber with an interruption, and keeps it
   expect(budget.bytes).toBe(0);
 });
 
-it('shrinks all queues when together they exceed their budget, and releases it when they close', async () => {
+it('drops events when all queues together exceed the shared budget, and frees the budget when they close', async () => {
   const budget = { bytes: 0, observer: noRoomsObserver };
   const queues = Array.from({ length: 100 }, () => new EventQueue(budget));
   for (const room of ['1', '2', '3']) for (const queue of queues) queue.push(message(room));

@@ -60,7 +60,7 @@ describe('delivery', () => {
     expect([b.arrived, c.arrived]).toEqual([['received', 'received'], []]);
   });
 
-  it('starts a subscription only when every connected node has confirmed it, or has been disconnected', async () => {
+  it('starts a subscription only after every other node has confirmed it or has been disconnected', async () => {
     const { network, a } = await start();
     network.drops = (from) => from === 'c';
     const { lines } = await a.join({ rooms: ['r'] });
@@ -70,7 +70,7 @@ describe('delivery', () => {
     expect(lines).toEqual(['subscribed incomplete']);
   });
 
-  it('sends a restarted node the whole interest, even if it needs several messages', async () => {
+  it('resends all subscribed room names to a restarted node, even if they need several messages', async () => {
     const { network, open, a } = await start();
     const names = Array.from({ length: 5000 }, (_, i) => `room${i}`);
     for (let i = 0; i < names.length; i += 1000) await a.join({ rooms: names.slice(i, i + 1000) });
@@ -81,8 +81,8 @@ describe('delivery', () => {
   });
 });
 
-describe('RM-I1: loss', () => {
-  it('is reported when a partition begins and when it ends, while the reachable nodes keep working', async () => {
+describe('RM-I1: message loss', () => {
+  it('is reported when a partition begins and when it ends, while reachable nodes keep delivering messages', async () => {
     const { network, a, b, c } = await start();
     const { lines } = await a.join({ rooms: ['r'] });
     network.cut('a', 'b');
@@ -97,7 +97,7 @@ describe('RM-I1: loss', () => {
     expect(lines).toEqual(['subscribed', 'interrupted incomplete', 'r during', 'interrupted', 'r after']);
   });
 
-  it('ends when an unreachable node is removed from the cluster', async () => {
+  it('is no longer reported as ongoing once the unreachable node is removed from the cluster', async () => {
     const { network, a } = await start();
     const { lines } = await a.join({ rooms: ['r'] });
     network.kill('c');
@@ -106,7 +106,7 @@ describe('RM-I1: loss', () => {
     expect(lines).toEqual(['subscribed', 'interrupted incomplete', 'interrupted']);
   });
 
-  it('in a full queue is reported to the affected subscribers only, even if nothing else is published', async () => {
+  it('caused by a full queue is reported only to the affected subscribers, even if nothing else is published', async () => {
     const { network, a, b } = await start();
     const busy = await b.join({ patterns: ['bu*'] });
     const quiet = await b.join({ rooms: ['quiet'] });
@@ -119,7 +119,7 @@ describe('RM-I1: loss', () => {
 });
 
 describe('members', () => {
-  it('are known to a node before it announces them', async () => {
+  it("are included in a node's subscriber count by the time the node announces that they joined", async () => {
     const { a, b } = await start();
     const counts: Promise<ReadonlyMap<string, number>>[] = [];
     const request = { rooms: ['r'], patterns: [] };
@@ -158,7 +158,7 @@ describe('limits', () => {
     [{ patterns: ['*'.repeat(513)] }, /pattern must have 1 to 512 bytes/],
     [{ rooms: ['r'], member: 'é'.repeat(65) }, /member must have 1 to 128 bytes/],
     [{ patterns: ['*'], member: 'ann' }, /member requires a room/],
-  ])('reject the subscription %#', async (request, message) => {
+  ])('reject an invalid subscription (case %#)', async (request, message) => {
     await expect(localRooms().subscribe({ rooms: [], patterns: [], ...request }, () => {})).rejects.toThrow(message);
   });
 
@@ -170,7 +170,7 @@ describe('limits', () => {
     expect(lines).toEqual(['subscribed']);
   });
 
-  it('bound the distinct patterns of a node until some are released', async () => {
+  it('reject a new pattern while a node has the maximum number of distinct patterns', async () => {
     const hub = localRooms();
     const subscribe = async (patterns: string[]) => hub.subscribe({ rooms: [], patterns }, () => {});
     const leave = await subscribe(Array.from({ length: roomLimits.patternsPerNodeMax }, (_, i) => `${i}*`));

@@ -24,13 +24,13 @@ async function rankingOf(links: number) {
   return { shards, time, ranking, setClicks: vi.spyOn(index, 'setClicks') };
 }
 
-test('copies the total of every link, across pages and shards', async () => {
+test('copies the click total of every link to the index, across pages and shards', async () => {
   const { ranking, setClicks } = await rankingOf(1200);
   expect(await ranking.refresh(1000)).toBe(true);
   expect(new Set(setClicks.mock.calls.flatMap(([totals]) => totals.map(({ code }) => code))).size).toBe(1200);
 });
 
-test('pauses for ten times the duration of a scan', async () => {
+test('waits ten times as long as the last scan took before it scans again', async () => {
   const { time, ranking, setClicks } = await rankingOf(1);
   const clock = vi.spyOn(time, 'monotonicMs').mockReturnValue(0);
   setClicks.mockImplementationOnce(() => void clock.mockReturnValue(100));
@@ -45,7 +45,7 @@ test('pauses for ten times the duration of a scan', async () => {
   }
 });
 
-test('is incomplete while a shard is unavailable', async () => {
+test('reports an incomplete refresh while a shard is unavailable', async () => {
   const { shards, ranking } = await rankingOf(2);
   shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
   expect(await ranking.refresh(1000)).toBe(false);

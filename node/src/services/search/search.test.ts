@@ -61,7 +61,7 @@ test('a search reflects every write that was acknowledged before it', async () =
   expect(await tags()).toEqual(['b=5', 'c=1']);
 });
 
-test('a search does not rely on a catch-up that began before it', async () => {
+test('a search does not rely on an index catch-up that started before the search arrived', async () => {
   const { create, find, shards, time } = setUp();
   await find();
   await create('a');
@@ -86,7 +86,7 @@ test('the index follows writes in the background, and reads nothing while idle',
   expect(shards.calls).toEqual([]);
 });
 
-test('a member sees no foreign link in results, cursors or tag counts', async () => {
+test("a member never sees other creators' links in results, cursors or tag counts", async () => {
   const { create, find, tags } = setUp();
   await create('secret1', { creatorId: 'bob', tags: ['shared', 'secret'] });
   await create('a', { tags: ['shared'] });
@@ -102,7 +102,7 @@ test('a member sees no foreign link in results, cursors or tag counts', async ()
   expect(await tags('ann', 'bob')).toEqual([]);
 });
 
-test('an expired link leaves results and tag counts without a log entry', async () => {
+test('an expired link disappears from results and tag counts, even though its expiry writes no log entry', async () => {
   const { create, find, tags, shards } = setUp();
   await create('a', { tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });
   expect(await tags()).toEqual(['t=1']);
@@ -110,21 +110,24 @@ test('an expired link leaves results and tag counts without a log entry', async 
   expect([await tags(), (await find()).codes]).toEqual([[], []]);
 });
 
-test.each(['before', 'after'])('an index built %s the expiry lists a link until its history ends', async (when) => {
-  const { create, find, search, shards } = setUp();
-  await create('a', { title: 'Spring', tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });
-  const statuses = ['expired'] as const;
-  if (when === 'before') expect((await find({ statuses })).codes).toEqual([]);
-  shards.nowMs += 60_000;
-  const query = { text: 'spring', statuses, includeTotal: true };
-  expect(await find(query)).toEqual({ codes: ['a'], total: 1, complete: true });
-  expect(await find(query, 'bob')).toEqual({ codes: [], total: 0, complete: true });
-  expect((await search.tags({ statuses, limit: 9 }, options)).tags).toEqual([{ tag: 't', count: 1 }]);
-  shards.nowMs += historyMs;
-  expect(await find(query)).toEqual({ codes: [], total: 0, complete: true });
-});
+test.each(['before', 'after'])(
+  "an index built %s a link's expiry lists the link as expired until its history retention ends",
+  async (when) => {
+    const { create, find, search, shards } = setUp();
+    await create('a', { title: 'Spring', tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });
+    const statuses = ['expired'] as const;
+    if (when === 'before') expect((await find({ statuses })).codes).toEqual([]);
+    shards.nowMs += 60_000;
+    const query = { text: 'spring', statuses, includeTotal: true };
+    expect(await find(query)).toEqual({ codes: ['a'], total: 1, complete: true });
+    expect(await find(query, 'bob')).toEqual({ codes: [], total: 0, complete: true });
+    expect((await search.tags({ statuses, limit: 9 }, options)).tags).toEqual([{ tag: 't', count: 1 }]);
+    shards.nowMs += historyMs;
+    expect(await find(query)).toEqual({ codes: [], total: 0, complete: true });
+  },
+);
 
-test('the status follows starts, visits, deletions, restores and purges', async () => {
+test("a link's status is updated when it becomes valid, is used up, or is deleted, restored, disabled or purged", async () => {
   const { create, find, links, shards, dependencies } = setUp();
   const statusOf = async () => {
     const totals: (number | undefined)[] = [];
@@ -160,7 +163,7 @@ test.each<Partial<SearchQuery>>([
   expect(await find()).toEqual({ codes: [], complete: true });
 });
 
-test('after log compaction, a scan of several pages repairs the shard and leaves others alone', async () => {
+test("after log compaction, the index rescans the affected shard in several pages and keeps other shards' links", async () => {
   const { create, find, links, shards, indexer } = setUp();
   await links.createBatch(
     Array.from({ length: 1000 }, (_, i) => ({ code: `b${i}`, url })),
@@ -189,7 +192,7 @@ test('results are incomplete while a shard is unavailable or slow', async () => 
   expect(found).toEqual({ codes: ['z', 'a'], complete: false });
 });
 
-test('on a full disk the index stops growing, and still shows no deleted link', async () => {
+test('on a full disk, the index stops growing, but results still omit deleted links', async () => {
   const { create, find, links, storage } = setUp();
   for (const code of ['a', 'b']) await create(code);
   await find();
@@ -205,32 +208,38 @@ test('results are incomplete above the size limit', async () => {
   expect(await find()).toEqual({ codes: ['y', 'a'], complete: false });
 });
 
-test.each(['progress', 'update', 'find'] as const)('a failure in %s rebuilds the index', async (method) => {
-  const { create, find, storage } = setUp();
-  await create('a');
-  const damaged = new SqliteIndex(':memory:', '', 10);
-  damaged[method] = () => {
-    throw Object.assign(new Error('database disk image is malformed'), { errcode: 11 });
-  };
-  storage.open.mockReturnValueOnce(damaged);
-  expect(await find()).toEqual({ codes: ['a'], complete: true });
-  expect(storage.remove).toHaveBeenCalledOnce();
-});
+test.each(['progress', 'update', 'find'] as const)(
+  'a corruption error in %s causes the index to be rebuilt',
+  async (method) => {
+    const { create, find, storage } = setUp();
+    await create('a');
+    const damaged = new SqliteIndex(':memory:', '', 10);
+    damaged[method] = () => {
+      throw Object.assign(new Error('database disk image is malformed'), { errcode: 11 });
+    };
+    storage.open.mockReturnValueOnce(damaged);
+    expect(await find()).toEqual({ codes: ['a'], complete: true });
+    expect(storage.remove).toHaveBeenCalledOnce();
+  },
+);
 
-test.each(['find', 'update'] as const)('an index whose %s fails without corruption is kept', async (method) => {
-  const { create, find, storage } = setUp();
-  await create('a');
-  const index = new SqliteIndex(':memory:', '', 10);
-  vi.spyOn(index, method).mockImplementationOnce(() => {
-    throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
-  });
-  storage.open.mockReturnValueOnce(index);
-  expect(await find()).toEqual({ codes: ['a'], complete: true });
-  expect(storage.remove).not.toHaveBeenCalled();
-  expect(storage.open).toHaveBeenCalledTimes(method === 'find' ? 1 : 2);
-});
+test.each(['find', 'update'] as const)(
+  'the index is not rebuilt if %s fails for a reason other than corruption',
+  async (method) => {
+    const { create, find, storage } = setUp();
+    await create('a');
+    const index = new SqliteIndex(':memory:', '', 10);
+    vi.spyOn(index, method).mockImplementationOnce(() => {
+      throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
+    });
+    storage.open.mockReturnValueOnce(index);
+    expect(await find()).toEqual({ codes: ['a'], complete: true });
+    expect(storage.remove).not.toHaveBeenCalled();
+    expect(storage.open).toHaveBeenCalledTimes(method === 'find' ? 1 : 2);
+  },
+);
 
-test('errors name their cause', async () => {
+test('reports specific errors for a bad cursor, disabled or misconfigured search, a broken index and a low level', async () => {
   const { find, storage, dependencies, indexer, shards } = setUp();
   await expect(find({ cursor: 'e30' })).rejects.toMatchObject({ kind: 'invalid', field: 'cursor' });
   const disabled = newSearchService(dependencies, undefined);

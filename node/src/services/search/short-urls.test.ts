@@ -15,12 +15,12 @@ it.each([
   ['https://example.com/s/lunch', 'lunch'],
   ['go/lunch', 'lunch@go.example'],
   ['https://old.example/lunch', 'lunch'],
-])('searches for %s as %s', (text, expected) => {
+])('rewrites the search text "%s" to "%s"', (text, expected) => {
   expect(withCodes(text, bases, domains)).toBe(expected);
 });
 
 it.each(['https://example.com/shop', 'example.com/s/', 'https://s.example/', 'go', '127.0.0.1:80/a', 'a:b'])(
-  'keeps %s',
+  'leaves the search text "%s" unchanged',
   (text) => {
     expect(withCodes(text, bases, domains)).toBe(text);
   },

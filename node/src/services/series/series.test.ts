@@ -95,7 +95,7 @@ describe('buffering', () => {
     expect(sums.filter(([name]) => name.startsWith('r:')).reduce((sum, [, count]) => sum + count, 0)).toBe(2000);
   });
 
-  it('reports a commit to a waiting caller, or that the addition is still buffered', async () => {
+  it('with wait, returns "committed" after the commit, or "buffered" if the shard is unavailable', async () => {
     expect(await add('a', 5, { wait: true })).toBe('committed');
     shards.failures.set(1, unavailable);
     const waiting = add('a', -2, { wait: true });
@@ -106,7 +106,7 @@ describe('buffering', () => {
     expect(await stored('a')).toBe(3);
   });
 
-  it('counts once when responses are lost for an hour, in reads too', async () => {
+  it('counts each addition once, in storage and in reads, even if responses are lost for an hour', async () => {
     loseResponses();
     await add('a', 1);
     await time.pass(2000);
@@ -133,7 +133,7 @@ describe('buffering', () => {
     expect([totals.get('n'), buckets.length, await stored('b999')]).toEqual([1000, 1000, 1]);
   });
 
-  it('rejects additions when it is full, and recovers', async () => {
+  it('rejects additions while the buffer is full, and accepts them again after a flush', async () => {
     ({ series } = startNode(1));
     shards.failures.set(1, unavailable);
     await add('a');
@@ -144,7 +144,7 @@ describe('buffering', () => {
     expect([await add('b'), await stored('a')]).toEqual(['buffered', 1]);
   });
 
-  it('flushes at shutdown, and reports what a shard did not confirm', async () => {
+  it('flushes at shutdown, and reports unconfirmed additions as dropped', async () => {
     shards.failures.set(2, unavailable);
     for (const name of ['z', 'z', 'a']) await add(name);
     const closing = buffer.close(1000);
@@ -153,7 +153,7 @@ describe('buffering', () => {
     await expect(add('a')).rejects.toMatchObject({ kind: 'overloaded' });
   });
 
-  it('drops a batch before the shard can forget its number', async () => {
+  it("drops an unconfirmed batch before the shard's deduplication record for it can expire", async () => {
     ({ series } = startNode());
     loseResponses();
     await add('a');
@@ -165,31 +165,34 @@ describe('buffering', () => {
     expect([await stored('a'), dropped]).toEqual([1, ['1 {"reason":"expired"}']]);
   });
 
-  it.each([true, false])('counts once across a split and a merge (applied before: %s)', async (isApplied) => {
-    // All shards share one state here, as if every successor had a copy of its predecessors' rows.
-    shards = new FakeShards();
-    ({ series } = startNode());
-    const [whole, apply, read] = [shards.map(), shards.write.bind(shards), shards.read.bind(shards)];
-    const useShards = (...ids: number[]): void => {
-      const ranges = ids.map((id, i) => ({ ...whole?.shards[0], id, start: utf8(i === 0 ? '' : 'i') }));
-      shards.map = () => ({ ...whole, epoch: ids[0], shards: ranges }) as ClusterMap;
-    };
-    shards.read = async (_shard, ...rest) => read(1, ...rest);
-    shards.write = async (shard, ...rest) => {
-      if (shard === 5) return apply(1, ...rest);
-      if (isApplied && shard !== 4) await apply(1, ...rest);
-      throw unavailable;
-    };
-    for (const ids of [[2], [3, 4], [5]]) {
-      useShards(...ids);
-      for (const name of ['a', 'z']) await add(name);
-      await time.pass(2000);
-      expect(await total('z')).toBe(await total('a'));
-    }
-    expect([await total('a'), await stored('a'), await stored('z')]).toEqual([3, 3, 3]);
-  });
+  it.each([true, false])(
+    'counts each addition once across a split and a merge (failed writes were applied: %s)',
+    async (isApplied) => {
+      // All shards share one state here, as if every successor had a copy of its predecessors' rows.
+      shards = new FakeShards();
+      ({ series } = startNode());
+      const [whole, apply, read] = [shards.map(), shards.write.bind(shards), shards.read.bind(shards)];
+      const useShards = (...ids: number[]): void => {
+        const ranges = ids.map((id, i) => ({ ...whole?.shards[0], id, start: utf8(i === 0 ? '' : 'i') }));
+        shards.map = () => ({ ...whole, epoch: ids[0], shards: ranges }) as ClusterMap;
+      };
+      shards.read = async (_shard, ...rest) => read(1, ...rest);
+      shards.write = async (shard, ...rest) => {
+        if (shard === 5) return apply(1, ...rest);
+        if (isApplied && shard !== 4) await apply(1, ...rest);
+        throw unavailable;
+      };
+      for (const ids of [[2], [3, 4], [5]]) {
+        useShards(...ids);
+        for (const name of ['a', 'z']) await add(name);
+        await time.pass(2000);
+        expect(await total('z')).toBe(await total('a'));
+      }
+      expect([await total('a'), await stored('a'), await stored('z')]).toEqual([3, 3, 3]);
+    },
+  );
 
-  it('keeps the unconfirmed batches of two merged shards apart', async () => {
+  it('deduplicates the unconfirmed batches of two shards separately after the shards merge', async () => {
     shards.write = async (shard, ...rest) => {
       if (shard === 3) return write(1, ...rest);
       if (shard === 1) await write(1, ...rest);
@@ -220,7 +223,7 @@ describe('reading', () => {
     expect(await series.read('a', {}, options)).toMatchObject({ partial: 'pendingOnly', totals: new Map([['n', 2]]) });
   });
 
-  it('marks a confirmed read as partial while another node may be unreachable', async () => {
+  it('marks a read as partial, even with a quorum, while another node may be unreachable', async () => {
     expect((await series.read('a', {}, options)).partial).toBeUndefined();
     await time.pass(1000);
     shards.admin = async () => Promise.reject(unavailable);
@@ -255,7 +258,7 @@ describe('reading', () => {
     expect(await sums('minute', dayMs, dayMs + minuteMs)).toEqual([[dayMs, 2]]);
   });
 
-  it('adds a pending addition once to a range of several pages', async () => {
+  it('includes each pending addition exactly once in a read that spans several pages', async () => {
     const sums = Array.from({ length: 100 }, (_, i) => [String(i).padEnd(64, '.'), 1] as const);
     for (let i = 0; i < 200; i++) await series.add('a', { sums, atMs: i * minuteMs }, options);
     await time.pass(2000);
@@ -287,7 +290,7 @@ it('applies a new retention to existing buckets, and keeps the totals', async ()
   expect(await days()).toEqual([4, 1]);
 });
 
-it('names the required feature level', async () => {
+it('below feature level 4, fails with an error that names the required level', async () => {
   shards.level = 3;
   for (const call of [add('a'), total('a'), series.setRetention('a', 1, options)].map(async (one) => one.catch(String)))
     expect(await call).toContain('feature level 4');

@@ -25,7 +25,7 @@ async function rejected(formedAgoMs: number, level: Partial<LevelReport>): Promi
   );
 }
 
-it('a new cluster makes writers retry until it reaches the feature level for streams', async () => {
+it('a new cluster returns a retryable error until it reaches the feature level for streams', async () => {
   const soon = { kind: 'unavailable', retryAfterMs: 1000, message: expect.stringContaining('new') };
   expect(await rejected(2000, { behind: [{ nodeId: 'a', level: undefined }] })).toMatchObject(soon);
   expect(await rejected(2000, { possible: 3 })).toMatchObject(soon);
@@ -39,7 +39,7 @@ it('the error explains how to raise the level if that is a manual step', async (
   expect(await rejected(2000, { behind: [{ nodeId: 'a', level: 2 }] })).toMatchObject(command);
 });
 
-it('the level is unknown while the meta group has no leader', async () => {
+it('returns "unavailable" if the level cannot be checked because the meta group has no leader', async () => {
   shards.adminResponse = { type: 'unavailable', message: 'no leader' };
   const appended = newStreamService(fakeDependencies(shards)).append('news', append, { timeoutMs: 1000 });
   await expect(appended).rejects.toMatchObject({ kind: 'unavailable' });

@@ -25,7 +25,7 @@ async function afterRebuilds(rebuilds: number) {
   return { streams, append, rebuild };
 }
 
-it('message numbers jump once per restore since the head was written', async () => {
+it('message numbers jump by 2^40 for each restore since the stream was last written', async () => {
   const { streams, append, rebuild } = await afterRebuilds(2);
   expect((await append()).first).toBe(2 + 2 * jump);
   expect((await append({}, 'new')).first).toBe(1);
@@ -37,7 +37,7 @@ it('message numbers jump once per restore since the head was written', async () 
   expect((await append()).first).toBe(4 + 5 * jump);
 });
 
-it('numbers of an intermediate cluster count as lost and do not affect retention', async () => {
+it('message numbers from a cluster between two restores count as lost, and do not count toward retention', async () => {
   const { streams, append } = await afterRebuilds(2);
   await append();
   expect((await readUpdate(streams, 'a', 3 + jump, options)).gone?.rewoundTo).toBe(2);
@@ -58,7 +58,7 @@ it('a stream whose numbers would exceed the safe integers is readable but reject
   expect((await append({}, 'new')).first).toBe(1);
 });
 
-it('a close may expect the next message number, even when retried', async () => {
+it('after a restore, a close that expects the next message number succeeds, and so does its retry', async () => {
   const { append } = await afterRebuilds(1);
   const close = async (expected: number) => (await append({ messages: [], closes: true, expected })).verdict;
   expect([await close(3), await close(2 + jump), await close(2 + jump)]).toEqual(['expected', 'done', 'done']);

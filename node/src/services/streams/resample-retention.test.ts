@@ -9,10 +9,10 @@ import { newStreamService } from './streams.ts';
 
 const options = { timeoutMs: 600_000, consistency: 'linearizable' } as const;
 const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
-/** What a batch of one message with 128 bytes to 16 KiB takes beside its value. */
+/** The encoding overhead of a batch with one message whose value has 128 bytes to 16 KiB. */
 const framingBytes = 5;
 
-/** It gets one message a second. */
+/** Creates a stream and appends `count` messages, one per second. */
 async function streamWith(count: number, bytes = 1000) {
   const shards = new FakeShards();
   const streams = newStreamService(fakeDependencies(shards));
@@ -31,26 +31,30 @@ async function streamWith(count: number, bytes = 1000) {
   return { shards, streams, append, keep, kept };
 }
 
-it('a new limit applies to existing messages, both immediately and as they exceed it', { tags: ['slow'] }, async () => {
-  const sizes = fc.record({
-    count: fc.integer({ min: 1, max: 300 }),
-    limit: fc.integer({ min: 1, max: 100 }),
-    trimmed: fc.nat(20),
-    isAge: fc.boolean(),
-  });
-  const holds = fc.asyncProperty(sizes, async ({ count, limit, trimmed, isAge }) => {
-    const { streams, append, keep, kept } = await streamWith(trimmed + count, 10_000);
-    await streams.change('a', { action: 'trim', number: trimmed + 1 }, options);
-    await keep(isAge ? { seconds: limit } : { bytes: limit * 10_000 });
-    for (let added = 0; added <= limit; added++, await append()) {
-      expect(await kept()).toBeGreaterThanOrEqual(Math.min(limit, count + added));
-      expect(await kept()).toBeLessThanOrEqual(Math.ceil((limit * 17) / 16));
-    }
-  });
-  await fc.assert(holds, { numRuns: 30 });
-});
+it(
+  'a new retention limit applies to existing messages, both immediately and as later messages arrive',
+  { tags: ['slow'] },
+  async () => {
+    const sizes = fc.record({
+      count: fc.integer({ min: 1, max: 300 }),
+      limit: fc.integer({ min: 1, max: 100 }),
+      trimmed: fc.nat(20),
+      isAge: fc.boolean(),
+    });
+    const holds = fc.asyncProperty(sizes, async ({ count, limit, trimmed, isAge }) => {
+      const { streams, append, keep, kept } = await streamWith(trimmed + count, 10_000);
+      await streams.change('a', { action: 'trim', number: trimmed + 1 }, options);
+      await keep(isAge ? { seconds: limit } : { bytes: limit * 10_000 });
+      for (let added = 0; added <= limit; added++, await append()) {
+        expect(await kept()).toBeGreaterThanOrEqual(Math.min(limit, count + added));
+        expect(await kept()).toBeLessThanOrEqual(Math.ceil((limit * 17) / 16));
+      }
+    });
+    await fc.assert(holds, { numRuns: 30 });
+  },
+);
 
-it('a limit that is set again reads no messages, and a retry gets the original response', async () => {
+it('setting the same limit again reads no messages, and a retry gets the original response', async () => {
   const { shards, append, keep } = await streamWith(50);
   const response = await keep({ seconds: 10 }, 'once');
   await append();
@@ -59,7 +63,7 @@ it('a limit that is set again reads no messages, and a retry gets the original r
   expect(shards.calls.map(({ type }) => type)).toEqual(['read', 'write']);
 });
 
-it('a limit is set although the messages cannot be read', async () => {
+it('a retention limit takes effect even if the existing messages cannot be read', async () => {
   const { shards, keep, kept } = await streamWith(50);
   const read = shards.read.bind(shards);
   vi.spyOn(shards, 'read')
@@ -70,7 +74,7 @@ it('a limit is set although the messages cannot be read', async () => {
   expect(await kept()).toBe(0);
 });
 
-it('samples are ignored if a message was deleted after they were taken', async () => {
+it('retention samples are ignored if a message was deleted after they were taken', async () => {
   const { shards, streams, keep, kept } = await streamWith(50);
   const write = shards.write.bind(shards);
   vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {

@@ -28,7 +28,7 @@ async function append(...texts: string[]): Promise<void> {
   await streams.append('news', { messages, create }, { timeoutMs: 1000 });
 }
 
-/** Consumes the stream like a client until an error occurs. */
+/** Consumes the stream like a client, until an error occurs. */
 async function follow(got: string[], from = 1): Promise<void> {
   const followed = await tails.open('news');
   let next = from;
@@ -64,7 +64,7 @@ it('100 readers share reads and receive every message once', async () => {
   expect(shards.calls.length - reads).toBeLessThanOrEqual(40);
 });
 
-it('readers of a busy stream share notifications and reads from different offsets', async () => {
+it('readers that start at different offsets of a busy stream share notifications and reads', async () => {
   await append('1', '2', '3');
   const all = Array.from({ length: 100 }, (): string[] => []);
   for (const [i, got] of all.entries()) follow(got, 1 + (i % 3)).catch(() => {});

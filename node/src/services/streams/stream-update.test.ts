@@ -14,7 +14,10 @@ const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: 
 
 const range = (from: number, length: number): number[] => Array.from({ length }, (_, i) => from + i);
 
-/** Two of these are a cluster and what was made of its backup. */
+/**
+ * Creates a cluster whose stream has `count` messages. Tests call this twice to model an original cluster and its
+ * restored backup.
+ */
 async function streamWith(count: number, clusterId = 'old') {
   const shards = new FakeShards();
   shards.clusterId = clusterId;
@@ -100,7 +103,7 @@ it(
   },
 );
 
-it('deletions during a search delay neither the search nor new messages', async () => {
+it('deletions during a scan for missed deletions delay neither the scan nor new messages', async () => {
   const { append, erase, read } = await streamWith(100);
   for (let i = 0; i < 2; i++) await append(1);
   let received = await read();
@@ -115,7 +118,7 @@ it('deletions during a search delay neither the search nor new messages', async 
   expect((await read(received.position, 1)).gone?.deleted).toEqual(range(1, 51));
 });
 
-it('a consumer of a closed stream stops after its search, which ignores older shared pages', async () => {
+it('a consumer of a closed stream finishes its scan for missed deletions using fresh pages, and then stops', async () => {
   const { append, erase, read } = await streamWith(10);
   await append(10, true);
   const older = await read();
@@ -131,7 +134,7 @@ it('a consumer of a closed stream stops after its search, which ignores older sh
   expect(received).toEqual([range(2, 9), range(11, 8)]);
 });
 
-it('a reader of lost messages is rewound to the end of the backup, before and after the next append', async () => {
+it('a reader of messages lost in a restore is rewound to the end of the backup, even after a new append', async () => {
   const { position } = await (await streamWith(5)).read();
   const { shards, append, change, read } = await streamWith(3);
   shards.clusterId = 'new';
@@ -149,7 +152,7 @@ it('a reader of lost messages is rewound to the end of the backup, before and af
   expect((await read(received.position)).gone?.areSomeMissed).toBe(false);
 });
 
-it('a reader of a stream that was lost and recreated is rewound to its beginning', async () => {
+it('a reader of a stream that was lost in a restore and then recreated is rewound to the first message', async () => {
   const { position } = await (await streamWith(2)).read();
   const { read } = await streamWith(3, 'new');
   const received = await read(position);
@@ -157,7 +160,7 @@ it('a reader of a stream that was lost and recreated is rewound to its beginning
   expect(await read(received.position)).toMatchObject({ numbers: [1, 2, 3], gone: undefined });
 });
 
-it('a deletion that was lost is not confused with a later one', async () => {
+it('a deletion that was lost in a restore is not confused with a different deletion after the restore', async () => {
   const [lost, rebuilt] = [await streamWith(3), await streamWith(3)];
   await lost.change({ action: 'erase', number: 1 });
   await rebuilt.change({ action: 'erase', number: 2 });
@@ -178,7 +181,7 @@ it('a consumer skips a shared page that is older than its position', async () =>
   expect(received).toEqual([undefined, undefined]);
 });
 
-it('a burst of deletions near the end is found without a search of the messages before', async () => {
+it('finds a burst of deletions near the end of a stream without scanning the earlier messages', async () => {
   const { append, erase, read } = await streamWith(40);
   for (let i = 0; i < 20; i++) await append(40);
   await erase(1, 600);
@@ -190,7 +193,7 @@ it('a burst of deletions near the end is found without a search of the messages 
   expect(received.gone?.deleted[0]).toBeGreaterThan(720);
 });
 
-it('after a rebuild, deletions are reported even if the deletion count of a reader comes from the lost cluster', async () => {
+it("after a restore, reports deletions even if the reader's deletion count comes from the lost cluster", async () => {
   const [lost, rebuilt] = [await streamWith(200), await streamWith(200)];
   await lost.erase(1, 64);
   await lost.append(1);
@@ -200,7 +203,7 @@ it('after a rebuild, deletions are reported even if the deletion count of a read
   expect((await rebuilt.read(rewound.position)).gone?.deleted).toEqual(range(101, 100));
 });
 
-it('a forged position leads to the end, and no existing message is reported as deleted', async () => {
+it('a reader with a forged position reaches the end of the stream, and no existing message is reported deleted', async () => {
   const { append, change, erase, read } = await streamWith(10);
   for (let i = 0; i < 4; i++) await append(10);
   await erase(15, 20);

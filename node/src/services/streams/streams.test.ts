@@ -73,7 +73,7 @@ it('trimming a full stream frees the trimmed bytes, to within 1/16 of the limit'
   expect(await append(500 - 1000 / 16 - 50)).toBe('done');
 });
 
-it('a stream with byte retention up to streams.maxBytes accepts appends indefinitely', async () => {
+it('a stream whose byte retention is at most streams.maxBytes never becomes full', async () => {
   const append = async (bytes: number) => {
     const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
     return (await streams.append('log', request, options)).verdict;
@@ -88,7 +88,7 @@ it('a stream with byte retention up to streams.maxBytes accepts appends indefini
   expect((await streams.head('log', { ...options, consistency: 'linearizable' }))?.first).toBeGreaterThan(30);
 });
 
-it('messages that count-based retention drops free space for the same append', async () => {
+it('an append can use the space of the messages that it pushes out of count-based retention', async () => {
   const append = async (bytes: number) => {
     const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
     return (await streams.append('log', request, options)).verdict;
@@ -138,7 +138,7 @@ it('checks the conditions of an append that creates the stream', async () => {
   expect(await append({ expected: 1 })).toMatchObject({ verdict: 'expected', next: 2 });
 });
 
-it('after a restore, an append fails unless it gets the expected number', async () => {
+it('after a restore, a conditional append must expect the new message number, which has jumped by 2^40', async () => {
   const shards = new FakeShards();
   streams = newStreamService(fakeDependencies(shards));
   const append = async (expected: number) =>
@@ -159,7 +159,7 @@ it('a retried message deletion returns the first response even after a trim', as
   expect(await erase()).toEqual(done);
 });
 
-it('a retried batch returns its original numbers while they are still stored', async () => {
+it('a retried producer batch returns its original message numbers as long as the stream remembers them', async () => {
   const send = async (sequence: number) => {
     const producer = { id: 'p', epoch: 0, sequence };
     return streams.append('log', { messages: messages('x'), create: typed('text/plain'), producer }, options);

@@ -3,7 +3,7 @@ import { chunkFormat } from '../../core/lifecycle/testing/chunk-format.ts';
 import { kvDelete, kvPut } from '../../core/statemachine/testing/commands.ts';
 import type { FakeShards } from './fake-shards.ts';
 
-/** The deleted keys total more bytes than a single range read will skip. */
+/** The deleted keys add up to more bytes than a single range read is allowed to skip. */
 const deletedCount = 2500;
 const keyBytes = 4000;
 const keysPerEntry = 100;

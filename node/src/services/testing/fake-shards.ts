@@ -39,7 +39,7 @@ interface FakeShard {
   readonly log: FakeLog;
 }
 
-/** Applies the first leader's empty entry, because a real shard serves no requests before that. */
+/** Applies the first leader's empty entry, because a real shard serves no requests until that entry is applied. */
 function electedShard(info: ShardInfo): FakeShard {
   const [state, rows, log] = [initialShardState(oneVoter), new MemoryState(), new FakeLog()];
   const scope = { shard: info.id, slot: 1 };
@@ -66,7 +66,7 @@ export class FakeShards implements Shards {
   nowMs = Date.UTC(2030, 0, 1);
   /** How far the reading node's clock is ahead of the leaders' clocks. */
   readerAheadMs = 0;
-  /** Thrown by every call to these shards. */
+  /** Maps a shard to the error that every call to it throws. */
   readonly failures = new Map<ShardId, ServiceError>();
   /** Reads that name one of these nodes fail. */
   readonly downNodes = new Set<string>();

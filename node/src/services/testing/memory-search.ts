@@ -7,7 +7,10 @@ import type { SearchService } from '../search/search.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { FakeTime } from '../watch/testing/fake-time.ts';
 
-/** Search over an in-memory index. Its timers never fire, so only queries update it, and it needs no cleanup. */
+/**
+ * Creates a search service over an in-memory index. Timers never fire, so only queries update the index and no cleanup
+ * is needed.
+ */
 export function memorySearch(given: ServiceDependencies): SearchService {
   const dependencies = { ...given, historyMs: 30 * 24 * 3_600_000 };
   const { query } = new Indexer({

@@ -29,7 +29,7 @@ test.each([
   [userAgents.slack, 'preview', undefined, undefined],
   ['WhatsApp/2.23.20.0 A', 'preview', undefined, undefined],
   ['facebookexternalhit/1.1 (+http://www.facebook.com/externalhit_uatext.php)', 'preview', undefined, undefined],
-])('%s is a %s', (userAgent, kind, device, browser) => {
+])('classifies the user agent "%s" as a %s', (userAgent, kind, device, browser) => {
   expect(classify([`uSER-aGENT: ${userAgent}`])).toMatchObject({ kind, device, browser });
 });
 
@@ -39,7 +39,7 @@ test.each([
   'Microsoft Office/16.0 (Windows NT 10.0; Microsoft Outlook 16.0.1; Pro)',
   'Mozilla/5.0 (Macintosh; Intel Mac OS X) Word/14.20.0',
   'Outlook-iOS/709.2226530.prod.iphone (3.24.1)',
-])('the fetch of %s is a preview', (userAgent) => {
+])('classifies a request from %s as a preview', (userAgent) => {
   expect(classify([`User-Agent: ${userAgent}`]).kind).toBe('preview');
 });
 
@@ -51,7 +51,7 @@ test.each([
   'Python/3.11 aiohttp/3.9.1',
   'Faraday v2.7',
   'got (https://github.com/sindresorhus/got)',
-])('%s is a click, but may be automatic', (userAgent) => {
+])('counts a request from %s as a click that may be automated', (userAgent) => {
   const visitor = classify([`User-Agent: ${userAgent}`]);
   expect(visitor).toMatchObject({ kind: 'person', browser: 'HTTP client' });
   expect(mayBeAutomatic(visitor)).toBe(true);
@@ -74,7 +74,7 @@ test.each([
   ['nb-NO', ['no', 'no-no'], ['nn']],
   ['iw-IL', ['he', 'he-il', 'iw'], []],
   ['de-', ['de'], []],
-])('the languages %s match equivalent tags', (header, matching, others) => {
+])('Accept-Language "%s" matches equivalent language tags', (header, matching, others) => {
   const tags = preferredLanguage(header);
   expect([...matching, ...others].filter((tag) => tags.includes(tag))).toEqual(matching);
 });
@@ -86,7 +86,7 @@ test('HEAD requests and prefetches by a browser are not clicks', () => {
   expect(classify([`User-Agent: ${userAgents.slack}`], 'HEAD').kind).toBe('preview');
 });
 
-test('all X-Forwarded-For lines reach the geolocator in order, and similar fields do not', () => {
+test('passes all X-Forwarded-For headers to the geolocator in order, and ignores look-alike headers', () => {
   const fields = ['X-Forwarded-For:a', 'Cookie: X-Forwarded-For:x', 'X-X-Forwarded-For:y', 'x-forwarded-for:b'];
   expect(classify(fields).country).toBe('peer|,a,b');
 });
@@ -107,7 +107,7 @@ test.each([
   expect(referrerHost(header)).toBe(host);
 });
 
-test('no header produces a name that is long or has special characters', () => {
+test('browser names and referrer hosts are short and free of special characters for any header value', () => {
   const text = fc.stringMatching(/^(?:Mozilla\/5\.0 \(|https:\/\/)?[ -~\u00A0-\u00FF]{0,400}$/, { size: 'large' });
   fc.assert(
     fc.property(text, (value) => {
@@ -124,6 +124,6 @@ test.each([
   ['/a?qr=other', false],
   ['/a?sqr', false],
   ['/qr', false],
-])('a request for %s is a scan: %s', (target, isScan) => {
+])('a request for %s counts as a QR code scan: %s', (target, isScan) => {
   expect(classifier.classify(`GET ${target} HTTP/1.1\r\nReferer: /b?qr \r\n\r\n`, 'peer').isScan).toBe(isScan);
 });

@@ -120,7 +120,7 @@ it('a stream listing is complete when a page has more matches than fit in one ev
   expect(client.known.size).toBe(600);
 });
 
-it("lists a creator's links in events small enough to queue for a client", async () => {
+it("lists a creator's links in events that are small enough for a client's queue", async () => {
   const { time, dependencies, watches } = newWorld();
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
   const links = newLinksService(dependencies, { codeLength: 8, destinations });
@@ -155,7 +155,7 @@ it('a busy stream gets bookmarks although its appends also write other rows', as
   expect(client.events.map(({ type }) => type)).toContain('mark');
 });
 
-it('a leading byte order mark makes a stream name distinct', async () => {
+it('a stream name with a leading byte order mark does not match the same name without it', async () => {
   const { time, dependencies, watches } = newWorld();
   await newStreamService(dependencies).append('x', { create, messages: [] }, options);
   const client = new WatchingClient();

@@ -38,7 +38,7 @@ it("rejected changes to other creators' links send no events (W-I2)", async () =
 });
 
 it.each(['connected', 'disconnected'])(
-  'below level 3, a deletion resets a watcher that is %s and reveals no code (W-I2)',
+  "below level 3, a deletion resets a %s watcher without revealing other creators' codes (W-I2)",
   async (where) => {
     const { shards, client, connect, write } = await newWorld();
     shards.level = 2;

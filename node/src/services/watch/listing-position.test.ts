@@ -50,16 +50,19 @@ it.each([
   ['links, and is too short', ofAnn, Uint8Array.of(1), ['/ann']],
   ['links, and is too great', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
   ['links, and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
-])('a forged position among %s reveals only watched rows (W-I3)', async (_, interest, after, received) => {
-  const { watch, hash } = await newWorld(interest);
-  const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
-  const client = await watch(encodeWatchToken(hash, new Map([[1, { index, listing: { done: 0, after } }]])));
-  expect(client.error).toBeUndefined();
-  expect([...client.known.keys()]).toEqual(received);
-  expect(client.events.at(-1)?.type).toBe('mark');
-});
+])(
+  'a token with a forged listing position reveals only watched rows: %s (W-I3)',
+  async (_, interest, after, received) => {
+    const { watch, hash } = await newWorld(interest);
+    const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
+    const client = await watch(encodeWatchToken(hash, new Map([[1, { index, listing: { done: 0, after } }]])));
+    expect(client.error).toBeUndefined();
+    expect([...client.known.keys()]).toEqual(received);
+    expect(client.events.at(-1)?.type).toBe('mark');
+  },
+);
 
-it('tokens name only matching streams, and each token resumes the listing (W-I3)', async () => {
+it('tokens contain only the names of matching streams, and can resume the listing (W-I3)', async () => {
   const { addStream, watch } = await newWorld(news);
   for (let i = 0; i < 2100; i++) await addStream(`news.payroll.s${i}`);
   await addStream('news.z');
@@ -80,7 +83,7 @@ it.each([
   [false, 'd', []],
   [true, 'z', ['colour/red']],
   [true, 'a', []],
-])('a forged key list cursor stays within the range: reverse %s, %s', async (reverse, last, keys) => {
+])('a forged key list cursor stays within the range (reverse: %s, cursor key: %s)', async (reverse, last, keys) => {
   const { kv } = await newWorld(colours);
   const cursor = Buffer.from([reverse ? 2 : 1, ...utf8(last)]).toString('base64url');
   const { rows } = await kv.range({ ...colours.ranges[0], reverse, keysOnly: true, limit: 10, cursor }, options);

@@ -8,7 +8,7 @@ import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ShardFeed } from './shard-feed.ts';
 import { FakeTime } from './testing/fake-time.ts';
 
-it('is not up to date when an older response arrives after a newer one (W-I1)', async () => {
+it('the feed does not claim to be up to date if an older response arrives after a newer one (W-I1)', async () => {
   const shards = new FakeShards();
   const time = new FakeTime();
   const kv = newKvService(fakeDependencies(shards));

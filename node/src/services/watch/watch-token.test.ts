@@ -62,7 +62,7 @@ describe('a token', () => {
     expect(decodeWatchToken(hash, token)).toEqual(new Map([[1, { index: 7, listing: undefined }]]));
   });
 
-  it('is invalid while its listing position does not fit, which forces a reset', () => {
+  it('is deliberately invalid if the listing position is too large to encode, which forces a reset', () => {
     const listing = { done: 1, after: new Uint8Array(3100) };
     const token = encodeWatchToken(hash, new Map([[1, { index: 7, listing }]]));
     expect(decodeWatchToken(hash, token)).toBeUndefined();

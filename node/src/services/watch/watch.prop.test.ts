@@ -120,7 +120,7 @@ function put(key: string, value: string): Action {
   return async ({ kv }) => kv.put({ key: utf8(key), value: utf8(value) }, { timeoutMs: 1 });
 }
 
-/** Changes two keys of one shard atomically, so a client must never see only one of the new values. */
+/** Changes two keys of one shard atomically. A client must see either both new values or neither. */
 function putBoth(one: string, other: string, value: string): Action {
   const operations = [one, other].map((key) => ({ key: utf8(key), value: utf8(value), ifRevision: undefined }));
   return async ({ kv }) => kv.batch(operations, { timeoutMs: 1 });
@@ -130,7 +130,7 @@ function setLink(code: string, at: number): Action {
   const url = `https://example.com/${at}`;
   return async ({ links }) =>
     links.create({ code, url, creatorId: at % 2 === 0 ? 'ann' : 'bob' }, { timeoutMs: 1 }).catch(async () => {
-      // An update keeps the creator, so the number must keep its parity.
+      // An update keeps the creator, so the URL's last digit, which identifies the creator, must keep its parity.
       const before = await links.get(code, { timeoutMs: 1, consistency: 'linearizable' });
       const next = ((at * 2) % 10) + (Number(before.url.at(-1)) % 2);
       return links.update(code, { url: `${before.url.slice(0, -1)}${next}` }, { timeoutMs: 1 });

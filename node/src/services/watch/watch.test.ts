@@ -95,7 +95,7 @@ it('a hung chunk read does not block other links or keys', async () => {
   other.close();
 });
 
-it('a key sent before the first listing page is removed if deleted before the reconnect', async () => {
+it('a client that reconnects is told that a key was deleted, even if it got the key before any listing page', async () => {
   const { shards, time, put, remove, client, newNode } = newWorld();
   await put('old', 'cold');
   const unavailable = Promise.reject(new ServiceError('unavailable', 'the chunk is unavailable'));
@@ -172,7 +172,7 @@ it('one hung client among 1,000 delays no others and causes no extra reads', asy
   expect(faulty.reads).toBe(healthy.reads);
 });
 
-it('a token from before a shard split causes a reset, which removes deleted keys', async () => {
+it('resuming with a token from before a shard split resets the client, so that it drops deleted keys', async () => {
   const before = newWorld('m');
   const after = newWorld('g', 'm');
   const everything = { ...interest, keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
@@ -216,7 +216,7 @@ it('a bookmark immediately follows a reset, even with nothing to list', async ()
   expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
 });
 
-it('a client with current bookmarks needs no reset after a burst that follows a long pause', async () => {
+it('a client that received bookmarks during a long idle period is not reset by a burst of writes afterwards', async () => {
   const { shards, time, put, client, newNode } = newWorld();
   shards.logOf(1).pageEntries = 2000;
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] });
@@ -250,7 +250,7 @@ it('the initial listing continues past a long run of deleted keys', { tags: ['sl
 });
 
 it.each([false, true])(
-  "a disconnect in a delayed shard's first page leaves no deleted keys (resumed: %s)",
+  "a client that disconnects during a delayed shard's first page keeps no deleted keys (resumed: %s)",
   async (resumes) => {
     const { shards, time, put, remove, client, newNode } = newWorld('m');
     const all = { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
@@ -272,7 +272,7 @@ it.each([false, true])(
   },
 );
 
-it('a watch from now starts with a bookmark for all shards and sends only later changes', async () => {
+it('a watch from "now" starts with a bookmark for all shards, and sends only later changes', async () => {
   const { shards, time, put, client, newNode } = newWorld('m');
   const all = { ...interest, ranges: [{ gte: utf8('b'), lt: undefined }] };
   for (const key of ['a', 'b', 'x']) await put('old', key);

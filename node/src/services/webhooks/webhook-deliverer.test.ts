@@ -94,7 +94,7 @@ async function newWebhook(receiver = url): Promise<string> {
   return (await webhooks.create({ url: receiver }, options)).id;
 }
 
-test('only the leader sends the later events of the chosen types, once and in order', async () => {
+test("only the leader sends events: those of the selected types since the webhook's creation, once and in order", async () => {
   await create('before');
   await webhooks.create({ url, types: ['link.created', 'link.deleted'] }, options);
   const codes = Array.from({ length: 150 }, (_, i) => `${'az'[i % 2]}${i}`);
@@ -108,7 +108,7 @@ test('only the leader sends the later events of the chosen types, once and in or
   expect(sent()).toEqual([...codes.map((code) => `link.created ${code}`), 'link.deleted a0']);
 });
 
-test('writes nothing while idle, and makes no call if events are off', async () => {
+test('writes nothing while idle, and makes no shard calls if events are disabled', async () => {
   await newWebhook();
   const node = startNode();
   await node.poll();
@@ -162,7 +162,7 @@ test('a hanging receiver delays no other webhook', async () => {
   expect(requests.map((request) => request.url === url).toSorted()).toEqual([false, true, true, true]);
 });
 
-test('a new leader continues from the stored position, and the former one cannot move it back', async () => {
+test('a new leader resumes from the stored position, and the former leader cannot move that position back', async () => {
   await newWebhook();
   await create('a', 'b');
   const stalled = Promise.withResolvers<number>();
@@ -198,7 +198,7 @@ test.each([
   ['gone', () => (respond = () => 410)],
   ['restored', () => (shards.rebuilt = { origin: 'other', count: 1 })],
   ['manual', async (id: string) => webhooks.update(id, { paused: true }, options)],
-])('a webhook that is paused as %s keeps its position until it is resumed', async (pauseReason, cause) => {
+])('a webhook that is paused with reason "%s" keeps its position until it is resumed', async (pauseReason, cause) => {
   const id = await newWebhook();
   await cause(id);
   await create('a');
@@ -215,7 +215,7 @@ test.each([
   expect(sent()).toEqual(['link.created a']);
 });
 
-test('sends events.missed once after falling behind retention, but not after being idle', async () => {
+test('sends events.missed once if undelivered events expired, but not if the webhook was merely idle', async () => {
   const id = await newWebhook();
   const node = startNode();
   for (let day = 0; day < 5; day++) await node.poll(dayMs);
@@ -229,7 +229,7 @@ test('sends events.missed once after falling behind retention, but not after bei
   expect(sent()).toEqual(['events.missed', 'link.created kept']);
 });
 
-test('an event that follows a pause is not sent, even before the next poll', async () => {
+test('does not send an event created after the webhook was paused, even if no poll has seen the pause yet', async () => {
   const id = await newWebhook();
   await create('a', 'b');
   respond = async () => {
@@ -257,7 +257,7 @@ test('a webhook that is deleted during a delivery gets nothing more, and leaves 
   expect([sent(), node.lags.size]).toEqual([['link.created a'], 0]);
 });
 
-test('sends nothing again while its position cannot be stored, and reports the lag', async () => {
+test('does not resend events while the delivery position cannot be stored, and reports the lag', async () => {
   const id = await newWebhook();
   await create('a');
   const write = vi
@@ -285,7 +285,7 @@ test('a slow receiver whose events keep expiring is notified of each gap', async
   expect([messages.length > 100, unannounced]).toEqual([true, []]);
 });
 
-test('the stored position does not grow while events expire behind a receiver that often fails', async () => {
+test('the stored position stays bounded in size while events keep expiring for a receiver that often fails', async () => {
   const id = await newWebhook();
   for (let i = 0; i < 150; i++) await create(`a${i}`).then(() => (shards.nowMs += 999));
   shards.nowMs += 3 * dayMs - 149_000;

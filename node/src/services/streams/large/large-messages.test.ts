@@ -67,24 +67,28 @@ async function valuesOf(name: string, from = 0): Promise<readonly Uint8Array[]> 
   return values;
 }
 
-it('a large message is one message, with its length and digest', { tags: ['slow'] }, async () => {
-  expect(await appendTo('a', pieces(3 * mib + 1))).toMatchObject({ verdict: 'done', first: 1, next: 2 });
-  const page = await streams.read('a', 0, query);
-  const sha256 = createHash('sha256')
-    .update(new Uint8Array(3 * mib + 1).fill(7))
-    .digest();
-  expect(page?.messages).toMatchObject([{ number: 1, headers: [['kind', 'film']], parts: { bytes: 3 * mib + 1 } }]);
-  expect(page?.messages[0]?.parts?.sha256).toEqual(new Uint8Array(sha256));
-  expect(await valuesOf('a')).toEqual([new Uint8Array(3 * mib + 1).fill(7)]);
-});
+it(
+  'a large message is stored and read as a single message, with its length and digest',
+  { tags: ['slow'] },
+  async () => {
+    expect(await appendTo('a', pieces(3 * mib + 1))).toMatchObject({ verdict: 'done', first: 1, next: 2 });
+    const page = await streams.read('a', 0, query);
+    const sha256 = createHash('sha256')
+      .update(new Uint8Array(3 * mib + 1).fill(7))
+      .digest();
+    expect(page?.messages).toMatchObject([{ number: 1, headers: [['kind', 'film']], parts: { bytes: 3 * mib + 1 } }]);
+    expect(page?.messages[0]?.parts?.sha256).toEqual(new Uint8Array(sha256));
+    expect(await valuesOf('a')).toEqual([new Uint8Array(3 * mib + 1).fill(7)]);
+  },
+);
 
-it('a page ends with a large message', async () => {
+it('a large message is always the last message of its page', async () => {
   for (const byte of [1, 2]) await appendTo('a', pieces(mib, byte));
   expect(await streams.read('a', 0, query)).toMatchObject({ next: 2, isAtEnd: false });
   expect(await streams.read('a', 2, query)).toMatchObject({ next: 3, isAtEnd: true });
 });
 
-it('a large message is invisible until complete, and its parts stream stays hidden', async () => {
+it('a large message is invisible until its upload completes, and the stream that holds its parts is hidden', async () => {
   const { promise: rest, resolve: send } = Promise.withResolvers<undefined>();
   async function* slow(): Pieces {
     yield* pieces(2 * mib);
@@ -171,8 +175,8 @@ it('deduplicates a large message by producer and by idempotency key', async () =
 it.each([
   ['has created its stream', 'new', { create }, false],
   ['has closed its stream', 'a', { closes: true }, false],
-  ['was for a stream that is deleted', 'a', {}, true],
-])('a retry of an append that %s returns the first response', async (_, name, request, isDeleted) => {
+  ['went to a stream that has since been deleted', 'a', {}, true],
+])('a retry returns the original response if the append %s', async (_, name, request, isDeleted) => {
   const keyed = { ...options, idempotencyKey: 'k' };
   const send = async () => large.append(name, request, { headers: [], pieces: pieces(mib) }, keyed);
   const first = await send();
@@ -184,15 +188,18 @@ it.each([
 it.each([
   ['with', { create }, options],
   ['without', {}, { ...options, idempotencyKey: 'k' }],
-])('is not appended to a concurrently created JSON stream, %s the create option', async (_, request, how) => {
-  async function* overtaken(): Pieces {
-    yield* pieces(mib);
-    await streams.append('new', { create: { ...create, contentType: 'application/json' }, messages: [] }, options);
-  }
-  const result = await large.append('new', request, { headers: [], pieces: overtaken() }, how);
-  expect(result).toMatchObject({ verdict: 'contentType' });
-  expect(await valuesOf('new')).toEqual([]);
-});
+])(
+  'does not append a large message to a concurrently created JSON stream, %s the create option',
+  async (_, request, how) => {
+    async function* overtaken(): Pieces {
+      yield* pieces(mib);
+      await streams.append('new', { create: { ...create, contentType: 'application/json' }, messages: [] }, options);
+    }
+    const result = await large.append('new', request, { headers: [], pieces: overtaken() }, how);
+    expect(result).toMatchObject({ verdict: 'contentType' });
+    expect(await valuesOf('new')).toEqual([]);
+  },
+);
 
 it('append conditions also apply to large messages', async () => {
   expect(await appendTo('a', pieces(mib), { expected: 2 })).toMatchObject({ verdict: 'expected' });
@@ -207,14 +214,14 @@ it.each([
   ['it is cut off', async () => streams.change('a', { action: 'trim', number: 2 }, options)],
   ['its stream is deleted', async () => streams.change('a', { action: 'delete' }, options)],
   [
-    'its stream keeps only later ones',
+    'count-based retention drops it',
     async () => {
       const retention = { messages: 1, seconds: undefined, bytes: undefined };
       await streams.change('a', { action: 'keep', retention }, options);
       await streams.append('a', { messages: [{ headers: [], value: new Uint8Array(1) }] }, options);
     },
   ],
-])('its parts are freed when %s', async (_, remove) => {
+])('the parts of a large message are freed when %s', async (_, remove) => {
   await appendTo('a', pieces(2 * mib));
   await janitor.round();
   expect((await valuesOf('a')).map(({ length }) => length)).toEqual([2 * mib]);
@@ -225,7 +232,7 @@ it.each([
 
 it.each([
   ['the end of its stream', { ...create, expiresAtMs: Date.UTC(2030, 0, 2) }, undefined],
-  ['the limit of time of its stream', create, 86_400],
+  ['its retention period ends', create, 86_400],
 ])("a node whose clock is ahead does not free a message's parts before %s", async (_, settings, seconds) => {
   await streams.append('timed', { create: settings, messages: [] }, options);
   const retention = { messages: undefined, seconds, bytes: undefined };
@@ -262,7 +269,7 @@ it('the janitor continues past an unreadable page of hidden streams', async () =
 it("only the leader's janitor scans a shard", async () => {
   await appendTo('a', pieces(mib));
   const response = await shards.admin({ type: 'status' }, options);
-  assert(response.type === 'status', 'a status request returns it');
+  assert(response.type === 'status', 'expected a status response');
   const replicas = response.status.replicas.map((replica) => ({ ...replica, role: 'follower' as const }));
   shards.adminResponse = { type: 'status', status: { ...response.status, replicas } };
   shards.calls.length = 0;

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { withMinimumRate } from './minimum-rate.ts';
 import type { Pieces } from './split-parts.ts';
 
-/** A clock that only moves when a caller waits. */
+/** A fake clock that advances only when the test tells it to. */
 class Time {
   nowMs = 0;
   #due: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -24,7 +24,7 @@ class Time {
   }
 }
 
-/** Sends a piece again and again, each after some time. */
+/** Yields 100 pieces of `bytes` bytes, one every `everyMs`. */
 async function* writer(time: Time, bytes: number, everyMs: number): Pieces {
   for (let i = 0; i < 100; i++) {
     await time.pass(everyMs);
@@ -41,7 +41,7 @@ async function countOf(pieces: Pieces, onPiece: () => void = () => undefined): P
   return count;
 }
 
-it('gives up a writer who sends nothing for a minute', async () => {
+it('times out an upload that sends nothing for a minute', async () => {
   const time = new Time();
   async function* silent(): Pieces {
     yield new Uint8Array(1);
@@ -52,13 +52,13 @@ it('gives up a writer who sends nothing for a minute', async () => {
   expect(outcome).toMatchObject({ kind: 'timeout' });
 });
 
-it('gives up a writer who sends a little now and then, and no one who sends 256 KiB a minute', async () => {
+it('times out an upload that trickles data, but accepts one that sends at least 256 KiB per minute', async () => {
   const time = new Time();
   await expect(countOf(withMinimumRate(writer(time, 1000, 10_000), time))).rejects.toMatchObject({ kind: 'timeout' });
   expect(await countOf(withMinimumRate(writer(time, 64 * 1024, 14_000), time))).toBe(100);
 });
 
-it('does not blame the writer for a slow cluster', async () => {
+it("does not count time spent waiting for the cluster against the upload's minimum rate", async () => {
   const time = new Time();
   const advanceTime = (): void => void (time.nowMs += 50_000);
   expect(await countOf(withMinimumRate(writer(time, 64 * 1024, 1000), time), advanceTime)).toBe(100);

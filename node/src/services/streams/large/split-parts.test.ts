@@ -28,7 +28,7 @@ it('splits the input into fixed-size parts without changing it', async () => {
   );
 });
 
-it('a value stays in pieces exactly when it is longer than the limit', async () => {
+it('returns a value as one buffer if it fits within the limit, and as pieces otherwise', async () => {
   await fc.assert(
     fc.asyncProperty(pieces, fc.nat(60), async (arrived, maxBytes) => {
       const value = concatBytes(...arrived);

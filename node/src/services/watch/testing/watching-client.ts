@@ -36,7 +36,9 @@ export class WatchingClient {
     return this.#watch !== undefined;
   }
 
-  /** Breaks the connection after `changes` more changes, before their event's token arrives. */
+  /**
+   * Breaks the connection after `changes` more changes, before the client has stored the token of the current event.
+   */
   breakAfter(changes: number): void {
     this.#changesLeft = changes;
   }
