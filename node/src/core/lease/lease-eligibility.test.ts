@@ -26,7 +26,7 @@ it.each([
   },
 );
 
-it('a lagging replica gets no lease until it reaches the index that was released when it was rejected', () => {
+it('a lagging replica gets no lease until it reaches the index that had been released when its lag was detected', () => {
   const eligibility = afterOneSecond();
   const admits = (acked: number) => eligibility.admits({ id: 2, acked, roundTripMs: 0, delayMs: undefined }, leader);
   expect([admits(1), admits(999), admits(1000)]).toEqual([false, false, true]);

@@ -7,7 +7,7 @@ import { bytes, Network, testConfig } from './testing/network.ts';
 const { electionTicks } = testConfig;
 
 describe('§4.2.3 disruptive servers', () => {
-  it('get no response within an election timeout of a heartbeat, and do not raise the term', () => {
+  it('get no response from a follower within an election timeout of its last heartbeat, and do not raise its term', () => {
     for (const type of ['MsgVote', 'MsgPreVote'] as const) {
       const member = loneMember({ config: { checkQuorum: true } });
       member.node.step(messageFrom(2, 'MsgHeartbeat', { term: 1 }));
@@ -42,7 +42,7 @@ describe('§4.2.3 disruptive servers', () => {
 });
 
 describe('§9.6 a pre-vote', () => {
-  it('requests votes for the next term without entering it or voting', () => {
+  it('requests votes for the next term without incrementing the term or recording a vote', () => {
     const member = loneMember({ log: [1], config: { preVote: true } });
     tickTimes(member, electionTicks);
     expect(member.node.basicStatus()).toMatchObject({ role: 'preCandidate', hardState: { term: 1, vote: 0 } });
@@ -107,13 +107,13 @@ describe('§9.6 a pre-vote', () => {
     }
   });
 
-  it('reports the current term to a server with a stale term', () => {
+  it('request with a stale term is rejected with the current term', () => {
     const member = winElection(loneMember({ log: [4], config: { preVote: true } }), 2);
     member.node.step(messageFrom(3, 'MsgPreVote', { term: 3, index: 1, logTerm: 2 }));
     expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 3, term: 5, reject: true }]);
   });
 
-  it('does not count as a vote if it was granted in an earlier attempt', () => {
+  it('response that arrives after the real election has started does not count as a vote', () => {
     const member = loneMember({ voters: [1, 2, 3, 4, 5], config: { preVote: true } });
     member.node.campaign();
     member.drain();

@@ -65,10 +65,13 @@ it('§3.4 a follower that keeps receiving messages from a leader or candidate do
 });
 
 describe('§3.4 a candidate', () => {
-  it.each(majorities)('with the votes of $grants of $voters becomes leader: $wins', ({ voters, grants, wins }) => {
-    const member = winElection(loneMember({ voters }), ...grants);
-    expect(member.node.basicStatus().role).toBe(wins ? 'leader' : 'candidate');
-  });
+  it.each(majorities)(
+    'that receives votes from $grants in the group $voters becomes leader: $wins',
+    ({ voters, grants, wins }) => {
+      const member = winElection(loneMember({ voters }), ...grants);
+      expect(member.node.basicStatus().role).toBe(wins ? 'leader' : 'candidate');
+    },
+  );
 
   it('counts only one vote of each server, and no votes of other terms', () => {
     const member = loneMember({ voters: [1, 2, 3, 4, 5] });

@@ -10,7 +10,7 @@ import { bytes, emptyStorage, Member, Network, votersOnly } from './testing/netw
 const remove = (nodeId: ReplicaId) => confChangeV1('removeNode', nodeId);
 const add = (nodeId: ReplicaId) => confChangeV1('addNode', nodeId);
 
-/** Makes replica 1 leader. The test decides which other members acknowledge. */
+/** Makes replica 1 the leader of `voters` and commits its first entry. The test controls all later acknowledgements. */
 function leaderWith(voters: readonly ReplicaId[]): Member {
   const member = winElection(loneMember({ voters }), ...voters.slice(1));
   acknowledge(member, ...voters.slice(1));
@@ -40,7 +40,7 @@ describe('§4.1 single-server changes', () => {
     expect(member.node.status().confState.voters).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('take effect when they are applied; until then the old majority decides', () => {
+  it("take effect when they are applied, and the old configuration's majority commits until then", () => {
     const member = leaderWith([1, 2, 3]);
     member.node.proposeConfChange(remove(3));
     member.drain();
@@ -95,7 +95,7 @@ describe('§4.2.1 catching up new servers', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(5);
   });
 
-  it('sends them all entries', () => {
+  it('replicates all entries to them while they are learners', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     leader.node.proposeConfChange(confChangeV1('addLearnerNode', 3));
@@ -107,7 +107,7 @@ describe('§4.2.1 catching up new servers', () => {
 });
 
 describe('§4.2.2 a leader that is removed', () => {
-  it('continues to lead until its removal is committed, and does not count itself afterwards', () => {
+  it('continues to lead until its removal is committed, and then sends heartbeats but drops proposals', () => {
     const member = leaderWith([1, 2, 3]);
     member.node.proposeConfChange(remove(1));
     member.drain();
@@ -119,7 +119,7 @@ describe('§4.2.2 a leader that is removed', () => {
     expect(member.node.propose([bytes('x')])).toBe('proposalDropped');
   });
 
-  it('steps down as soon as it has applied its removal, if configured', () => {
+  it('steps down as soon as it has applied its removal, if stepDownOnRemoval is set', () => {
     const network = new Network([1, 2, 3], { stepDownOnRemoval: true });
     const leader = network.elect(1);
     leader.node.proposeConfChange(remove(1));
@@ -162,25 +162,31 @@ describe('§4.3 joint consensus', () => {
     { acks: [4, 5], commits: false },
     { acks: [2, 4], commits: true },
     { acks: [3, 5], commits: true },
-  ])('commits only with a majority of both halves: with $acks $commits', ({ acks, commits }) => {
-    const member = jointLeader();
-    const before = member.node.basicStatus().hardState.commit;
-    member.node.propose([bytes('x')]);
-    acknowledge(member, ...acks);
-    expect(member.node.basicStatus().hardState.commit).toBe(commits ? before + 1 : before);
-  });
+  ])(
+    'commits only with both the old and the new majority (acknowledgements from $acks commit: $commits)',
+    ({ acks, commits }) => {
+      const member = jointLeader();
+      const before = member.node.basicStatus().hardState.commit;
+      member.node.propose([bytes('x')]);
+      acknowledge(member, ...acks);
+      expect(member.node.basicStatus().hardState.commit).toBe(commits ? before + 1 : before);
+    },
+  );
 
   it.each([
     { votes: [2, 3], wins: false },
     { votes: [4, 5], wins: false },
     { votes: [2, 5], wins: true },
-  ])('elects only with a majority of both halves: with $votes $wins', ({ votes, wins }) => {
-    const joint = { ...votersOnly([1, 4, 5]), votersOutgoing: [1, 2, 3] };
-    const member = winElection(new Member(1, emptyStorage(joint)), ...votes);
-    expect(member.node.basicStatus().role).toBe(wins ? 'leader' : 'candidate');
-  });
+  ])(
+    'elects a leader only with both the old and the new majority (votes from $votes win: $wins)',
+    ({ votes, wins }) => {
+      const joint = { ...votersOnly([1, 4, 5]), votersOutgoing: [1, 2, 3] };
+      const member = winElection(new Member(1, emptyStorage(joint)), ...votes);
+      expect(member.node.basicStatus().role).toBe(wins ? 'leader' : 'candidate');
+    },
+  );
 
-  it('is left by an entry of its own, which also needs both majorities', () => {
+  it('is left through a separate log entry, which also needs both majorities', () => {
     const member = jointLeader();
     member.node.proposeConfChange(leaveJointChange);
     acknowledge(member, 4, 5);

@@ -37,7 +37,7 @@ describe('§6.4 a read-only query', () => {
     expect(member.readStates).toEqual([{ index: 1, requestContext: bytes('ctx') }]);
   });
 
-  it('needs a new round of heartbeats: responses to older ones do not confirm it', () => {
+  it('needs a new round of heartbeats, and is not confirmed by responses to earlier heartbeats', () => {
     const member = readyLeader();
     member.node.tick();
     const [older] = sent(member, 'MsgHeartbeat');
@@ -48,7 +48,7 @@ describe('§6.4 a read-only query', () => {
     expect(member.readStates).toEqual([]);
   });
 
-  it('shares one round with all queries that arrived before the round', () => {
+  it('shares one round of heartbeats with all other queries that arrived before that round', () => {
     const member = readyLeader();
     for (const text of ['a', 'b', 'c']) member.node.readIndex(bytes(text));
     member.drain();
@@ -57,7 +57,7 @@ describe('§6.4 a read-only query', () => {
     expect(member.readStates.map(({ requestContext }) => requestContext)).toEqual(['a', 'b', 'c'].map(bytes));
   });
 
-  it('is confirmed by a round that does not cover later queries', () => {
+  it('is confirmed by its round of heartbeats, which does not confirm queries that arrived later', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('a'));
     const [heartbeat] = sent(member, 'MsgHeartbeat');
@@ -100,7 +100,7 @@ describe('§6.4 a read-only query', () => {
     const changes = [4, 5].map((nodeId) => ({ type: 'removeNode', nodeId }) as const);
     leader.node.proposeConfChange(confChangeV2(changes, { transition: 'jointExplicit' }));
     network.settle();
-    // Replicas 1, 4 and 5 are a majority of the outgoing half only.
+    // Replicas 1, 4 and 5 are a majority of the old configuration, but not of the new one.
     network.isolate(2, 3);
     leader.node.readIndex(bytes('ctx'));
     network.settle();
@@ -132,7 +132,7 @@ describe('§6.4 a read-only query', () => {
   });
 });
 
-describe('§6.4 a read that a follower vouches for', () => {
+describe("§6.4 a forwarded read in which the follower vouches for the leader's term", () => {
   const config = { vouchedReads: true } as const;
 
   function leaderOf(voters: readonly number[]): Member {
@@ -161,7 +161,7 @@ describe('§6.4 a read that a follower vouches for', () => {
     expect(member.drain()).toMatchObject([{ type: 'MsgReadIndexResp', to: 2, index: 1 }]);
   });
 
-  it('needs heartbeats if the two are not a quorum in every half of the configuration', () => {
+  it('needs heartbeats unless the leader and the follower form a quorum of both the old and the new voters', () => {
     const member = leaderOf([1, 2, 3, 4, 5]);
     member.node.step(readFrom(2, 1));
     expect(sent(member, 'MsgHeartbeat').map(({ to }) => to)).toEqual([2, 3, 4, 5]);
@@ -174,7 +174,7 @@ describe('§6.4 a read that a follower vouches for', () => {
     expect(sent(leader, 'MsgHeartbeat')).not.toEqual([]);
   });
 
-  it('needs heartbeats if the follower names another term or is a learner', () => {
+  it('needs heartbeats if the follower reports a different term or is a learner', () => {
     const member = leaderOf([1, 2, 3]);
     for (const term of [0, 2]) {
       member.node.step(readFrom(2, term));
@@ -189,7 +189,7 @@ describe('§6.4 a read that a follower vouches for', () => {
     expect(sent(leader, 'MsgHeartbeat')).not.toEqual([]);
   });
 
-  it('confirms no other read, since that read may have begun after the message was sent', () => {
+  it('does not confirm other pending reads, because they may have begun after the follower sent its message', () => {
     const member = leaderOf([1, 2, 3]);
     member.node.readIndex(bytes('own'));
     member.drain();
@@ -228,7 +228,7 @@ describe('§6.4.1 a lease', () => {
     expect(member.readStates).toEqual([{ index: 1, requestContext: bytes('ctx') }]);
   });
 
-  it('waits for the first commit of the term as well', () => {
+  it("confirms no read before the first commit of the leader's term", () => {
     const config = { checkQuorum: true, readOnlyOption: 'leaseBased' } as const;
     const member = winElection(loneMember({ config }), 2);
     member.node.readIndex(bytes('ctx'));

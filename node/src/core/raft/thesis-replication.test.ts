@@ -30,14 +30,18 @@ describe('§3.5 a leader', () => {
     { voters: 3, acks: 1, commits: true },
     { voters: 5, acks: 1, commits: false },
     { voters: 5, acks: 2, commits: true },
-  ])('of $voters servers commits with $acks acknowledgements beside its own: $commits', ({ voters, acks, commits }) => {
-    const ids = Array.from({ length: voters }, (_, at) => at + 1);
-    const member = winElection(loneMember({ voters: ids }), ...ids.slice(1));
-    for (const from of ids.slice(1, 1 + acks)) member.node.step(messageFrom(from, 'MsgAppResp', { term: 1, index: 1 }));
-    expect(member.node.basicStatus().hardState.commit).toBe(commits ? 1 : 0);
-  });
+  ])(
+    'of $voters servers commits an entry that $acks followers have acknowledged: $commits',
+    ({ voters, acks, commits }) => {
+      const ids = Array.from({ length: voters }, (_, at) => at + 1);
+      const member = winElection(loneMember({ voters: ids }), ...ids.slice(1));
+      for (const from of ids.slice(1, 1 + acks))
+        member.node.step(messageFrom(from, 'MsgAppResp', { term: 1, index: 1 }));
+      expect(member.node.basicStatus().hardState.commit).toBe(commits ? 1 : 0);
+    },
+  );
 
-  it('counts its own entries only after they are durable', () => {
+  it('counts itself towards the quorum for an entry only after the entry is durable on its own disk', () => {
     const member = winElection(loneMember(), 2);
     member.node.propose([bytes('x')]);
     member.node.step(messageFrom(2, 'MsgAppResp', { term: 1, index: 2 }));
@@ -46,7 +50,7 @@ describe('§3.5 a leader', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(2);
   });
 
-  it('commits all preceding entries with an entry, also those of earlier leaders', () => {
+  it('commits all preceding entries when it commits an entry, including those of earlier leaders', () => {
     const member = winElection(loneMember({ log: [1, 2, 2] }), 2);
     member.node.step(messageFrom(3, 'MsgAppResp', { term: 3, index: 4 }));
     member.drain();
@@ -104,7 +108,7 @@ describe('§3.5 the consistency check', () => {
     { name: 'the empty beginning', index: 0, logTerm: 0, reject: false },
     { name: 'another term at the index', index: 2, logTerm: 3, reject: true },
     { name: 'an index beyond the log', index: 5, logTerm: 3, reject: true },
-  ])('rejects an append after $name: $reject', ({ index, logTerm, reject }) => {
+  ])('rejects an append whose previous entry is $name: $reject', ({ index, logTerm, reject }) => {
     const member = loneMember({ log: [1, 2] });
     member.node.step(messageFrom(2, 'MsgApp', { term: 3, index, logTerm, entries: entriesOf(index + 1, 3) }));
     expect(sent(member, 'MsgAppResp')).toMatchObject([{ to: 2, reject, index: reject ? index : index + 1 }]);
@@ -137,7 +141,7 @@ describe('§3.5 the consistency check', () => {
     expect(member.applied.map(({ index }) => index)).toEqual([1, 2, 3]);
   });
 
-  it('raises the commit index only up to the entries that were checked', () => {
+  it("advances the follower's commit index only up to the last entry that the append has verified", () => {
     const member = loneMember({ log: [1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1, entries: entriesOf(2, 1), commit: 9 }));
     expect(member.node.basicStatus().hardState.commit).toBe(2);
@@ -167,7 +171,7 @@ describe('§3.5 figure 3.6: a new leader makes the log of each follower equal to
     { name: '(b) lacks many', log: [1, 1, 1, 4] },
     { name: '(c) has one more', log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6] },
     { name: '(d) has entries of a later term', log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7] },
-    { name: '(e) lacks some and has others', log: [1, 1, 1, 4, 4, 4, 4] },
+    { name: '(e) lacks some entries and has conflicting entries', log: [1, 1, 1, 4, 4, 4, 4] },
     { name: '(f) was leader twice and committed nothing', log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3] },
   ])('$name', ({ log }) => {
     const config = { random: (): number => 0 };

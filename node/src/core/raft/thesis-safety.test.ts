@@ -15,14 +15,17 @@ describe('§3.6.1 a voter', () => {
     { voter: [2], candidate: [1], grants: false },
     { voter: [2], candidate: [1, 1], grants: false },
     { voter: [], candidate: [], grants: true },
-  ])('with the log $voter grants its vote to a candidate with $candidate: $grants', ({ voter, candidate, grants }) => {
-    const member = loneMember({ log: voter });
-    const log = { index: candidate.length, logTerm: candidate.at(-1) ?? 0 };
-    member.node.step(messageFrom(2, 'MsgVote', { term: 3, ...log }));
-    expect(sent(member, 'MsgVoteResp')).toMatchObject([{ reject: !grants, term: 3 }]);
-    // The voter adopts the term of the request even if it rejects the request.
-    expect(member.node.basicStatus().hardState).toMatchObject({ term: 3, vote: grants ? 2 : 0 });
-  });
+  ])(
+    'with the log $voter grants its vote to a candidate with the log $candidate: $grants',
+    ({ voter, candidate, grants }) => {
+      const member = loneMember({ log: voter });
+      const log = { index: candidate.length, logTerm: candidate.at(-1) ?? 0 };
+      member.node.step(messageFrom(2, 'MsgVote', { term: 3, ...log }));
+      expect(sent(member, 'MsgVoteResp')).toMatchObject([{ reject: !grants, term: 3 }]);
+      // The voter adopts the term of the request even if it rejects the request.
+      expect(member.node.basicStatus().hardState).toMatchObject({ term: 3, vote: grants ? 2 : 0 });
+    },
+  );
 
   it('does not reset its election timer when it rejects a vote request', () => {
     const member = loneMember({ log: [2] });
@@ -46,7 +49,7 @@ describe('§3.6.2 entries of earlier terms', () => {
     }
   });
 
-  it('are committed with the first entry of the new term, which a leader therefore appends at once', () => {
+  it('are committed together with the empty entry that a new leader appends immediately', () => {
     const member = winElection(loneMember({ log: [1, 2] }), 2);
     expect(member.node.basicStatus().lastIndex).toBe(3);
     member.node.step(messageFrom(2, 'MsgAppResp', { term: 3, index: 3 }));
@@ -123,7 +126,7 @@ describe('§3.8 durable state', () => {
     expect(messages[0]?.responses?.map(({ type }) => type)).toEqual(['MsgAppResp', 'MsgStorageAppendResp']);
   });
 
-  it('does not delay a leader that replicates its entries, only its own acknowledgement (§10.2.1)', () => {
+  it('is written by the leader in parallel with replication, and delays only its own acknowledgement (§10.2.1)', () => {
     const member = loneMember({ config: { asyncStorageWrites: true } });
     const { node, storage } = member;
     node.campaign();
@@ -144,7 +147,7 @@ describe('§3.8 durable state', () => {
     expect(node.basicStatus().hardState.commit).toBe(1);
   });
 
-  it('need not be written at once if only the commit index has changed', () => {
+  it('needs no fsync if only the commit index has changed', () => {
     const member = loneMember({ log: [1] });
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1 }));
     member.drain();

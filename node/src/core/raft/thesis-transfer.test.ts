@@ -62,7 +62,7 @@ describe('§3.10 leadership transfer', () => {
     expect(member.node.propose([bytes('x')])).toBe('ok');
   });
 
-  it('replaces a transfer to another target, and changes nothing if the target is the same', () => {
+  it('replaces a pending transfer to another target, and does not extend the timeout for the same target', () => {
     const member = winElection(loneMember(), 2);
     member.node.transferLeader(2);
     tickTimes(member, testConfig.electionTicks - 1);

@@ -54,7 +54,7 @@ describe('a replica', () => {
     );
   });
 
-  it('has a different state hash if one row differs', () => {
+  it('computes a different state hash than another replica if one row differs', () => {
     fc.assert(
       fc.property(history, (steps) => {
         const log = logOf(steps, 1_000_000);
@@ -146,8 +146,8 @@ describe('a replica', () => {
 });
 
 /**
- * Omits `collectExpired` commands for links in chunks. They have no effect on the shard, but the model has no concept
- * of chunks.
+ * Omits `collectExpired` commands for links in chunks. The shard ignores such commands, but the model has no concept of
+ * chunks and would apply them.
  */
 function withoutCold(commands: readonly HistoryCommand[], shard: TestShard): readonly HistoryCommand[] {
   const cold = new Set(shard.coldLinks());

@@ -8,7 +8,7 @@ import { createLink, createLinks, kvPut, newLinkRows } from './testing/commands.
 import { TestShard } from './testing/test-shard.ts';
 
 describe('applying an entry', () => {
-  it('only advances the applied index for a leader’s no-op', () => {
+  it('changes nothing but the applied index and term for a leader’s no-op entry', () => {
     const shard = new TestShard();
     shard.apply(createLink('a'));
     const before = structuredClone(shard.state);
@@ -96,7 +96,7 @@ describe('the state hash check', () => {
     expect(shard.state.stateHash).toBe(before);
   });
 
-  it('retains the last 64 samples, including those at no-ops and configuration changes', () => {
+  it('can use the last 64 hash samples, including those taken at no-op entries and configuration changes', () => {
     const shard = new TestShard();
     const tx = new StateTx(shard.memory, shard.scope);
     for (let index = 1; index <= 65 * 64; index++) {
@@ -110,7 +110,7 @@ describe('the state hash check', () => {
     expect(verdict(65 * 64)).toEqual({ kind: 'stateHash', verdict: 'equal' });
   });
 
-  it('reports unknown before the first sample', () => {
+  it('reports "unknown" before the first hash sample has been taken', () => {
     const shard = shardAt(63);
     expect(newestStateHash(shard.memory, shard.scope, shard.state.appliedIndex)).toBeUndefined();
     expect(shard.apply({ type: 'stateHashCheck', index: 0, hash: shard.state.stateHash })).toEqual({

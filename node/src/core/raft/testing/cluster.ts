@@ -19,9 +19,9 @@ export interface ClusterOptions {
   readonly config?: Partial<RaftConfig> | undefined;
   readonly faults?: Faults | undefined;
   /**
-   * Permits only changes that leave a majority of the old voters in the group. Other changes can make elections
+   * Permits only changes that leave a majority of the old voters in the group, because other changes can make elections
    * impossible. A configuration takes effect when it is applied, so a remaining voter that has not applied it still
-   * needs votes from the removed voters. They reject the request if their logs are longer (etcd#10563).
+   * needs votes from the removed voters. Those voters reject the vote request if their logs are longer (etcd#10563).
    */
   readonly safeChanges?: boolean | undefined;
 }
@@ -39,7 +39,7 @@ export class Cluster {
   readonly checker: SafetyChecker;
   readonly random: (n: number) => number;
   inFlight: Message[] = [];
-  /** The members of the smaller side of a partition; empty if there is none. */
+  /** The members on the smaller side of a network partition. Empty if there is no partition. */
   isolated: ReadonlySet<ReplicaId> = new Set();
   readonly #safeChanges: boolean;
   readonly #removed = new Set<ReplicaId>();
@@ -98,7 +98,7 @@ export class Cluster {
     const arrives = target?.raw !== undefined && this.isolated.has(message.from) === this.isolated.has(message.to);
     if (arrives) target.input((raw) => raw.step(message));
     this.#reportSnapshot(message, arrives ? 'finished' : 'failed');
-    // In long schedules the oldest messages are dropped, because they would only be stale.
+    // Limits the backlog in long schedules by dropping the oldest messages, which are stale by then.
     while (this.inFlight.length > maxMessagesInFlight) this.drop(0);
   }
 

@@ -17,7 +17,9 @@ export function entriesOf(firstIndex: number, ...terms: readonly Term[]): readon
   return terms.map((term, at) => ({ term, index: firstIndex + at, type: 'normal', data: Uint8Array.of(at) }));
 }
 
-/** Creates the storage of a replica with a log of these terms, from index 1 on, and a matching hard state. */
+/**
+ * Creates a replica's storage with one log entry for each of `terms`, starting at index 1, and a matching hard state.
+ */
 export function storageWithLog(voters: readonly ReplicaId[], ...terms: readonly Term[]): MemoryStorage {
   const storage = emptyStorage(votersOnly(voters));
   storage.append(entriesOf(1, ...terms));
@@ -31,12 +33,12 @@ export interface LoneOptions {
   readonly config?: Partial<RaftConfig> | undefined;
 }
 
-/** Creates replica 1 of a group. The test plays the other members. */
+/** Creates replica 1 of a group. The test sends the messages of the other members. */
 export function loneMember({ voters = [1, 2, 3], log = [], config = {} }: LoneOptions = {}): Member {
   return new Member(1, storageWithLog(voters, ...log), config);
 }
 
-/** Elects replica 1 with the votes of these replicas, and discards its messages. */
+/** Elects replica 1 with votes from the replicas in `votes`, and discards the messages that it sends. */
 export function winElection(member: Member, ...votes: readonly ReplicaId[]): Member {
   member.node.campaign();
   const request = member.drain().find(({ type }) => type === 'MsgVote' || type === 'MsgPreVote');

@@ -63,7 +63,7 @@ function elect(cluster: Cluster, id: ReplicaId, route: Route): void {
   settle(cluster, route);
 }
 
-/** Returns the largest index that a majority holds, in any term. */
+/** Returns the highest index of the leader's log that a majority has stored, regardless of the entry's term. */
 function heldByMajority(cluster: Cluster, leader: ReplicaId): LogIndex {
   const log = cluster.node(leader).disk.mirror;
   for (let index = log.lastIndex(); index > log.baseIndex; index--) {
@@ -86,7 +86,7 @@ function figure37(cluster: Cluster): void {
   // (b) Replica 5 leads term 3 and does not replicate its entry.
   elect(cluster, 5, votesAmong(3, 4, 5));
   cluster.node(5).crash(0);
-  // (c) Replica 1 leads term 4 and replicates the entry of term 2 to replica 3, but none of its own term.
+  // (c) Replica 1 leads term 4 and replicates the entry of term 2 to replica 3, but replicates no entry of term 4.
   cluster.node(1).start();
   const withoutOwnEntries: Route = (message) => {
     const entries = message.entries.filter((entry) => entry.term < message.term);
@@ -134,7 +134,10 @@ function campaignTwiceInOneTerm(cluster: Cluster): void {
   for (const message of late) candidate.input((raw) => raw.step(message));
 }
 
-/** Responses to the heartbeats of one read arrive while another read waits and another replica leads. */
+/**
+ * Delays the heartbeat responses for a first read until a new leader has been elected and a second read is waiting at
+ * the old leader.
+ */
 function lateHeartbeatResponses(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   cluster.read(cluster.node(1));
@@ -147,7 +150,7 @@ function lateHeartbeatResponses(cluster: Cluster): void {
   for (const message of late) cluster.node(1).input((raw) => raw.step(message));
 }
 
-/** Replica 3 reads while replica 1 has lost its leadership to replica 2 without noticing. */
+/** Replica 3 sends a read to replica 1, which has not noticed that replica 2 has replaced it as leader. */
 function readBesideDeposedLeader(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   elect(cluster, 2, among(2, 3));
@@ -157,7 +160,10 @@ function readBesideDeposedLeader(cluster: Cluster): void {
   settle(cluster, among(1, 3));
 }
 
-/** All clocks run at the same speed, so this breaks the lease without clock drift. */
+/**
+ * Issues reads on a leader that is partitioned from the group. All clocks run at the same speed, so the stale
+ * lease-based read needs no clock drift.
+ */
 function isolatedLeaderReads(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   for (let tick = 0; tick < 40 && cluster.node(1).leads; tick++) {
@@ -205,7 +211,7 @@ export const mutants: readonly Mutant[] = [
     run: campaignTwiceInOneTerm,
   },
   {
-    name: 'a leader that commits entries of earlier terms by counting',
+    name: 'a leader that commits entries of earlier terms by counting replicas',
     violates: /^(leader completeness|state machine safety)/,
     voters: 5,
     options: (cluster) => ({
@@ -235,7 +241,7 @@ export const mutants: readonly Mutant[] = [
     run: lateHeartbeatResponses,
   },
   {
-    name: 'a follower that vouches for a leader whose term it has left',
+    name: 'a follower that vouches for the leader of an earlier term',
     violates: /^reads: 3 serves r1/,
     voters: 3,
     options: () => ({
@@ -258,7 +264,10 @@ export const mutants: readonly Mutant[] = [
   },
 ];
 
-/** Returns the first violation of a mutant over some seeds. A directed schedule needs only one seed. */
+/**
+ * Returns the first violation that a mutant causes. A random schedule is tried with several seeds, and a scripted
+ * schedule with one.
+ */
 export function firstViolation(mutant: Mutant): string | undefined {
   for (const seed of mutant.run === anySchedule ? everySeed : [1]) {
     const violation = runMutant(mutant, 'with fault', seed)[0];

@@ -37,7 +37,7 @@ export class SafetyChecker {
   readonly violations: string[] = [];
   readonly #leaderByTerm = new Map<Term, ReplicaId>();
   readonly #leaderSince = new Map<ReplicaId, Term>();
-  /** The only prefix that may end in the entry (index, term). */
+  /** For each (index, term), the log prefix first seen to end in that entry. Log matching permits no other prefix. */
   readonly #prefixes = new Map<string, Chain>();
   readonly #committed = new Map<LogIndex, Committed>();
   readonly #commits = new Map<ReplicaId, LogIndex>();
@@ -83,7 +83,10 @@ export class SafetyChecker {
   applied(id: ReplicaId, index: LogIndex, chain: Chain): void {
     const expected = this.#committed.get(index);
     if (expected === undefined) this.report(`state machine safety: ${id} applied ${index}, which is not committed`);
-    else if (expected.chain !== chain) this.report(`state machine safety: ${id} applied another entry at ${index}`);
+    else if (expected.chain !== chain)
+      this.report(
+        `state machine safety: ${id} applied an entry at index ${index} that differs from the committed entry`,
+      );
   }
 
   readStarted(context: string): void {
@@ -105,7 +108,8 @@ export class SafetyChecker {
     const key = `${entry.index}/${entry.term}`;
     const known = this.#prefixes.get(key);
     if (known === undefined) this.#prefixes.set(key, chain);
-    else if (known !== chain) this.report(`log matching: ${id} has another log up to entry ${key}`);
+    else if (known !== chain)
+      this.report(`log matching: the log of ${id} differs from another log that also contains entry ${key}`);
     if (entry.term < (log.termAt(entry.index - 1) ?? 0)) this.report(`log of ${id}: terms decrease at ${key}`);
   }
 
@@ -159,7 +163,7 @@ export class SafetyChecker {
       });
       if (half.length > 0 && durable.length * 2 <= half.length) {
         this.report(
-          `durability: ${leader} commits ${index}, which only ${durable.join(' ')} of ${half.join(' ')} have`,
+          `durability: ${leader} commits ${index} without a quorum: only replicas ${durable.join(' ')} of ${half.join(' ')} have`,
         );
       }
     }

@@ -81,7 +81,7 @@ function withLeader(cluster: Cluster, run: (leader: SimNode) => void): void {
 }
 
 function partition(cluster: Cluster, a: number, b: number): void {
-  // Often isolates only the leader, which then does not know that it has lost its quorum.
+  // Often isolates only the leader, to test a leader that has not yet noticed the loss of its quorum.
   const leader = b % 2 === 0 ? cluster.leader() : undefined;
   cluster.isolated = new Set([leader?.id ?? pick(cluster, a).id, ...(b % 3 === 0 ? [pick(cluster, b).id] : [])]);
 }
@@ -106,7 +106,7 @@ export function runSchedule(cluster: Cluster, schedule: Schedule): void {
   }
 }
 
-/** Runs a random schedule from the cluster's own random numbers, for searches over seeds. */
+/** Runs a schedule drawn from the cluster's seeded random generator, so that a test can search over seeds. */
 export function runRandomSchedule(cluster: Cluster, length: number): void {
   for (let left = length; left > 0 && cluster.violations.length === 0; left--) {
     stepAt(cluster.random(totalWeight))?.run(cluster, cluster.random(256), cluster.random(256));

@@ -38,8 +38,8 @@ export class SimDisk implements Storage {
   readonly #writes: Message[] = [];
 
   /**
-   * As in the engine, the initial members of a group start after a virtual first entry, and all others with an empty
-   * log.
+   * As in the engine, the initial members of a group start after a virtual first entry. All other replicas start with
+   * an empty log.
    */
   constructor(confState: ConfState) {
     const founder = confState.voters.length > 0;
@@ -96,14 +96,20 @@ export class SimDisk implements Storage {
     this.hardState = hardStateInAppend(message) ?? this.hardState;
   }
 
-  /** Returns this disk without its last writes, as if they had never been flushed. The state machine is reset. */
+  /**
+   * Returns a copy of this disk without its last `count` writes, as if they had never been flushed. The state machine
+   * is reset.
+   */
   withoutLast(count: number, chains: Chains): SimDisk {
     const disk = new SimDisk(this.#initial);
     for (const message of this.#writes.slice(0, Math.max(0, this.#writes.length - count))) disk.write(message, chains);
     return disk;
   }
 
-  /** Makes the applied state durable, unless it is ahead of the durable commit index, from which a restart resumes. */
+  /**
+   * Makes the applied state durable, unless it is ahead of the durable commit index. A restart resumes from that commit
+   * index.
+   */
   save(): void {
     const { applied } = this.machine;
     if (applied > this.checkpoint.applied && applied <= (this.hardState?.commit ?? 0)) this.checkpoint = this.machine;

@@ -36,10 +36,13 @@ export class SimNode {
   readonly id: ReplicaId;
   disk: SimDisk;
   raw: RawNode | undefined;
-  /** The MsgStorageAppends that the append thread has not processed yet; `applies` has those of the apply thread. */
+  /**
+   * The MsgStorageAppend messages that the append thread has not processed yet. `applies` is the same queue for the
+   * apply thread.
+   */
   appends: Message[] = [];
   applies: Message[] = [];
-  /** The log in memory, as known from the Readys. */
+  /** The replica's in-memory log, reconstructed from its Readys. */
   mirror: LogMirror;
   /**
    * The index of the last snapshot that the core has accepted. Configuration changes up to it must not be applied

@@ -15,7 +15,7 @@ describe('the window of unacknowledged appends', () => {
     expect(() => window.add(3, 10)).toThrow('full window');
   });
 
-  it('is full at its maximum number of bytes, which one message may exceed', () => {
+  it('is full at its byte limit, which the last message may exceed', () => {
     const window = new Inflights(10, 100);
     window.add(1, 99);
     expect(window.full()).toBe(false);

@@ -8,7 +8,10 @@ import { routingPoint } from './routing-point.ts';
 
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const allOfTwo = [...digits].flatMap((a) => [...digits].map((b) => a + b));
-/** Range bounds that fall around, between and beyond the digits, and are shorter or longer than a code. */
+/**
+ * Generates range bounds from bytes inside, between and outside the ranges of code characters. A bound may be shorter
+ * or longer than a code.
+ */
 const bound = fc
   .array(fc.oneof(fc.constantFrom(...utf8('0589:AZ`abyz{')), fc.integer({ min: 0, max: 255 })), { maxLength: 4 })
   .map((bytes) => Uint8Array.from(bytes));
@@ -22,7 +25,7 @@ function sequence(bytes: Uint8Array): RandomBytes {
   return { bytes: (length) => Uint8Array.from({ length }, () => bytes[at++] ?? next()) };
 }
 
-describe('the codes of a range', () => {
+describe('the codes in a key range', () => {
   it('are counted exactly for all bounds', () => {
     fc.assert(
       fc.property(range, (within) => {
@@ -36,7 +39,7 @@ describe('the codes of a range', () => {
     );
   });
 
-  it('are the only codes that are drawn', () => {
+  it('include every code that drawCode generates for that range', () => {
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
     fc.assert(
       fc.property(range, fc.integer({ min: 4, max: 64 }), bytes, (within, length, random) => {
@@ -80,7 +83,7 @@ describe('the codes of a range', () => {
 });
 
 describe('routingPoint', () => {
-  it('is the exact product of the fraction and the number of codes, as in every release', () => {
+  it('returns the hash, read as a fraction, times the number of codes, exactly as every release does', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 16 }), fc.integer({ min: 1, max: 64 }), (hash, length) => {
         const product = (BigInt(`0x${toHex(hash)}`) * 36n ** BigInt(length)) >> BigInt(hash.length * 8);
