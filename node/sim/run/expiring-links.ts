@@ -11,14 +11,14 @@ const second = 1_000_000;
 const errorMs = 20_000;
 const createEveryUs = 5 * second;
 const visitEveryUs = second;
-/** Some links expire while they are observed. The others outlive the observation by a wide margin. */
+/** The short-lived links expire while they are polled. The long-lived links expire well after the polling stops. */
 const lifetimesMs = [3_000, 90_000];
 const watchedMs = errorMs + 10_000;
 
 export interface ExpiringLinksOptions {
   readonly cluster: Cluster;
   readonly violations: Violations;
-  /** False if a run has no such links. */
+  /** False if the run has no expiring links. */
   readonly isWanted: boolean;
 }
 

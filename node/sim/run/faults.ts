@@ -99,7 +99,7 @@ export class Faults {
 
   /**
    * Injects a fault.
-   * @returns false if it is not possible now.
+   * @returns false if the fault cannot be injected now.
    */
   #inject(name: FaultName): boolean {
     const random = this.#random;
@@ -215,7 +215,7 @@ export class Faults {
         return this.#block(between(left, right));
       }
       case 'bridge': {
-        // Only `node` still reaches all others.
+        // Partitions the other nodes into two halves, so that only `node` can reach both.
         const shuffled = random.shuffle(others);
         const half = shuffled.length >> 1;
         return this.#block(between(shuffled.slice(0, half), shuffled.slice(half)));
@@ -278,7 +278,8 @@ export class Faults {
 
   #restartOnceDead(node: SimNode): void {
     void node.process?.death.then(() => {
-      // A fault that never fired must not restart a node that a later scenario crashes.
+      // Do not restart after fault injection has stopped. The planned crash may never have happened, and a later phase
+      // may crash the node on purpose.
       if (!this.#isStopped) this.#restartLater(node, this.#random.between(second, 8 * second));
     });
   }
@@ -297,8 +298,8 @@ export class Faults {
   }
 
   /**
-   * Crashes a node several times, so soon after each start that peers are still handling the previous process's
-   * requests.
+   * Crashes and restarts a node several times in quick succession, so that its peers are still handling requests from
+   * the previous process.
    */
   async #restartQuickly(node: SimNode): Promise<void> {
     for (let left = 4; left > 0 && node.process !== undefined && !this.#isStopped; left--) {

@@ -15,7 +15,7 @@ export interface KeyWritersOptions extends Connections {
   readonly firstProcess: number;
   /** Mean time that a writer waits between two requests. */
   readonly thinkMs: number;
-  /** False if a run has no such clients. */
+  /** False if the run has no key writers. */
   readonly isWanted: boolean;
 }
 
@@ -26,8 +26,8 @@ const keysPerSet = 4;
 const requestsPerKeySet = 4;
 
 /**
- * Simulates clients that write several keys in one request. The keys of one shard share a log command and a
- * node-generated idempotency key, so the client cannot resolve a write that got no response.
+ * Simulates clients that write several keys in one request. The writes to one shard share a log command and a
+ * node-generated idempotency key, so a client cannot find out the outcome of a write that got no response.
  */
 export class KeyWriters {
   readonly #options: KeyWritersOptions;

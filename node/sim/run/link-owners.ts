@@ -30,7 +30,7 @@ const maxTries = 4;
 
 export class LinkOwners {
   readonly #options: LinkOwnersOptions;
-  /** The acknowledged state of each link. A link is dropped if the outcome of a change is unknown. */
+  /** The acknowledged state of each link. A link is no longer tracked if the outcome of a change is unknown. */
   readonly #links = new Map<string, LinkState>();
   /** The codes that each owner's watch has reported. */
   readonly #watched = new Map<string, Set<string>>(owners.map((owner) => [owner, new Set()]));
@@ -53,7 +53,7 @@ export class LinkOwners {
     this.#isStopped = true;
   }
 
-  /** Checks that the watches of both owners converge on their links, and closes the watches. */
+  /** Checks that each owner's watch eventually reports exactly that owner's links, and closes the watches. */
   async checkWatches(): Promise<void> {
     const { world, violations } = this.#options;
     const fault = (): string | undefined =>
@@ -121,7 +121,10 @@ export class LinkOwners {
     if (outcome === undefined) return undefined;
     if (action === 'block') return { ...state, isBlocked: !state.isBlocked };
     if ((outcome === 'rejected') !== state.isBlocked)
-      this.#options.violations.add('blocked links', `${action} of ${code} was ${outcome}; blocked: ${state.isBlocked}`);
+      this.#options.violations.add(
+        'blocked links',
+        `${action} of ${code} was wrongly ${outcome} (blocked: ${state.isBlocked})`,
+      );
     return action === 'transfer' && outcome === 'applied' ? { ...state, owner } : state;
   }
 
@@ -141,7 +144,7 @@ export class LinkOwners {
         if (seen !== undefined && (seen.destination !== url) !== isBlocked)
           violations.add(
             'blocked links',
-            `${node.name} resolves ${code} to ${seen.destination}; blocked: ${isBlocked}`,
+            `${node.name} wrongly resolves ${code} to ${seen.destination} (blocked: ${isBlocked})`,
           );
       });
     await Promise.all(nodes.map(visit));

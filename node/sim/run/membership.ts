@@ -32,15 +32,16 @@ export class Membership {
   }
 
   /**
-   * Begins a change.
-   * @returns false if it is not possible now.
+   * Begins a membership change.
+   * @returns false if the change is not possible now.
    */
   change(what: 'wipe' | 'add node' | 'remove node', random: SimRandom): boolean {
     const map = this.#cluster.newestMap();
     if (this.#isBusy || map === undefined) return false;
     const members = this.#cluster.nodes.filter((node) => map.nodes.some(({ id }) => id === node.lastNodeId));
     if (what === 'add node') return this.#add(members);
-    // Two of three replicas must remain. So all nodes must run while one is removed, and all groups must be complete.
+    // Every group must keep two of its three replicas. A node is therefore removed only while all nodes are running and
+    // every group has all its replicas.
     if (members.length < 3 || members.length < map.nodes.length || !members.every((node) => node.process !== undefined))
       return false;
     const groups = [map.meta, ...map.shards.map(({ replicas }) => replicas)];
@@ -113,7 +114,7 @@ export class Membership {
     ]);
   }
 
-  /** Returns true if the cluster has nothing left to move. */
+  /** Returns true if no membership change, replica move or resharding is pending. */
   isSettled(): boolean {
     const map = this.#cluster.newestMap();
     if (this.#isBusy || map === undefined || map.nodes.some(({ state, isOut }) => state === 'draining' || isOut))

@@ -16,7 +16,7 @@ import type { Profile } from './profile.ts';
 
 /** A deliberate fault, which replaces or wraps parts of a process. */
 export interface Mutation {
-  /** Adjusts the run's profile to expose the fault, if random settings rarely do. */
+  /** Adjusts the run's profile to expose a fault that random settings would rarely expose. */
   readonly profile?: ((profile: Profile) => Profile) | undefined;
   readonly turn?: Turn | undefined;
   readonly honoursSync?: boolean | undefined;
@@ -30,7 +30,7 @@ export interface Mutation {
   readonly chunkSettings?: ((settings: ChunkWorkSettings) => ChunkWorkSettings) | undefined;
   /** Wraps the ports of the chunk work in a process. */
   readonly chunkPorts?: ((ports: ChunkWorkPorts, process: ProcessParts) => ChunkWorkPorts) | undefined;
-  /** Wraps single attempts at the object store, below the retries. */
+  /** Wraps the object store below the retry layer, so that it affects individual attempts. */
   readonly objectStore?: ((store: ObjectStore) => ObjectStore) | undefined;
   /** Wraps the cold tier for the engine and the serving threads. */
   readonly coldTier?: ((tier: ColdTier, process: ProcessParts) => ColdTier) | undefined;

@@ -40,7 +40,10 @@ export function productionProfileOf(random: SimRandom): Profile {
   };
 }
 
-/** Keeps rows hot for longer than dense runs do, but briefly enough that each run covers whole chunk lifecycles. */
+/**
+ * Keeps rows hot for longer than runs with a dense workload do, but briefly enough that each run covers whole chunk
+ * lifecycles.
+ */
 function withRareChunks(chunks: ChunkProfile, random: SimRandom): ChunkProfile {
   const policy = { ...chunks.settings.policy, sealAfterBytes: 8_000, sealAfterMs: random.pick([25_000, 50_000]) };
   const checkpointEveryMs = random.pick([20_000, options['chunks.checkpointEveryMs'].default]);

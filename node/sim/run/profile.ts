@@ -69,7 +69,7 @@ export interface Profile {
   readonly hasFlakyStore: boolean;
   /** The mean time between two faults. */
   readonly faultEveryUs: number;
-  /** True if faults begin at once, so that they also affect the formation. */
+  /** True if faults begin immediately, so that they also affect cluster formation. */
   readonly faultsFromStart: boolean;
   readonly clients: number;
   readonly thinkMs: number;
@@ -77,7 +77,7 @@ export interface Profile {
   readonly operationsPerKeySet: number;
   readonly popularity: Popularity;
   readonly hasLargeCaches: boolean;
-  /** True if there are links that expire, besides those that change. */
+  /** True if clients also create expiring links. */
   readonly hasExpiringLinks: boolean;
   /** True if there are clients that write several keys in one request. */
   readonly hasKeyWriters: boolean;
@@ -95,11 +95,11 @@ export interface Profile {
   readonly hasStaleReaders: boolean;
   /** True if there is a cache with clients. */
   readonly hasCacheUsers: boolean;
-  /** Short times in some runs, so that nodes are marked OUT and return. */
+  /** The failure detection timeouts. Some runs shorten them, so that nodes are marked OUT and then rejoin. */
   readonly ring: RingSettings;
   /** True if an administrator splits and merges shards. */
   readonly hasSplits: boolean;
-  /** Clients that watch links and keys. */
+  /** Number of clients that watch links and keys. */
   readonly watchers: number;
   /**
    * True if an older release forms the cluster: each initial node supports the newest feature level only after a
@@ -110,13 +110,13 @@ export interface Profile {
   readonly hasProductionTicks: boolean;
   /** The time limit of clients' requests. */
   readonly callTimeoutMs: number;
-  /** True if an object is damaged at the end, which a scrub must repair. */
+  /** True if an object is corrupted at the end of the run, and a scrub must repair it. */
   readonly isScrubbed: boolean;
   /** True if all machines are lost at the end, and the cluster is restored from the object store. */
   readonly isRebuilt: boolean;
-  /** True if one of three machines survives that loss, and is salvaged. */
+  /** True if one of three machines survives the loss in `isRebuilt`, and its data is salvaged. */
   readonly isSalvaged: boolean;
-  /** True if that restore uses a backup instead. */
+  /** True if the restore in `isRebuilt` uses a backup instead of the cluster's object store. */
   readonly isBackedUp: boolean;
   /** Undefined if there is no object store. */
   readonly chunks: ChunkProfile | undefined;
@@ -209,8 +209,8 @@ export function withRegions(profile: Profile, random: SimRandom): Profile {
 }
 
 /**
- * Returns whether a run tolerates these clock offsets. Unless a majority of clocks is correct, links and messages can
- * expire at the wrong time (docs/guarantees.md), which their checkers would report.
+ * Returns whether a run tolerates these clock offsets. Without a majority of correct clocks, links and messages can
+ * expire at the wrong time (docs/guarantees.md), and their checkers would report a violation.
  */
 export function allowsClocks(
   { hasExpiringLinks, hasStreams, founders }: Profile,

@@ -10,7 +10,7 @@ import { productionProfileOf } from './production-profile.ts';
 
 const second = 1_000_000;
 const outageUs = 10 * second;
-/** Clock drift, and the round trip of a stale read from a node without a replica. */
+/** Allows for clock drift, and for the round trip of a stale read from a node without a replica. */
 const slackMs = 150;
 
 const faults = {
@@ -22,7 +22,7 @@ const cases = (['crash', 'freeze'] as const).flatMap((fault) =>
 );
 
 it.each(cases)(
-  'redirects never fail or wait beyond staleAfterMs when all replicas but a $survivor $fault (seed $seed)',
+  'redirects never fail or wait beyond staleAfterMs when only a $survivor survives a $fault (seed $seed)',
   { tags: ['slow'] },
   async ({ fault, survivor, seed }) => {
     const world = new World({ seed });
@@ -53,7 +53,7 @@ it.each(cases)(
       return { kind: resolution?.kind, waitedMs: (world.nowUs - startUs) / 1000 };
     };
     const visits: ReturnType<typeof visit>[] = [];
-    /** Visits the surviving replica and the node that has none. */
+    /** Requests the link from the surviving replica's node and from the node without a replica. */
     const visitFor = async (durationUs: number) => {
       for (let us = 0; us < durationUs; us += second / 10) {
         visits.push(...cluster.nodes.filter((node) => !lost.includes(node)).map(visit));

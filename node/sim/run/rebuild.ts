@@ -23,7 +23,7 @@ const listMax = 100_000;
 /** Long enough for empty nodes to form a cluster if the formation guard failed. */
 const formationUs = 20 * second;
 
-/** Links that are created in each of the rounds before the loss. */
+/** Number of links that are created in each round before the machines are lost. */
 const lastLinks = 6;
 const lastRounds = 2;
 
@@ -115,14 +115,16 @@ async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpoint
       const newest = bucket.list({ prefix, limit: listMax }).objects.at(-1)?.name;
       return newest !== undefined && (sequenceOfName(newest) ?? 0) >= index;
     });
-  // A checkpoint may be in progress already, and the next one then has the links.
+  // Wait for two checkpoint intervals, because a checkpoint that is already in progress may lack the links.
   const untilUs = world.nowUs + 2 * checkpointEveryMs * 1_000 + 10 * second;
   while (world.nowUs < untilUs && !isDone()) await world.sleep(second / 4);
   // Allow time for the objects that the checkpoint replaces to be deleted.
   await world.sleep(second);
 }
 
-/** Starts empty machines, which must not form a cluster beside the backup of the lost one. */
+/**
+ * Starts empty machines, and checks that they do not form a new cluster while the object store holds the lost cluster.
+ */
 async function rejectFormation(lost: Cluster, options: ClusterOptions): Promise<void> {
   const platters = lost.founders.map(() => new FakePlatter());
   const clusterId = undefined;

@@ -21,7 +21,7 @@ const second = 1_000_000;
 const url = 'https://example.com/';
 const slow = { tags: ['slow'], timeout: 300_000 };
 
-/** Three nodes in eu and three in us, one of which has no reader of a given shard. */
+/** Starts three nodes in eu and three in us. For each shard, one node in the other region has no reader. */
 async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
   const world = new World({ seed: 1 });
   const layout = { founders: 3, spares: 3, initialShards: 1, isUpgraded: false, compactEntries: 10_000 };
@@ -83,7 +83,7 @@ function quantile(results: readonly { readonly ms: number }[], share: number): n
 describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
   const roundTripUs = roundTripMs * 1000;
 
-  it('readers redirect hot and cold links locally, and delay no create', slow, async () => {
+  it('readers redirect hot and cold links locally, and do not slow down link creation', slow, async () => {
     const drawn = chunkProfileOf(new SimRandom(1));
     const policy = { ...drawn.settings.policy, sealAfterMs: 5_000, sealAfterBytes: 1e6 };
     const chunks = { ...drawn, maxHotBytes: 1e9, settings: { ...drawn.settings, policy, redundancy: 2 } };
@@ -136,7 +136,7 @@ describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
   });
 });
 
-it('each of two homes creates links locally, and a retry through the other gets the first result', slow, async () => {
+it('each home creates links locally, and a retry through the other home returns the same code', slow, async () => {
   const { cluster, finish, gatewayOf, timed, homeOfCode } = await startRegions({
     roundTripUs: 250_000,
     hasTwoHomes: true,
@@ -153,7 +153,7 @@ it('each of two homes creates links locally, and a retry through the other gets 
   }
 });
 
-it('both homes stay ready and writable during a partition, and serve foreign links as stale', slow, async () => {
+it("both homes stay ready and writable during a partition, and serve each other's links as stale", slow, async () => {
   const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
   const { cluster, finish, pass, gatewayOf, timed, visit } = run;
   const [eu = '', us = ''] = await finish(
@@ -182,7 +182,7 @@ it('both homes stay ready and writable during a partition, and serve foreign lin
   expect(run.violations.found).toEqual([]);
 });
 
-it('a home stays ready when an unreachable one is dropped, which is rejected once that is DOWN', slow, async () => {
+it('an unreachable home can be removed only before it is DOWN, and the remaining home stays ready', slow, async () => {
   const { cluster, finish, pass, gatewayOf, cut, admin } = await startRegions({
     roundTripUs: 80_000,
     hasTwoHomes: true,
@@ -222,13 +222,13 @@ it('a shard of the second home splits under writes at a round trip of 300 ms', s
   };
   const first = await splitLast();
   expect(first).toBeLessThan(3000);
-  // Now the home has another shard, which takes the creates meanwhile.
+  // The home now has a second shard, which accepts new links during the split.
   expect(await splitLast()).toBeLessThan(150);
   expect(cluster.newestMap()?.shards.map(({ home }) => home)).toEqual([undefined, 'us', 'us', 'us']);
   expect(run.violations.found).toEqual([]);
 });
 
-it('a read-only region reports stale redirects until they are too old', slow, async () => {
+it('a partitioned read-only region reports servesStale until staleMaxMs has passed', slow, async () => {
   const { cluster, pass, cut } = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false, staleMaxMs: 60_000 });
   const servesStale = () => cluster.remotes.map(({ process }) => process?.engine.health().servesStale);
   cut();

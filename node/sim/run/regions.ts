@@ -19,7 +19,10 @@ export async function addRegion(cluster: Cluster, { hasTwoHomes }: RegionProfile
   }
 }
 
-/** Returns whether all nodes have joined, and every shard has three voters in its home and its readers in the other region. */
+/**
+ * Returns whether all nodes have joined, and every shard has three voters in its home region and its readers in the
+ * other region.
+ */
 export function isPlaced(cluster: Cluster, { hasTwoHomes }: RegionProfile): boolean {
   const map = cluster.newestMap();
   if (map?.nodes.length !== cluster.nodes.length || map.regions?.homes.length !== (hasTwoHomes ? 2 : 1)) return false;
@@ -34,7 +37,7 @@ export function isPlaced(cluster: Cluster, { hasTwoHomes }: RegionProfile): bool
   });
 }
 
-/** Returns false if the cluster has one home. */
+/** Moves a random shard to the other home. Returns false if the cluster has only one home. */
 export function moveShard(cluster: Cluster, random: SimRandom): boolean {
   const map = cluster.newestMap();
   if (map?.regions?.homes.length !== homes.length) return false;
@@ -43,7 +46,7 @@ export function moveShard(cluster: Cluster, random: SimRandom): boolean {
   return true;
 }
 
-/** Returns the leader of a shard together with the nodes of the other region, which have its readers. */
+/** Returns the node that leads a random shard, and the nodes of the other region, which host that shard's readers. */
 export function leaderAndReaders(cluster: Cluster, random: SimRandom): readonly SimNode[] {
   const shard = random.pick(cluster.newestMap()?.shards ?? []);
   const leader = cluster.live.find(({ process }) => process?.engine.replicas.leads(shard.id) === true);

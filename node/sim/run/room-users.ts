@@ -17,14 +17,16 @@ export interface RoomUsersOptions {
 }
 
 const allRooms = ['chat.a', 'chat.b', 'news', 'empty'];
-/** Each process has a subscriber with the first request for its whole life, and others that come and go. */
+/**
+ * Each process has one `permanent` subscription for its whole lifetime, and a series of short `passing` subscriptions.
+ */
 const permanent: SubscribeRequest = { rooms: ['news'], patterns: ['chat.*'] };
 const passing: readonly SubscribeRequest[] = [
   { rooms: ['chat.a'], patterns: [], member: 'ann' },
   { rooms: ['news', 'chat.b'], patterns: ['*.b'] },
 ];
 const stepUs = 100_000;
-/** Longer than a session needs to detect a loss and start again. */
+/** Longer than a session needs to detect lost messages and restart. */
 const settleUs = 8_000_000;
 
 interface OpenSubscription {
@@ -92,7 +94,7 @@ export class RoomUsers {
     for (const open of [first, second]) if (open !== undefined) this.#checker.checkEnd(open.subscriber, members);
   }
 
-  /** Resolves with undefined while the cluster's feature level has no rooms. */
+  /** Resolves with undefined while the cluster's feature level does not support rooms. */
   async #subscribe(rooms: Rooms, request: SubscribeRequest, node: string): Promise<OpenSubscription | undefined> {
     const matches = (room: string): boolean =>
       request.rooms.includes(room) || request.patterns.some((pattern) => matchesGlob(pattern, room));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loses two of three machines and salvages the third, at moments that leave no acknowledged link missing.
+// Destroys two of three machines and salvages the third. The failures are timed so that every acknowledged link can be
+// recovered.
 import { defined } from '@shortlink/common/assert.ts';
 import type { BackupStore } from '../../src/engine/recovery/backup/documents.ts';
 import { salvageNode } from '../../src/engine/recovery/salvage/salvage-node.ts';
@@ -50,7 +51,10 @@ export async function loseMajorityAndSalvage(run: SalvageRun): Promise<void> {
   );
 }
 
-/** The survivor has acknowledged the last link to its leader, and never learns that it was committed. */
+/**
+ * Leaves a follower as the survivor. It has acknowledged the last link to its leader, but never learns that the link
+ * was committed.
+ */
 async function leaveFollower({ cluster, workload }: SalvageRun, random: SimRandom): Promise<SimNode> {
   random.pick(cluster.live).crash();
   await cluster.world.sleep(electionUs);
@@ -60,7 +64,9 @@ async function leaveFollower({ cluster, workload }: SalvageRun, random: SimRando
   return defined(cluster.live[0], 'survivor');
 }
 
-/** The survivor has the longest log, but the object store has the links of a later term. */
+/**
+ * Leaves a deposed leader as the survivor. It has the longest log, but the object store has the links of a later term.
+ */
 async function leaveDeposedLeader(run: SalvageRun, random: SimRandom): Promise<SimNode> {
   const { cluster } = run;
   const { network, world } = cluster;

@@ -10,8 +10,8 @@ const second = 1_000_000;
 const scrubUs = 300 * second;
 
 /**
- * Damages an object in the store of which a node has a good copy, and checks that a scrub repairs it. A second scrub must
- * find nothing wrong.
+ * Corrupts a stored object that has an intact copy on a node, and checks that a scrub repairs the object. A second
+ * scrub must find no damage.
  */
 export async function scrubEverything(cluster: Cluster, violations: Violations, random: SimRandom): Promise<void> {
   const damaged = damageOne(cluster, random);
@@ -30,7 +30,10 @@ export async function scrubEverything(cluster: Cluster, violations: Violations, 
     if (problem !== 'extra') violations.add('scrub', `${name} is still ${problem} after the repair: ${detail}`);
 }
 
-/** Changes a byte of a chunk in the bucket. Returns its name; undefined if no chunk has a good copy on a node. */
+/**
+ * Changes a byte of a chunk in the bucket. Returns the chunk's name, or undefined if no chunk has an intact copy on a
+ * node.
+ */
 function damageOne(cluster: Cluster, random: SimRandom): string | undefined {
   const { bucket, chunks, live } = cluster;
   const repairable = chunks.members().filter(({ object, holders }) =>

@@ -9,7 +9,7 @@ import { simulate } from './simulation.ts';
 const faultyUs = 20_000_000;
 
 describe('a simulation', { timeout: 600_000 }, () => {
-  it('depends only on its seed', async () => {
+  it('is deterministic for a given seed', async () => {
     const first = await simulate({ seed: 11, faultyUs, profileOf: productionProfileOf });
     const again = await simulate({ seed: 11, faultyUs, profileOf: productionProfileOf });
     const other = await simulate({ seed: 12, faultyUs, profileOf: productionProfileOf });
@@ -18,7 +18,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     expect(other.traceHash).not.toBe(first.traceHash);
   });
 
-  it('does real work without violations', { tags: ['slow'] }, async () => {
+  it('completes operations and commits entries under faults, without violations', { tags: ['slow'] }, async () => {
     const { violations, completed, faults, committedEntries } = await simulate({ seed: 5, faultyUs });
     expect(violations).toEqual([]);
     expect(completed).toBeGreaterThan(50);
@@ -71,7 +71,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     expect(chunkEvents.get('garbageDeleted')).toBeGreaterThan(0);
   });
 
-  it('writes histories that other checkers can read', { tags: ['slow'] }, async () => {
+  it('exports its history as JSON Lines for external checkers', { tags: ['slow'] }, async () => {
     const { history } = await simulate({ seed: 3, faultyUs: 5_000_000 });
     const [header, ...lines] = history.toJsonl('kv').trimEnd().split('\n');
     expect(JSON.parse(header ?? '')).toEqual({ history: 'kv', version: 1 });

@@ -45,14 +45,14 @@ import { Workload } from './workload.ts';
 
 const second = 1_000_000;
 /**
- * The maximum time after the repair until all groups have leaders, replicas have caught up and membership changes are
- * done.
+ * The maximum time after the faults are healed until all groups have leaders, replicas have caught up and membership
+ * changes are done.
  */
 const healingUs = 120 * second;
 
 /**
  * The maximum time until a new cluster serves and has read leases. The object store may drop responses to the formation
- * guard, each of which costs a 10 s timeout.
+ * guard, and each lost response costs a 10 s timeout.
  */
 const formationUs = 60 * second;
 
@@ -253,7 +253,8 @@ async function play(
   if (!faultsFromStart) await reach(run, 'formation', formationUs, isFormed);
   const hasRegions = (): boolean => regions === undefined || isPlaced(cluster, regions);
   if (regions !== undefined) {
-    // Progress is required only without faults: a snapshot can be cut a dozen times in a row.
+    // Disable network faults while the region joins. They can interrupt a snapshot a dozen times in a row, and progress
+    // is required only without faults.
     cluster.network.isHealed = true;
     void addRegion(cluster, regions);
     await reach(run, 'second region', formationUs, hasRegions);
@@ -284,7 +285,7 @@ async function play(
     await reach(run, 'retirement', retirementUs, () => isCold(cluster));
     checkHotTier(run);
     if (isScrubbed) await scrubEverything(cluster, run.violations, world.random('scrub'));
-    // Local copies only make reads faster, so the objects in the store must be enough.
+    // Sometimes delete all local chunk copies. They only speed up reads, so the object store alone must be sufficient.
     if (world.random('the end').chance(0.5)) for (const { copies } of cluster.nodes) copies.files.clear();
   }
   await readEverything(run);
@@ -293,7 +294,8 @@ async function play(
     const rebuilt = await loseAndRebuild(cluster, run.clusterOptions, run.workload, async () => {
       streams.writeLast();
       await reach(run, 'final appends', 60 * second, isWritten);
-      // A salvage may lose writes during a switch, which the last checks would report.
+      // Lose the machines near the end of a split or merge. Runs with a salvage skip this step, because a salvage at
+      // that moment may lose writes and fail the final checks.
       if (hasSplits && !isSalvaged) await run.splitter.switchSoon();
     });
     if (rebuilt === undefined) return;
@@ -361,7 +363,7 @@ async function readEverything(run: Run): Promise<void> {
   }
 }
 
-/** Runs several at a time, so that little simulated time passes. */
+/** Processes several items concurrently, so that little simulated time passes. */
 async function sideBySide<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
   const waiting = [...items];
   const worker = async (): Promise<void> => {

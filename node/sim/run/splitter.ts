@@ -19,12 +19,15 @@ export interface SplitterOptions {
 
 const second = 1_000_000;
 const shardsMax = 5;
-/** Between generated codes, between streams, and between the keys that `KeyWriters` write together. */
+/**
+ * Split points that fall between generated codes, between streams, and between the keys that `KeyWriters` write
+ * together.
+ */
 const fixedKeys = ['5', 'C', 'S', 'b', 'h', 'k', 'r', 's', 'z', '\u00014', '\u00018', '\u0001c', '\u0002'];
 
 /**
- * Acts as an administrator who splits and merges shards and sometimes cancels. It aims faults at the moment of the
- * switch, and delivers old commands again, as a slow network might.
+ * Acts as an administrator who splits and merges shards, and sometimes cancels the operation. It injects faults just
+ * after a source shard closes, and redelivers old commands, as a slow network might.
  */
 export class Splitter {
   readonly #options: SplitterOptions;
@@ -49,7 +52,7 @@ export class Splitter {
     this.#isStopped = true;
   }
 
-  /** Begins a split or merge, and resolves at some moment around its completion. */
+  /** Begins a split or merge, and resolves at a random time up to 2 s after a source shard closes. */
   async switchSoon(): Promise<void> {
     const { world, owners } = this.#options.cluster;
     const { promise: closed, resolve } = Promise.withResolvers<void>();
@@ -59,7 +62,7 @@ export class Splitter {
     await world.sleep(this.#random.int(2 * second));
   }
 
-  /** The request may be rejected. */
+  /** Requests a split or merge. The cluster may reject the request. */
   #begin(): void {
     const map = this.#options.cluster.newestMap();
     if (map !== undefined) this.#send({ type: 'beginSuccession', plan: this.#plan(map), force: true });

@@ -6,16 +6,19 @@ import { rejectionText } from './rejections.ts';
 
 export interface StaleReadersOptions extends Connections {
   readonly nodes: readonly SimNode[];
-  /** False if a run has no such readers. */
+  /** False if the run has no stale readers. */
   readonly isWanted: boolean;
 }
 
 const code = 'stale';
 const editEveryUs = 500_000;
 const readEveryUs = 500_000;
-/** The tolerated error of an age, which is derived from two nodes' wall clocks before the first read lease. */
+/**
+ * The tolerated error of a reported age. Before the first read lease, the age is derived from the wall clocks of two
+ * nodes.
+ */
 const errorUs = 1_000_000;
-/** An age is measured by a clock that may run a little too slowly. */
+/** An age is measured by a clock that may run slow by this fraction. */
 const clockErrorPart = 0.01;
 
 /**

@@ -29,7 +29,7 @@ const create: StreamSettings = {
 const batchMaxMessages = 3;
 /** So small that a stream has several pages. */
 const pageMaxBytes = 1000;
-/** The maximum number of tries of a read after all faults were repaired. */
+/** The maximum number of read attempts after all faults are healed. */
 const finalTries = 8;
 
 /** The state that all clients of a stream share: its name, its checker, and access to the nodes. */
@@ -108,7 +108,7 @@ export class StreamClient {
     );
   }
 
-  /** Trims the messages before `number`, or deletes the stream if it is undefined. */
+  /** Trims the messages before `number`, or deletes the stream if `number` is undefined. */
   async cut(number: number | undefined, random: SimRandom): Promise<void> {
     const cut = this.checker.cutting(number ?? Infinity);
     const change: StreamChange = number === undefined ? { action: 'delete' } : { action: 'trim', number };

@@ -10,8 +10,9 @@ const pauseUs = 16 * second;
 const roundsMax = 5;
 
 /**
- * Simulates a producer that pipelines batches through different nodes and retries each until it is acknowledged. Every
- * message must appear exactly once. Occasionally a new epoch takes over while the old one keeps sending.
+ * Simulates a producer that pipelines batches through different nodes and retries each batch until it is acknowledged.
+ * Every message must appear exactly once. Occasionally, the producer starts a new epoch while batches of the old epoch
+ * are still being sent.
  */
 export class Producers {
   readonly #client: StreamClient;

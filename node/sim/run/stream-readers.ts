@@ -13,7 +13,7 @@ const stayMaxUs = 20 * second;
 export class StreamReaders {
   readonly #connections: StreamConnections;
   readonly #clients: readonly StreamClient[];
-  /** The next number of each reader. */
+  /** The sequence number that each reader reads next. */
   readonly #places: number[];
   /** The stream end at which each reader is waiting. */
   readonly #ends: number[] = [];

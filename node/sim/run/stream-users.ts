@@ -40,7 +40,7 @@ export class StreamUsers {
   readonly #options: StreamUsersOptions;
   readonly #clients: readonly StreamClient[];
   #running = 0;
-  /** The known state of each stream at a time when the object store had all of it. */
+  /** What the clients knew of each stream when all its messages were last in the object store. */
   #secured: readonly Observation[] = [];
 
   constructor(options: StreamUsersOptions) {

@@ -12,7 +12,7 @@ const tenureUs = 12 * second;
 /** Runs until the client is stopped. */
 export type Writer = (client: StreamClient, random: SimRandom) => Promise<void>;
 
-/** Appends without a condition. */
+/** Appends unconditionally. */
 export const appendPlainly: Writer = async (client, random) => {
   for (;;) {
     await client.sleep(2 * thinkUs, random);
@@ -21,7 +21,10 @@ export const appendPlainly: Writer = async (client, random) => {
   }
 };
 
-/** Appends conditionally at the last known end, which other writers may have moved. */
+/**
+ * Appends on condition that the stream still ends at the last known sequence number. Other writers may have appended
+ * since.
+ */
 export const appendAtKnownEnd: Writer = async (client, random) => {
   for (let expected = 1; ;) {
     await client.sleep(2 * thinkUs, random);

@@ -36,13 +36,13 @@ interface Visit {
 
 /** A link is replaced after this many changes, so that its history stays short enough to check. */
 const changesPerLink = 60;
-/** The share of changes that the editor undoes. */
+/** The fraction of changes that the editor undoes. */
 const invalidInputChance = 0.2;
 
 /**
- * Simulates popular links. Each has an editor that updates it constantly, and a visitor on each node requests them
- * repeatedly. Only the first and last of consecutive visits with the same result are recorded, which keeps the history
- * short without losing information.
+ * Simulates popular links. Each link has an editor that updates it constantly, and a visitor on each node requests the
+ * links repeatedly. If consecutive visits have the same result, only the first and the last are recorded. This keeps
+ * the history short without losing information.
  */
 export class Visitors {
   readonly #options: VisitorsOptions;
@@ -104,7 +104,8 @@ export class Visitors {
       if (gateway === undefined || this.#codes.length === 0) continue;
       const code = random.pick(this.#codes.filter(Boolean));
       const visitor = `${firstProcess + popularity.links + i} ${code}`;
-      // A partitioned node blocks requests for some links. Do not wait, so that requests for its cached links continue.
+      // On a partitioned node, requests for some links block. Do not wait for them, so that requests for cached links
+      // continue.
       if (!this.#waiting.has(visitor)) void this.#follow(visitor, gateway, code);
     }
   }

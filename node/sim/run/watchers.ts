@@ -20,7 +20,7 @@ export interface WatchersOptions {
   readonly count: number;
 }
 
-/** Links that the editors of popular links change, and all keys. */
+/** Watches the popular links, which their editors update, and all keys. */
 const interest: Interest = {
   codes: ['a', 'h', 'r', 'z'].flatMap((first) =>
     Array.from({ length: 9 }, (_, i) => `${first}popular${i % 3}-${Math.floor(i / 3)}`),
@@ -95,7 +95,7 @@ export class Watchers {
     this.#markedUs[i] = world.nowUs;
     this.marks++;
     const positions = decodeWatchToken(watchedHash(sha256, map.clusterId, interest), token);
-    // The watcher's shards may have been replaced by now.
+    // The shards in the watcher's token may have been split or merged by now.
     const shards = [...(positions?.keys() ?? [])].flatMap((shard) => cluster.owners.infoOf(shard) ?? []);
     const parts = interestByShard({ ...map, shards: shards.sort((a, b) => compareBytes(a.start, b.start)) }, interest);
     const expected = new Map<string, string | undefined | { readonly isUnknown: true }>();
@@ -106,7 +106,7 @@ export class Watchers {
       const value = expected.get(id);
       if (typeof value === 'object' || value === known.get(id)) continue;
       const places = [...(positions ?? [])].map(([shard, { index }]) => `${shard}:${index}`).join(' ');
-      const message = `watcher ${i} has ${known.get(id) ?? 'nothing'} for ${id.slice(1)} at ${places}, where it is ${value ?? 'nothing'}`;
+      const message = `watcher ${i} has ${known.get(id) ?? 'nothing'} for ${id.slice(1)} at ${places}, but the correct value is ${value ?? 'nothing'}`;
       violations.add('watches', message);
       return;
     }
