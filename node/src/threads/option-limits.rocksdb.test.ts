@@ -58,7 +58,7 @@ const numericOptions = Object.entries(options).flatMap(([name, spec]) =>
 
 interface Component {
   readonly takes: readonly NumericOption[];
-  /** Opens the component with these options, and uses it. */
+  /** Opens the component with this configuration and exercises it. */
   readonly use: (config: Config, extreme: Extreme) => Promise<void>;
 }
 
@@ -105,7 +105,7 @@ const components: Readonly<Record<string, Component>> = {
       expect(store.property('rocksdb.block-cache-capacity')).toBe(config.rocksdb.cacheBytes);
     },
   },
-  'caches in the heap of a thread': {
+  'each cache on the heap of a thread': {
     takes: ['redirect.cacheBytes', 'chunks.blockCacheBytes'],
     use: async (config) => {
       // Use a small heap with the usual proportions, because filling gigabytes would take too long.
@@ -116,7 +116,7 @@ const components: Readonly<Record<string, Component>> = {
       await worker.terminate();
     },
   },
-  'caches outside of the heap': {
+  'each cache outside the heap': {
     takes: ['chunks.tailCacheBytes', 'chunks.diskCacheBytes'],
     use: async ({ chunks }) => {
       const tails = new ByteCache<Uint8Array>(chunks.tailCacheBytes, (tail) => tail.length);
@@ -261,8 +261,8 @@ const components: Readonly<Record<string, Component>> = {
     takes: ['clicks.queueBytes', 'clicks.keepDays', 'clicks.maxFlushMs', 'counters.flushMs', 'counters.maxBytes'],
     use: countClick,
   },
-  'sign-ins and their events': { takes: ['events.keepDays', 'oidc.keyGraceDays'], use: recordSignIn },
-  'connections between nodes': {
+  'sign-in and its audit event': { takes: ['events.keepDays', 'oidc.keyGraceDays'], use: recordSignIn },
+  'the transport between nodes': {
     takes: ['raft.maxInflightBytes', 'snapshot.bytesPerSecond'],
     use: async ({ raft, snapshot }) => {
       const fixture = new GrpcFixture();
@@ -319,7 +319,7 @@ const components: Readonly<Record<string, Component>> = {
       expect(misses.waitMs({}, head)).toBe(perMinute === 0 ? 60_000 : 0);
     },
   },
-  'redirects without a majority': {
+  'stale redirect serving': {
     takes: ['redirect.staleAfterMs', 'redirect.staleMaxMs'],
     use: async ({ redirect: { staleAfterMs: afterMs, staleMaxMs: maxMs } }) => {
       const stale = new StaleLinks({ afterMs, maxMs, clock: { monotonicMs: () => 0 }, timers: systemTimers });

@@ -21,18 +21,21 @@ it.each([
   { seal: '10m', gc: '1h', within: '140m', every: '1d' },
   { seal: '1s', gc: '1s', within: '4s', every: '1m' },
   { seal: '1d', gc: '1s', within: '49h', every: '1d' },
-])('checkpoints drop a deleted message within $within at an interval of $every', ({ seal, gc, within, every }) => {
-  const config = configOf(
-    `--chunks.sealAfterMs=${seal}`,
-    `--chunks.gcMinAgeMs=${gc}`,
-    `--chunks.checkpointEveryMs=${every}`,
-    `--streams.eraseWithinMs=${within}`,
-  );
-  const { checkpointAges, checkpointEveryMs, policy } = chunkWorkSettings(config);
-  const { rewriteAfterMs, garbageMinAgeMs } = defined(checkpointAges, 'ages');
-  const longestMs = policy.sealAfterMs + rewriteAfterMs + garbageMinAgeMs + 3 * checkpointEveryMs;
-  expect(longestMs).toBeLessThanOrEqual(config.streams.eraseWithinMs);
-});
+])(
+  'deleted messages leave checkpoints within $within if checkpoints are taken every $every',
+  ({ seal, gc, within, every }) => {
+    const config = configOf(
+      `--chunks.sealAfterMs=${seal}`,
+      `--chunks.gcMinAgeMs=${gc}`,
+      `--chunks.checkpointEveryMs=${every}`,
+      `--streams.eraseWithinMs=${within}`,
+    );
+    const { checkpointAges, checkpointEveryMs, policy } = chunkWorkSettings(config);
+    const { rewriteAfterMs, garbageMinAgeMs } = defined(checkpointAges, 'ages');
+    const longestMs = policy.sealAfterMs + rewriteAfterMs + garbageMinAgeMs + 3 * checkpointEveryMs;
+    expect(longestMs).toBeLessThanOrEqual(config.streams.eraseWithinMs);
+  },
+);
 
 it.each([
   { flags: [], windowMs: 7 * dayMs, withinMs: 30 * dayMs },

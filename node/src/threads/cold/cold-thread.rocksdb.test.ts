@@ -103,7 +103,7 @@ async function makeCopy(files: DiskChunkFiles, content: Uint8Array): Promise<voi
 
 it('responds while another thread is blocked building chunks', { tags: ['slow'] }, async () => {
   await makeCopy(await DiskChunkFiles.open(dataDirPaths(directory).chunks), bytes);
-  // The existing copy starts the cold thread now, because this thread cannot start it while busy.
+  // Because a chunk copy exists, the cold thread starts now. This thread could not start it later, while it is blocked.
   openCold();
   const port = cold.connect();
   const wanted = rowAt(777);
@@ -118,28 +118,32 @@ it('responds while another thread is blocked building chunks', { tags: ['slow'] 
   port.close();
 });
 
-it('bypasses and reports a corrupt copy until it is replaced', { tags: ['slow'] }, async () => {
-  const files = await DiskChunkFiles.open(dataDirPaths(directory).chunks);
-  openCold();
-  const port = cold.connect();
-  const blocksEnd = bytes.length - summary.tailBytes;
-  await makeCopy(
-    files,
-    bytes.map((byte, i) => (i < blocksEnd ? byte ^ 0xff : byte)),
-  );
-  const corrupt = once(copies.port2, 'message');
-  port.postMessage([query(rowAt(-1))]);
-  expect((await once(port, 'message'))[0]).toMatchObject(found(rowAt(-1)));
-  expect((await corrupt)[0]).toEqual([{ name }]);
+it(
+  'reports a corrupt chunk copy, and reads from the object store until the copy is replaced',
+  { tags: ['slow'] },
+  async () => {
+    const files = await DiskChunkFiles.open(dataDirPaths(directory).chunks);
+    openCold();
+    const port = cold.connect();
+    const blocksEnd = bytes.length - summary.tailBytes;
+    await makeCopy(
+      files,
+      bytes.map((byte, i) => (i < blocksEnd ? byte ^ 0xff : byte)),
+    );
+    const corrupt = once(copies.port2, 'message');
+    port.postMessage([query(rowAt(-1))]);
+    expect((await once(port, 'message'))[0]).toMatchObject(found(rowAt(-1)));
+    expect((await corrupt)[0]).toEqual([{ name }]);
 
-  await makeCopy(files, bytes);
-  await objects.delete(name, { timeoutMs: 10_000 });
-  copies.port2.postMessage([{ type: 'copied', name }]);
-  port.postMessage([query(rowAt(0))]);
-  expect((await once(port, 'message'))[0]).toMatchObject(found(rowAt(0)));
-  await files.close();
-  port.close();
-});
+    await makeCopy(files, bytes);
+    await objects.delete(name, { timeoutMs: 10_000 });
+    copies.port2.postMessage([{ type: 'copied', name }]);
+    port.postMessage([query(rowAt(0))]);
+    expect((await once(port, 'message'))[0]).toMatchObject(found(rowAt(0)));
+    await files.close();
+    port.close();
+  },
+);
 
 it('starts on the first query and responds to all pending queries', { tags: ['slow'] }, async () => {
   openCold();

@@ -41,7 +41,7 @@ test('batches two ticks for an idle engine and sends single ticks to an active o
   ]);
 });
 
-test('an overdue tick is scheduled without a negative delay, about which Node.js warns', () => {
+test('schedules an overdue tick with a delay of 0, because Node.js warns about negative delays', () => {
   const { engine, ticker } = start();
   engine.isIdle = true;
   vi.advanceTimersByTime(250);

@@ -47,18 +47,21 @@ test('stops waiting when a zone is written', async () => {
 test.each([
   ['from the start', ['-\n', '-']],
   ['while the node waits', ['', '-']],
-])('stops waiting if the file says %s that there is no zone, but accepts one later', async (_when, texts) => {
-  const [before = '', after = ''] = texts;
-  writeFileSync(path, before);
-  const file = open();
-  await file.wait(longMs, () => writeFileSync(path, after));
-  expect(file.zone).toBeUndefined();
-  expect(lines.join('')).not.toContain('zone unknown');
-  writeFileSync(path, 'a');
-  await vi.waitUntil(() => file.zone === 'a', { timeout: 15_000 });
-});
+])(
+  'stops waiting if the file states "no zone" %s, but still accepts a zone that is written later',
+  async (_when, texts) => {
+    const [before = '', after = ''] = texts;
+    writeFileSync(path, before);
+    const file = open();
+    await file.wait(longMs, () => writeFileSync(path, after));
+    expect(file.zone).toBeUndefined();
+    expect(lines.join('')).not.toContain('zone unknown');
+    writeFileSync(path, 'a');
+    await vi.waitUntil(() => file.zone === 'a', { timeout: 15_000 });
+  },
+);
 
-test('continues without a zone after the timeout and logs it', async () => {
+test('continues without a zone after the timeout, and logs that the zone is unknown', async () => {
   const file = open();
   await file.wait(1, () => {});
   expect(file.zone).toBeUndefined();

@@ -61,7 +61,7 @@ test('with an admin token, the tokens file may be missing and appear later', asy
   await vi.waitUntil(() => kindOf(access, 'one') === 'granted', { timeout: 10_000 });
 });
 
-test('requires the admin token file, and the tokens file if it is the only one', () => {
+test('fails if the admin token file is missing, or if the tokens file is missing and no other file is configured', () => {
   expect(() => open('tokensFile')).toThrow('tokensFile not found');
   writeFileSync(join(directory, 'tokensFile'), '');
   expect(() => open('tokensFile', 'adminTokenFile')).toThrow('adminTokenFile not found');

@@ -35,7 +35,7 @@ it('passes calls, errors and unsubscriptions to the hub', async () => {
   });
 });
 
-it('bounds what waits for a stalled thread, and interrupts its subscribers when it resumes', async () => {
+it('limits the events queued for a stalled thread, and interrupts its subscribers when it resumes', async () => {
   const { rooms, remote, thread } = start();
   const seen: string[][] = [[], []];
   for (const types of seen) await remote.subscribe({ rooms: ['r'], patterns: [] }, ({ type }) => types.push(type));
@@ -52,7 +52,7 @@ it('bounds what waits for a stalled thread, and interrupts its subscribers when 
   await expect.poll(() => seen.map((types) => types.at(-1))).toEqual(['message', 'message']);
 });
 
-it('also bounds small events with many recipients', async () => {
+it('also limits the queue if the events are small but have many recipients', async () => {
   const { rooms, remote, thread } = start();
   const subscribe = async () => remote.subscribe({ rooms: ['r'], patterns: [] }, () => {});
   await Promise.all(Array.from({ length: 2000 }, subscribe));

@@ -14,7 +14,7 @@ async function collections(): Promise<number> {
   return count;
 }
 
-test('collects a large heap far more often than V8 does by default', { tags: ['slow'] }, async () => {
+test('limitHeapGrowth makes V8 collect a large heap far more often than by default', { tags: ['slow'] }, async () => {
   const byDefault = await collections();
   limitHeapGrowth();
   expect(await collections()).toBeGreaterThan(1.5 * byDefault);

@@ -12,11 +12,15 @@ async function collections(worker: Worker): Promise<number> {
   return count;
 }
 
-describe('a thread with room for garbage', () => {
-  it('is not collected as a whole before the room is full, and threads after it are', { tags: ['slow'] }, async () => {
-    const generous = await collections(startWithHeapHeadroom(1024, start));
-    const after = await collections(start());
-    expect(generous).toBe(0);
-    expect(after).toBeGreaterThan(0);
-  });
+describe('a thread started with heap headroom', () => {
+  it(
+    'runs no full garbage collection within its headroom, and does not affect threads started later',
+    { tags: ['slow'] },
+    async () => {
+      const generous = await collections(startWithHeapHeadroom(1024, start));
+      const after = await collections(start());
+      expect(generous).toBe(0);
+      expect(after).toBeGreaterThan(0);
+    },
+  );
 });

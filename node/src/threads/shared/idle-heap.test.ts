@@ -13,14 +13,18 @@ async function collections(): Promise<[Collected, Collected]> {
   return both;
 }
 
-test('threads that become idle together shrink their heaps, but not in a short pause', { tags: ['slow'] }, async () => {
-  keepOptimizedCode();
-  for (const [first, later] of await Promise.all([collections(), collections()])) {
-    expect(first.share).toBeLessThan(0.5);
-    expect(later.share).toBeLessThan(0.5);
-    expect(later.polls).toBeGreaterThanOrEqual(30);
-  }
-});
+test(
+  'threads that become idle at the same time shrink their heaps, but not during a short pause',
+  { tags: ['slow'] },
+  async () => {
+    keepOptimizedCode();
+    for (const [first, later] of await Promise.all([collections(), collections()])) {
+      expect(first.share).toBeLessThan(0.5);
+      expect(later.share).toBeLessThan(0.5);
+      expect(later.polls).toBeGreaterThanOrEqual(30);
+    }
+  },
+);
 
 test('V8 accepts the flag that disables automatic heap shrinking', { timeout: 60_000 }, () => {
   const script = `import(${JSON.stringify(import.meta.resolve('./idle-heap.ts'))}).then((heap) => heap.keepOptimizedCode())`;

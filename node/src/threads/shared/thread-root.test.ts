@@ -23,7 +23,7 @@ class PausedThread {
 }
 
 test(
-  'idle threads collect their heaps, but latency-sensitive threads do so only once',
+  'idle threads run garbage collection repeatedly, but latency-sensitive threads run it only once',
   { tags: ['slow'] },
   async () => {
     const threads = { cold: new PausedThread('cold'), redirect: new PausedThread('redirect') };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Inserts twice their capacity into the caches that store JavaScript objects, and reports back if the heap did not run
-// out.
+// Fills each cache that stores JavaScript objects with twice its capacity, and posts a message if the heap was not
+// exhausted.
 import { parentPort, workerData } from 'node:worker_threads';
 import { fitToComponents, heapCacheBytes } from '../../config/component-limits.ts';
 import type { Config } from '../../config/options.ts';
