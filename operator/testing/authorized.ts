@@ -18,7 +18,7 @@ export function describeAccess({ verb, resource, subresource }: AccessRequest): 
   return `${verb} ${resource.plural}${part}${group === '' ? '' : `.${group}`}`;
 }
 
-/** Returns all requests that the permissions allow, in the form of askedText. */
+/** Returns all requests that the permissions allow, formatted by `describeAccess`. */
 export function allowedBy(permissions: readonly Permission[]): ReadonlySet<string> {
   const each = permissions.flatMap(({ verbs, resource, subresource }) =>
     verbs.map((verb) => describeAccess({ verb, resource, subresource })),
@@ -28,7 +28,7 @@ export function allowedBy(permissions: readonly Permission[]): ReadonlySet<strin
 
 export interface Account {
   readonly permissions: readonly Permission[];
-  /** Collects all requests, in the form of askedText. */
+  /** Collects all requests, formatted by `describeAccess`. */
   readonly requested: Set<string>;
   /** An API without restrictions. */
   readonly all: KubeApi;

@@ -44,7 +44,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   joinProblem: (pod: Pod) => JoinProblem | undefined = () => undefined;
   /** Regions that cannot reach the first region. */
   readonly isolated = new Set<string>();
-  /** Returns whether the peer address of a pod is wrong. Of two nodes, the one with the smaller ID dials. */
+  /**
+   * Returns whether a pod advertises a wrong peer address. In each pair of nodes, the node with the smaller ID opens
+   * the connection.
+   */
   isUndialable: (pod: Pod) => boolean = () => false;
   readonly #rejected = new Map<string, JoinProblem>();
   /** Node IDs by the UID of the claim that holds their data. */
@@ -81,7 +84,8 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
     if (problem === undefined) this.#data.set(claim, nodeId);
     else this.#rejected.set(nodeId, problem);
     this.#running.set(uid, { pod, nodeId });
-    // A removed node cannot rejoin and waits indefinitely, as does a node that does not support the feature level.
+    // A removed node cannot rejoin, so it waits indefinitely. The same applies to a node that does not support the
+    // current feature level.
     if (this.#isKnown(nodeId)) {
       const node = this.model.node(nodeId);
       node.supports = supports;

@@ -58,7 +58,7 @@ export class ClusterModel {
     this.caches.set(name, { name, sizeBytes, database });
   }
 
-  /** Adds a node. An existing node of the same name has lost its volume, and is drained. */
+  /** Adds a node. If a node of the same name exists, that node is assumed to have lost its volume, and is drained. */
   join(name: string, supports = usualLevel, region = ''): string {
     const id = `node-${this.#ids++}`;
     for (const node of this.nodes) if (node.name === name) node.isDraining = true;
@@ -110,8 +110,8 @@ export class ClusterModel {
   }
 
   /**
-   * Moves one replica off a leaving node, or removes a draining node that has none left. Returns whether anything
-   * changed.
+   * Moves one replica off a draining or OUT node, or removes a draining node that has no replicas. Returns whether
+   * anything changed.
    */
   drain(): boolean {
     for (const node of this.nodes) {

@@ -36,7 +36,7 @@ export interface KubeDoubleOptions {
    * zones.
    */
   readonly nodes?: Readonly<Record<string, string | undefined>>;
-  /** Setting of the default storage class. */
+  /** The `allowVolumeExpansion` setting of the default storage class. */
   readonly allowVolumeExpansion?: boolean;
   readonly maxHistory?: number;
   /** Whether `status.currentRevision` also advances after an OnDelete update, as in Kubernetes 1.36 and later. */

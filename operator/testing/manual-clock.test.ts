@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ManualClock } from './manual-clock.ts';
 import { SeededRandom } from './seeded-random.ts';
 
-test('timers fire at their time and in their order, and may start further timers', async () => {
+test('timers fire in order at their due times, and their callbacks may start further timers', async () => {
   const clock = new ManualClock();
   const seen: string[] = [];
   const note = (name: string) => () => seen.push(`${name}@${clock.monotonicMs()}`);
@@ -22,7 +22,7 @@ test('timers fire at their time and in their order, and may start further timers
   expect(clock.nextTimerMs()).toBeUndefined();
 });
 
-test('a jump moves the wall clock and nothing else', async () => {
+test('jump() moves the wall clock, but not the monotonic clock or timers', async () => {
   const clock = new ManualClock(1000);
   let isRun = false;
   clock.after(100, () => (isRun = true));

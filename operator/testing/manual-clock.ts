@@ -49,7 +49,7 @@ export class ManualClock implements Clock, Timers {
     await turn();
   }
 
-  /** Sets the wall clock to another time. The monotonic clock and timers are not affected. */
+  /** Moves the wall clock by `ms`. The monotonic clock and timers are not affected. */
   jump(ms: number): void {
     this.#wallMs += ms;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Random } from '@shortlink/common/random.ts';
 
-/** The generator mulberry32 by Tommy Ettinger: the same seed gives the same numbers. */
+/** The mulberry32 generator by Tommy Ettinger. The same seed produces the same numbers. */
 export class SeededRandom implements Random {
   #state: number;
 

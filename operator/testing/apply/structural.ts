@@ -4,7 +4,7 @@ import type { Json, JsonMap } from '../objects/json.ts';
 import { schemaOfField } from './schema.ts';
 import type { Schema } from './schema.ts';
 
-/** Fields that do not depend on the schema of a CRD. */
+/** Top-level fields that every object has, regardless of its CRD schema. */
 const everywhere = ['apiVersion', 'kind', 'metadata'];
 
 function isOpen(schema: Schema): boolean {

@@ -36,7 +36,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'of the same fields again writes nothing',
+    title: 'writes nothing if the same fields are applied again',
     source: sources.apply,
     async run(t: ScenarioTools) {
       const first = await t.apply(statefulSets, statefulSet(t, { replicas: 0 }));
@@ -49,7 +49,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'of a field that another manager set to something else is a conflict, unless it is forced',
+    title: 'reports a conflict if another manager set the field to a different value, unless force is set',
     source: `${sources.apply}#conflicts`,
     async run(t: ScenarioTools) {
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' });
@@ -66,7 +66,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'of the value that another manager set is no conflict: both own it',
+    title: 'shares ownership of a field without a conflict if two managers apply the same value',
     source: `${sources.apply}#field-management`,
     async run(t: ScenarioTools) {
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' });
@@ -78,7 +78,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'removes what its manager applied before and does not any more, and nothing else',
+    title: 'removes the fields that the manager no longer applies, and keeps the fields of other managers',
     source: `${sources.apply}#field-management`,
     async run(t: ScenarioTools) {
       await t.apply(configMaps, configMap('one', { labels: { a: '1', b: '2' } }, { n: '1', m: '1' }));
@@ -103,7 +103,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'leaves a field alone that it does not mention and another one changed',
+    title: 'does not reset an omitted field that another manager has changed',
     source: `${sources.apply}#transferring-ownership`,
     async run(t: ScenarioTools) {
       const spec = { ...statefulSet(t).spec };
@@ -116,7 +116,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'merges lists that are maps by their keys: items of several managers coexist',
+    title: 'merges keyed lists by key, so that the items of several managers coexist',
     source: `${sources.apply}#merge-strategy`,
     async run(t: ScenarioTools) {
       await t.apply(services, service([{ name: 'http', port: 80 }]), { fieldManager: 'first' });
@@ -156,7 +156,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'as a dry run returns the result, and stores nothing',
+    title: 'returns the result of a dry run without storing it',
     source: `${sources.apiConcepts}#dry-run`,
     async run(t: ScenarioTools) {
       const dryRun = await t.apply(configMaps, configMap('one', {}, { n: '1' }), { dryRun: true });
@@ -165,7 +165,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'of an old version is rejected, as is one that includes managed fields',
+    title: 'rejects an object that has a stale resource version or includes managedFields',
     source: `${sources.apply}#operations-in-scope-for-field-management`,
     async run(t: ScenarioTools) {
       const first = await t.apply(configMaps, configMap('one', {}, { n: '1' }));
@@ -181,7 +181,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'that names an object by its uid neither creates one nor changes another object of that name',
+    title: 'with a UID, neither creates a missing object nor changes a same-named object that has a different UID',
     source: sources.apply,
     async run(t: ScenarioTools) {
       const uid = '00000000-0000-4000-8000-000000000000';
@@ -199,11 +199,15 @@ export const apply: readonly Scenario[] = [
       );
       t.equal((await t.must(configMaps, 'one')).data, { n: '1' }, 'the data');
       const reached = configMap('one', { uid: first.metadata.uid ?? '' }, { n: '2' });
-      t.equal((await t.apply(configMaps, reached, forced)).data, { n: '2' }, 'the data of the one that is meant');
+      t.equal(
+        (await t.apply(configMaps, reached, forced)).data,
+        { n: '2' },
+        'the data after an apply with the matching UID',
+      );
     },
   },
   {
-    title: 'of a status writes status only, and of an object everything except status',
+    title: 'to the status subresource, leaves the spec unchanged and fails if the object is missing',
     source: `${sources.apiConcepts}#resource-uris`,
     async run(t: ScenarioTools) {
       const set = statefulSet(t, { replicas: 0 });

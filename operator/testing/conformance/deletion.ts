@@ -58,7 +58,7 @@ export const deletion: readonly Scenario[] = [
     },
   },
   {
-    title: 'an orphaning deletion leaves the dependents, without their owner',
+    title: 'an orphaning deletion keeps the dependents and removes their owner references',
     source: `${sources.garbageCollection}#orphaned-dependents`,
     async run(t: ScenarioTools) {
       await family(t);
@@ -97,7 +97,7 @@ export const deletion: readonly Scenario[] = [
     },
   },
   {
-    title: 'finalizers keep an object that is deleted, and none can be added to it',
+    title: 'a finalizer delays the deletion of an object, and no finalizers can be added during the deletion',
     source: sources.finalizers,
     async run(t: ScenarioTools) {
       await t.create(configMaps, configMap('held', { labels, finalizers: [finalizer] }));
@@ -111,7 +111,7 @@ export const deletion: readonly Scenario[] = [
     },
   },
   {
-    title: 'a namespace is removed once it is empty, and rejects new objects until then',
+    title: 'a deleted namespace rejects new objects, and is removed once it is empty',
     source: sources.namespaces,
     async run(t: ScenarioTools) {
       await t.create(configMaps, configMap('held', { labels, finalizers: [finalizer] }));

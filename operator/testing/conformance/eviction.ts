@@ -41,7 +41,7 @@ export const eviction: readonly Scenario[] = [
         const pod = await t.get(pods, 'web-0');
         return pod !== undefined && pod.metadata.uid !== first.metadata.uid;
       });
-      t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'before its successor is ready');
+      t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'before the replacement pod is ready');
       await t.becomesReady('web-0');
       await t.eventually(
         'the next eviction is granted',
@@ -50,7 +50,7 @@ export const eviction: readonly Scenario[] = [
     },
   },
   {
-    title: 'of a running pod that is not ready is rejected when the others are too few',
+    title: 'is rejected for a running but unready pod if too few other pods are ready',
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
       await three(t, 1);
@@ -58,7 +58,7 @@ export const eviction: readonly Scenario[] = [
     },
   },
   {
-    title: 'of a running pod that is not ready is always granted with AlwaysAllow',
+    title: 'is always granted for a running but unready pod with the AlwaysAllow policy',
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
       await three(t, 1, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });

@@ -34,8 +34,8 @@ export function ownedBy(resource: Resource, owner: KubeObject, isBlocking = true
 export const labels = { app: 'web' };
 
 /**
- * A StatefulSet of three pods, which become ready when the scenario opens their gates. `spec` overrides fields of its
- * spec.
+ * Returns a StatefulSet of three pods, which become ready when the scenario sets their readiness gates. `spec`
+ * overrides fields of the StatefulSet's spec.
  */
 export function statefulSet(
   tools: ScenarioTools,

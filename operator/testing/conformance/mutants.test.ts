@@ -19,12 +19,12 @@ interface Mutant {
 /** Clusters with one deliberate fault each, which the scenarios of the given area must detect. */
 const mutants: readonly Mutant[] = [
   {
-    name: 'deletions without preconditions',
+    name: 'deletions that ignore preconditions',
     area: 'writes',
     api: (api) => ({ delete: (resource, key, _options, signal) => api.delete(resource, key, {}, signal) }),
   },
   {
-    name: 'replacements with any version',
+    name: 'replacements that ignore the resource version',
     area: 'writes',
     api: (api) => ({
       replace: async (resource, object, signal) => {
@@ -47,7 +47,7 @@ const mutants: readonly Mutant[] = [
     }),
   },
   {
-    name: 'applies of one manager for all',
+    name: 'applies that all use the same field manager',
     area: 'apply',
     api: (api) => ({
       apply: (resource, object, options, signal) =>

@@ -21,7 +21,7 @@ async function make(t: ScenarioTools, names: readonly string[]): Promise<void> {
 
 export const reads: readonly Scenario[] = [
   {
-    title: 'a list in pages shows all objects once, as they were at the first page',
+    title: 'a paginated list returns each object once, from a snapshot taken at the first page',
     source: `${sources.apiConcepts}#retrieving-large-results-sets-in-chunks`,
     async run(t: ScenarioTools) {
       await make(t, ['a', 'b', 'c', 'd', 'e']);
@@ -40,7 +40,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'label selectors choose by equality, sets and presence',
+    title: 'label selectors match by equality, set membership and existence',
     source: `${sources.labels}#label-selectors`,
     async run(t: ScenarioTools) {
       await t.create(configMaps, configMap('a', { labels: { part: 'test', tier: 'front' } }));
@@ -75,7 +75,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'a list by a name holds the object of that name, or nothing',
+    title: 'a list filtered by name returns only the object with exactly that name, if it exists',
     source: `${sources.fieldSelectors}#list-of-supported-fields`,
     async run(t: ScenarioTools) {
       await make(t, ['a', 'ab']);
@@ -103,7 +103,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'an object that begins to match a selector is added to its watch, and one that ceases to is deleted from it',
+    title: 'a watch reports ADDED when an object starts to match its selector, and DELETED when it stops matching',
     source: `${sources.apiConcepts}#efficient-detection-of-changes`,
     async run(t: ScenarioTools) {
       await make(t, ['in', 'out']);

@@ -28,7 +28,7 @@ async function upAndBound(t: ScenarioTools, spec: Partial<StatefulSet['spec']>):
 
 export const statefulSetClaims: readonly Scenario[] = [
   {
-    title: 'each pod has a claim of its own, which outlives it and comes back with its ordinal',
+    title: 'each pod has its own claim, which survives a scale-down and is reused by the next pod with that ordinal',
     source: `${sources.statefulSet}#stable-storage`,
     async run(t: ScenarioTools) {
       await upAndBound(t, base);
@@ -76,13 +76,13 @@ export const statefulSetClaims: readonly Scenario[] = [
       await t.stays('scaling keeps the claims', async () => (await claimNames(t)) === 'data-web-0,data-web-1');
       await t.delete(statefulSets, 'web', { propagation: 'Background' });
       await t.eventually(
-        'the claims of pods that were there are gone',
+        'the claim of the remaining pod is deleted',
         async () => !(await claimNames(t)).includes('web-0'),
       );
     },
   },
   {
-    title: 'a claim that is deleted stays until no pod uses it; the next pod gets a new one',
+    title: 'a deleted claim remains until no pod uses it, and the replacement pod gets a new claim',
     source: `${sources.volumes}#storage-object-in-use-protection`,
     async run(t: ScenarioTools) {
       await upAndBound(t, base);

@@ -11,7 +11,7 @@ async function upTo(t: ScenarioTools, count: number): Promise<void> {
 
 export const statefulSetScale: readonly Scenario[] = [
   {
-    title: 'OrderedReady creates a pod only when all before it are ready',
+    title: 'OrderedReady creates a pod only when all pods with lower ordinals are ready',
     source: `${sources.statefulSet}#deployment-and-scaling-guarantees`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t));
@@ -99,7 +99,7 @@ export const statefulSetScale: readonly Scenario[] = [
     },
   },
   {
-    title: 'a set that is deleted with its pods orphaned leaves them running, and its successor adopts them',
+    title: 'pods keep running after an orphaning deletion of their StatefulSet, and a new StatefulSet adopts them',
     source: `${sources.garbageCollection}#orphaned-dependents`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 2, podManagementPolicy: 'Parallel' }));

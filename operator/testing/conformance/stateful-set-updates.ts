@@ -29,7 +29,7 @@ async function ready(t: ScenarioTools, count: number): Promise<void> {
 
 export const statefulSetUpdates: readonly Scenario[] = [
   {
-    title: 'OnDelete restarts nothing automatically; a pod that is deleted comes back with the new template',
+    title: 'OnDelete restarts no pod automatically, but recreates a deleted pod from the new template',
     source: `${sources.statefulSet}#update-strategies`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, onDelete));
@@ -48,13 +48,13 @@ export const statefulSetUpdates: readonly Scenario[] = [
         );
       });
       await t.delete(pods, 'web-1');
-      await t.eventually('the pod is of the new template', async () => (await versionOf(t, 'web-1')) === '2');
+      await t.eventually('the pod uses the new template', async () => (await versionOf(t, 'web-1')) === '2');
       t.equal(await versionOf(t, 'web-0'), '1', 'the version of another pod');
       await t.eventually('one is counted as updated', async () => (await observed(t)).status?.updatedReplicas === 1);
     },
   },
   {
-    title: 'a reverted template has its old revision again, under its old name',
+    title: 'reverting the template restores the name of the original revision',
     source: `${sources.statefulSet}#revision-history`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, onDelete));
@@ -91,7 +91,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'RollingUpdate with a partition leaves lower ordinals as they were, also when they are recreated',
+    title: 'RollingUpdate keeps pods below the partition on the old template, even if they are recreated',
     source: `${sources.statefulSet}#partitions`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, rolling(2)));
@@ -110,7 +110,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'an ordered update that is stuck on a broken image is not repaired by only reverting the template',
+    title: 'an ordered update that is stuck on a broken image stays stuck after a revert until the pod is deleted',
     source: `${sources.statefulSet}#forced-rollback`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 2 }));
@@ -121,11 +121,11 @@ export const statefulSetUpdates: readonly Scenario[] = [
       await observed(t);
       await t.stays('web-1 stays broken', async () => (await versionOf(t, 'web-1')) === '2');
       await t.delete(pods, 'web-1');
-      await t.eventually('web-1 is of the old template', async () => (await versionOf(t, 'web-1')) === '1');
+      await t.eventually('web-1 uses the old template', async () => (await versionOf(t, 'web-1')) === '1');
     },
   },
   {
-    title: 'claim templates, service name and selector cannot be changed; replicas and template can',
+    title: 'claim templates, serviceName and podManagementPolicy are immutable; replicas and the pod template are not',
     source: `${sources.statefulSetApi}#StatefulSetSpec`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { volumeClaimTemplates: claimTemplates, replicas: 0 }));

@@ -60,5 +60,5 @@ export function describeConformance(title: string, open: () => Promise<Conforman
   });
 }
 
-/** Namespaces of an earlier run may still exist. */
+/** Makes namespace names unique, because the namespaces of an earlier run may still exist. */
 const namespaceSuffix = Date.now().toString(36);

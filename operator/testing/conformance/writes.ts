@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
 
 export const writes: readonly Scenario[] = [
   {
-    title: 'an object is created once; what is not there is neither found nor deleted',
+    title: 'creating an existing object fails, and get and delete report a missing object',
     source: `${sources.apiConcepts}#single-resource-api`,
     async run(t: ScenarioTools) {
       t.equal(await t.get(configMaps, 'one'), undefined, 'before');
@@ -26,7 +26,7 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
-    title: 'a replacement of an old version is rejected, as is one of a missing object',
+    title: 'a replacement is rejected if its resource version is stale or the object is missing',
     source: `${sources.apiConcepts}#resource-versions`,
     async run(t: ScenarioTools) {
       const first = await t.create(configMaps, configMap('one', {}, { n: '1' }));
@@ -43,7 +43,7 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
-    title: 'a deletion with preconditions removes that object in that version, or nothing',
+    title: 'a deletion with preconditions succeeds only if the UID and resource version match',
     source: `${sources.apiConcepts}#resource-deletion`,
     async run(t: ScenarioTools) {
       const first = await t.create(configMaps, configMap('one'));
@@ -61,7 +61,7 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
-    title: 'a change that changes nothing leaves the version as it is',
+    title: 'a no-op update does not change the resource version',
     source: `${sources.apiConcepts}#resource-versions`,
     async run(t: ScenarioTools) {
       const first = await t.create(configMaps, configMap('one', {}, { n: '1' }));

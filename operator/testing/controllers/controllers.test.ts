@@ -41,13 +41,13 @@ async function scaled(seed: number): Promise<unknown> {
   return dump(double.core);
 }
 
-test('controllers reach the same state in any order of their work', async () => {
+test('controllers reach the same final state regardless of the order in which they run', async () => {
   const expected = await scaled(1);
   expect(Object.keys(expected as object)).toContain('pods default/web-3');
   for (let seed = 2; seed < 12; seed++) expect(await scaled(seed), `seed ${seed}`).toEqual(expected);
 });
 
-test('a step makes one change and names its controller', async () => {
+test('step() makes one change and returns the name of the controller that made it', async () => {
   const double = new KubeDouble();
   await double.settle();
   expect(await double.controllers.step()).toBeUndefined();
@@ -100,17 +100,20 @@ test('a settled cluster writes nothing, however long it runs', async () => {
 test.each([
   [false, 'stays what it was'],
   [true, 'follows'],
-])('with OnDelete the current revision of a set (finishing: %s) %s', async (onDeleteFinishes) => {
-  const double = new KubeDouble({ onDeleteFinishes });
-  const tools = toolsOf(double);
-  await tools.apply(statefulSets, statefulSet(tools, { ...spec, replicas: 1 }));
-  await tools.becomesReady('web-0');
-  await tools.apply(statefulSets, statefulSet(tools, { ...spec, replicas: 1 }, { version: '2' }));
-  await tools.delete({ apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true }, 'web-0');
-  await double.settle();
-  await tools.becomesReady('web-0');
-  await double.settle();
-  const { status } = await tools.must(statefulSets, 'web');
-  expect(status?.updatedReplicas).toBe(1);
-  expect(status?.currentRevision === status?.updateRevision).toBe(onDeleteFinishes);
-});
+])(
+  "with OnDelete (onDeleteFinishes: %s), once all pods are updated, the StatefulSet's current revision %s",
+  async (onDeleteFinishes) => {
+    const double = new KubeDouble({ onDeleteFinishes });
+    const tools = toolsOf(double);
+    await tools.apply(statefulSets, statefulSet(tools, { ...spec, replicas: 1 }));
+    await tools.becomesReady('web-0');
+    await tools.apply(statefulSets, statefulSet(tools, { ...spec, replicas: 1 }, { version: '2' }));
+    await tools.delete({ apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true }, 'web-0');
+    await double.settle();
+    await tools.becomesReady('web-0');
+    await double.settle();
+    const { status } = await tools.must(statefulSets, 'web');
+    expect(status?.updatedReplicas).toBe(1);
+    expect(status?.currentRevision === status?.updateRevision).toBe(onDeleteFinishes);
+  },
+);

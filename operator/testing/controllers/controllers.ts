@@ -43,7 +43,7 @@ export class Controllers {
     this.#random = random;
   }
 
-  /** Pauses a controller, by its name, until `resume`. */
+  /** Pauses the named controller until `resume` is called. */
   pause(name: string): void {
     assert(
       this.#all.some((one) => one.name === name),
@@ -56,7 +56,7 @@ export class Controllers {
     this.#paused.delete(name);
   }
 
-  /** Lets one of the controllers make one change. Returns undefined when none has anything to do. */
+  /** Lets one controller make one change. Returns undefined if no controller has work to do. */
   async step(): Promise<StepReport | undefined> {
     for (const { controller, key } of this.#random.shuffle(this.#work())) {
       if (await this.#changes(controller, key)) return { controller: controller.name, key };

@@ -12,7 +12,10 @@ interface Place {
   readonly object: KubeObject;
 }
 
-/** Deletes objects that have lost their owners, and releases owners that wait for their dependents. */
+/**
+ * Deletes objects whose owners no longer exist, and removes the `foregroundDeletion` or `orphan` finalizer from an
+ * owner once its dependents have been handled.
+ */
 export class GarbageCollector implements Controller {
   readonly name = 'garbage-collector';
   readonly #core: Core;

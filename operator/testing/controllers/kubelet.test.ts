@@ -41,7 +41,7 @@ test('a pod is bound, started and ready', async () => {
   expect(isReady(pod(client))).toBe(true);
 });
 
-test('readiness follows the runtime, and its condition records the transition time', async () => {
+test("pod readiness follows the runtime's probe, and the Ready condition records the transition time", async () => {
   const { double, runtime, client } = await setUp();
   const since = conditionOf(pod(client), 'Ready')?.lastTransitionTime;
   await double.run(5000);
@@ -52,7 +52,7 @@ test('readiness follows the runtime, and its condition records the transition ti
   expect(conditionOf(pod(client), 'Ready')?.lastTransitionTime).not.toBe(since);
 });
 
-test('an image that cannot be pulled leaves the pod pending until it can', async () => {
+test('a pod stays Pending until its image can be pulled', async () => {
   const { double, runtime, client } = await setUp({ containers: [{ name: 'main', image: 'app:1' }] });
   runtime.badImages.add('bad:1');
   client.update(pods, {
@@ -100,7 +100,7 @@ test('a pod with restartPolicy Never stays terminated', async () => {
   expect(state(client)).toMatchObject({ terminated: { exitCode: 3 } });
 });
 
-describe('a pod that is deleted', () => {
+describe('a deleted pod', () => {
   test('disappears once it has terminated', async () => {
     const { double, runtime, client } = await setUp();
     client.delete(pods, pod(client));
@@ -121,7 +121,7 @@ describe('a pod that is deleted', () => {
     expect(runtime.running.size).toBe(0);
   });
 
-  test('a second time can get a shorter grace period, but not a longer one', async () => {
+  test('accepts a shorter grace period from a second deletion, but not a longer one', async () => {
     const { runtime, client } = await setUp();
     runtime.ignoresTermination.add('p');
     client.delete(pods, pod(client), { gracePeriodSeconds: 20 });
@@ -132,7 +132,7 @@ describe('a pod that is deleted', () => {
     expect(pod(client).metadata.deletionGracePeriodSeconds).toBe(5);
   });
 
-  test('by force disappears at once, and is stopped afterwards', async () => {
+  test('disappears immediately if the deletion is forced, and its processes are stopped afterwards', async () => {
     const { double, runtime, client } = await setUp();
     client.delete(pods, pod(client), { gracePeriodSeconds: 0 });
     expect(client.get(pods, key)).toBeUndefined();

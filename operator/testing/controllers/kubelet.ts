@@ -137,8 +137,8 @@ export class Kubelet implements Controller {
   }
 
   /**
-   * A pod waits for the Secrets that it mounts. The kubelet reports this only in an event (pkg/kubelet/kubelet.go,
-   * `FailedMountVolume`).
+   * Returns whether all Secrets that the pod mounts exist. The kubelet reports a missing Secret only in an event
+   * (pkg/kubelet/kubelet.go, `FailedMountVolume`).
    */
   #hasSecrets(pod: Pod): boolean {
     const { namespace } = pod.metadata;

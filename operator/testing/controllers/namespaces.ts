@@ -4,7 +4,7 @@ import type { Core } from '../server/core.ts';
 import type { Controller } from './controllers.ts';
 import { CoreClient } from './core-client.ts';
 
-/** Deletes everything in a namespace that is being deleted, then the namespace. */
+/** Deletes all objects in a terminating namespace, and then the namespace itself. */
 export class NamespaceController implements Controller {
   readonly name = 'namespaces';
   readonly #core: Core;

@@ -42,7 +42,7 @@ function node(client: CoreClient, name: string): NodeObject {
   return found;
 }
 
-test("a StatefulSet's pods are spread over zones and return to their volumes", async () => {
+test("a StatefulSet's pods are spread over zones, and a recreated pod is scheduled in the zone of its volume", async () => {
   const { double, client } = await setUp();
   expect(new Set(client.list(pods).map((one) => one.spec.nodeName)).size).toBe(3);
   const before = pod(client, 'web-1').spec.nodeName;
@@ -70,7 +70,7 @@ test('a pod whose volume is on a cordoned node is reported as unschedulable', as
 });
 
 describe('a partitioned machine', () => {
-  test('is tainted; its pods become unready, and stay terminating after five minutes', async () => {
+  test('is tainted; its pods become unready, are evicted after five minutes, and stay Terminating until it returns', async () => {
     const { double, runtime, client } = await setUp();
     const name = pod(client, 'web-1').spec.nodeName ?? '';
     double.setMachine(name, 'cut-off');
@@ -89,7 +89,7 @@ describe('a partitioned machine', () => {
     expect(node(client, name).spec?.taints ?? []).toEqual([]);
   });
 
-  test('keeps its pod if it returns in time', async () => {
+  test("keeps its pod if the partition ends before the pod's toleration expires", async () => {
     const { double, client } = await setUp();
     const { uid } = pod(client, 'web-1').metadata;
     const name = pod(client, 'web-1').spec.nodeName ?? '';

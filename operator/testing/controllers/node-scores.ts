@@ -30,8 +30,8 @@ export function nodeScores(pod: Pod, context: ScoringContext): (node: NodeObject
 }
 
 /**
- * Scores by the pod's soft spread constraints, or by zone and host if it has no constraints. A node that lacks the
- * label for any of the pod's own constraints scores 0 (initPreScoreState in
+ * Scores nodes by the pod's soft topology spread constraints, or by zone and host if the pod has no constraints. A node
+ * scores 0 if it lacks the topology label of a constraint that the pod specifies (initPreScoreState in
  * pkg/scheduler/framework/plugins/podtopologyspread/scoring.go of Kubernetes).
  */
 function spreadScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeObject) => number {
@@ -73,7 +73,7 @@ function isSimilar(pod: Pod, other: Pod, selector: LabelSelector | undefined): b
   return other.metadata.ownerReferences?.[0]?.uid === pod.metadata.ownerReferences?.[0]?.uid;
 }
 
-/** Returns how many of the pods are in the same zone, or on the same host, as a node. */
+/** Returns a function that counts the placed pods in a node's topology domain (its zone or host). */
 function countsIn(
   topologyKey: string,
   nodes: readonly NodeObject[],

@@ -35,7 +35,7 @@ export class Scheduler implements Controller {
     const missing = claimNamesOf(pod).find((name) => this.#claimOf(pod, name) === undefined);
     const [node] = missing === undefined ? this.#candidates(pod) : [];
     if (node === undefined) {
-      const none = '0 nodes are available: of none are taints, selectors and volumes such that the pod fits';
+      const none = '0 nodes are available: no node matches the tolerations, node selector and volumes of the pod';
       this.#reportUnschedulable(pod, missing === undefined ? none : `persistentvolumeclaim "${missing}" not found`);
     } else if (this.#areVolumesBound(pod, node)) {
       this.#client.update(pods, { ...pod, spec: { ...pod.spec, nodeName: node.metadata.name } });
@@ -76,7 +76,7 @@ export class Scheduler implements Controller {
     });
   }
 
-  /** Returns whether all of the pod's volumes are bound, and requests the missing ones on `node`. */
+  /** Returns whether all of the pod's claims are bound. For each unbound claim, requests a volume on `node`. */
   #areVolumesBound(pod: Pod, node: NodeObject): boolean {
     let areBound = true;
     for (const name of claimNamesOf(pod)) {

@@ -50,8 +50,8 @@ function grow(client: CoreClient, storage: string): void {
   client.update(claims, { ...claim(client), spec: { ...claim(client).spec, resources: { requests: { storage } } } });
 }
 
-describe('a volume', () => {
-  test('that grows online needs a pod only to resize its file system', async () => {
+describe('volume expansion', () => {
+  test('in online mode waits for a running pod before it resizes the file system', async () => {
     const { double, client } = await setUp('online');
     expect(claim(client).status).toMatchObject({ phase: 'Bound', capacity: { storage: '1Gi' } });
     grow(client, '2Gi');
@@ -65,7 +65,7 @@ describe('a volume', () => {
     expect(claim(client).status).toMatchObject({ capacity: { storage: '2Gi' }, conditions: [] });
   });
 
-  test('that grows offline waits until no pod uses it', async () => {
+  test('in offline mode waits until no pod uses the volume', async () => {
     const { double, client } = await setUp('offline');
     startPod(client);
     await double.settle();
@@ -80,7 +80,7 @@ describe('a volume', () => {
     expect(claim(client).status?.capacity?.storage).toBe('2Gi');
   });
 
-  test('that cannot grow reports it, and its request can be lowered but not below capacity', async () => {
+  test('reports a failure on the claim, whose request can then be lowered, but not below the current capacity', async () => {
     const { double, client } = await setUp('fails');
     startPod(client);
     grow(client, '4Gi');
@@ -105,7 +105,7 @@ test('a released volume is deleted or kept according to its reclaim policy', asy
   }
 });
 
-test('a claim of an unknown class stays pending', async () => {
+test('a claim with an unknown storage class stays Pending', async () => {
   const { double, client } = await setUp('online');
   client.create(claims, {
     apiVersion: 'v1',

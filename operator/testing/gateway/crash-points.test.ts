@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { CrashPoints, CrashedError, allCrashPoints } from './crash-points.ts';
 
-test('a run without a crash counts its effects', async () => {
+test('a run without a crash records the labels of its effects', async () => {
   const points = new CrashPoints();
   expect(await points.around('a', () => Promise.resolve(1))).toBe(1);
   await expect(points.around('b', () => Promise.reject(new Error('no')))).rejects.toThrow('no');
@@ -18,7 +18,7 @@ test('a crash before an effect prevents it', async () => {
   expect(action).toHaveBeenCalledTimes(1);
 });
 
-test('a crash after an effect hides its outcome, even a failure', async () => {
+test("a crash after an effect replaces the effect's result or error with CrashedError", async () => {
   for (const outcome of [() => Promise.resolve(), () => Promise.reject(new Error('no'))]) {
     const points = new CrashPoints({ index: 0, when: 'after' });
     const action = vi.fn<() => Promise<void>>(outcome);

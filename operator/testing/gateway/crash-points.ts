@@ -70,7 +70,7 @@ export class CrashPoints {
   }
 }
 
-/** Returns every possible crash point for a run with that many effects. */
+/** Returns every possible crash point for a run with the given number of effects. */
 export function allCrashPoints(effects: number): readonly CrashPoint[] {
   return Array.from({ length: effects }, (_each, index) => index).flatMap((index) => [
     { index, when: 'before' as const },

@@ -56,11 +56,11 @@ async function crashAt<World extends { connect(): KubeApi }>(
   const points = new CrashPoints(at);
   await runOnce(scenario, world, points);
   const where = `${at.when} effect ${at.index} (${points.passed[at.index] ?? 'which did not happen'})`;
-  if (!points.isCrashed) throw new Error(`a second run of the scenario is another one: no end ${where}`);
+  if (!points.isCrashed) throw new Error(`the scenario is not deterministic: the repeated run did not crash ${where}`);
   try {
     await runOnce(scenario, world, new CrashPoints());
   } catch (error) {
-    throw new Error(`after an end ${where} the next life failed`, { cause: error });
+    throw new Error(`the restarted operator failed following a crash ${where}`, { cause: error });
   }
   const end = scenario.end(world);
   if (isEqual(end, expected)) return;

@@ -49,7 +49,7 @@ export class Faults {
     this.#waiting = [];
   }
 
-  /** Returns the failure for this call, if there is one. Each call uses up one failure. */
+  /** Returns the failure to inject into this call, if any, and decrements that failure's remaining count. */
   take(call: Call): FaultOptions | undefined {
     for (const one of this.#waiting) {
       if (!matches(one.options, call)) continue;

@@ -21,7 +21,7 @@ function object(name: string, data = {}): ReturnType<typeof configMap> {
   return configMap(name, { namespace }, data);
 }
 
-/** Collects the events of a watch until it ends, and how it ended. */
+/** Collects the events of a watch. `ended` resolves to the watch's error, or to `ended` if it closes normally. */
 function collect(gateway: Gateway, from: string): { events: WatchEvent[]; ended: Promise<unknown> } {
   const events: WatchEvent[] = [];
   const run = async (): Promise<unknown> => {
@@ -40,8 +40,8 @@ async function newest(gateway: Gateway): Promise<string> {
   return (await gateway.list(configMaps, { namespace }, signal)).resourceVersion;
 }
 
-describe('writes', () => {
-  test('are recorded with what they changed', async () => {
+describe('the write log', () => {
+  test('records each write with the fields that it changed', async () => {
     const { gateway } = setUp();
     await gateway.apply(configMaps, object('a', { n: '1' }), manager, signal);
     await gateway.apply(configMaps, object('a', { n: '2' }), manager, signal);
@@ -59,7 +59,7 @@ describe('writes', () => {
     expect(gateway.writes[3]?.changes).toMatchObject([{ path: '', to: undefined }]);
   });
 
-  test('do not include reads and dry runs', async () => {
+  test('does not include reads or dry runs', async () => {
     const { gateway } = setUp();
     await gateway.apply(configMaps, object('a'), { ...manager, dryRun: true }, signal);
     await gateway.get(configMaps, { namespace, name: 'a' }, signal);
@@ -67,7 +67,7 @@ describe('writes', () => {
     expect(gateway.calls).toHaveLength(2);
   });
 
-  test('that the server rejects are recorded as failed', async () => {
+  test('records a write that the server rejects as failed', async () => {
     const { gateway } = setUp();
     await gateway.create(configMaps, object('a'), signal);
     await expect(gateway.create(configMaps, object('a'), signal)).rejects.toMatchObject({ reason: 'AlreadyExists' });
@@ -75,8 +75,8 @@ describe('writes', () => {
   });
 });
 
-describe('faults', () => {
-  test('before a call prevent it', async () => {
+describe('an injected fault', () => {
+  test('prevents the call from executing by default', async () => {
     const { gateway } = setUp();
     gateway.fail({ verb: 'write', skip: 1, error: errors.conflict() });
     await gateway.create(configMaps, object('a'), signal);
@@ -86,7 +86,7 @@ describe('faults', () => {
     expect(gateway.writes.map((one) => one.outcome)).toEqual(['done', 'failed', 'done']);
   });
 
-  test('after a call lose only its response', async () => {
+  test("with when: 'after' lets the call execute, and loses only the response", async () => {
     const { gateway } = setUp();
     gateway.fail({ verb: 'create', name: 'a', when: 'after', error: errors.serverTimeout() });
     await expect(gateway.create(configMaps, object('a'), signal)).rejects.toMatchObject({ status: 504 });
@@ -94,7 +94,7 @@ describe('faults', () => {
     expect(gateway.writes.map((one) => one.outcome)).toEqual(['lost']);
   });
 
-  test('hit only matching calls, and only as often as requested', async () => {
+  test('affects only matching calls, and only the requested number of times', async () => {
     const { gateway } = setUp();
     gateway.fail({ verb: 'list', plural: 'configmaps', times: 2, error: errors.tooMany(500) });
     expect(await gateway.get(configMaps, { namespace, name: 'a' }, signal)).toBeUndefined();
@@ -107,15 +107,18 @@ describe('faults', () => {
     expect(await newest(gateway)).toMatch(/^\d+$/);
   });
 
-  test.each([errors.internal(), errors.unavailable(), errors.reset(), errors.refused()])('can be %s', async (error) => {
-    const { gateway } = setUp();
-    gateway.fail({ error });
-    await expect(newest(gateway)).rejects.toBe(error);
-  });
+  test.each([errors.internal(), errors.unavailable(), errors.reset(), errors.refused()])(
+    'is thrown to the caller unchanged: %s',
+    async (error) => {
+      const { gateway } = setUp();
+      gateway.fail({ error });
+      await expect(newest(gateway)).rejects.toBe(error);
+    },
+  );
 });
 
 describe('watches', () => {
-  test('break when they are dropped', async () => {
+  test('fail with a connection reset when dropWatches() is called', async () => {
     const { gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
     await gateway.create(configMaps, object('a'), signal);
@@ -127,7 +130,7 @@ describe('watches', () => {
     expect(gateway.openWatches).toBe(0);
   });
 
-  test('are silent while the API server hangs, and continue afterwards', async () => {
+  test('deliver no events while the API server hangs, and resume afterwards', async () => {
     const { double, gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
     await turn();
@@ -142,7 +145,7 @@ describe('watches', () => {
     expect(watch.events).toHaveLength(1);
   });
 
-  test('break when the API server is down, and calls are refused until it is up again', async () => {
+  test('fail when the API server goes down, and new calls are refused until it is restored', async () => {
     const { gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
     await turn();
@@ -153,7 +156,7 @@ describe('watches', () => {
     expect(await newest(gateway)).toMatch(/^\d+$/);
   });
 
-  test('end with the process', async () => {
+  test('fail with CrashedError when the process crashes', async () => {
     const { gateway } = setUp(new CrashPoints({ index: 0, when: 'after' }));
     const watch = collect(gateway, await newest(gateway));
     await turn();

@@ -27,7 +27,7 @@ export interface WriteRecord {
   readonly subresource: 'status' | undefined;
   /** Empty when the write changed nothing. */
   readonly changes: readonly Change[];
-  /** `lost`: the write was done, but the client got an error. */
+  /** `lost` means that the write was executed, but the client received an error. */
   readonly outcome: 'done' | 'failed' | 'lost';
 }
 

@@ -32,7 +32,7 @@ export async function addDefinitions(api: KubeApi, crds: readonly Crd[]): Promis
   return async () => {
     const removal = served();
     for (const key of added) await api.delete(definitions, key, {}, removal);
-    // The next test would mistake a terminating definition for an installed one.
+    // Wait for the deletion, because the next test would mistake a terminating CRD for an installed one.
     for (const key of added) while ((await api.get(definitions, key, removal)) !== undefined) await sleep(pollMs);
   };
 }

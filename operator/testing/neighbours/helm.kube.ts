@@ -17,9 +17,9 @@ import { addDefinitions } from './definitions.ts';
 const run = promisify(execFile);
 const helm = await findHelm();
 const missing = 'missing' in helm ? [helm.missing] : [];
-if (process.env['KUBECONFIG'] === undefined) missing.push('KUBECONFIG names no Kubernetes');
+if (process.env['KUBECONFIG'] === undefined) missing.push('KUBECONFIG is not set');
 await run('kubectl', ['version', '--client']).catch(() => missing.push('kubectl is not on the PATH'));
-if (missing.length > 0) process.stderr.write(`Helm is not tried beside kubectl: ${missing.join('; ')}\n`);
+if (missing.length > 0) process.stderr.write(`skipping the test of Helm with kubectl scale: ${missing.join('; ')}\n`);
 const helmPath = 'path' in helm ? helm.path : '';
 
 const namespace = `helm-${Date.now().toString(36)}`;

@@ -15,9 +15,9 @@ import { addDefinitions, resourceOf } from './definitions.ts';
 const found = await thirdPartyCrds();
 const helm = await findHelm();
 const missing = [found, helm].flatMap((one) => ('missing' in one ? [one.missing] : []));
-if (process.env['KUBECONFIG'] === undefined) missing.push('KUBECONFIG names no Kubernetes');
+if (process.env['KUBECONFIG'] === undefined) missing.push('KUBECONFIG is not set');
 const crds = 'crds' in found ? found.crds : [];
-if (missing.length > 0) process.stderr.write(`the objects of other programs are not judged: ${missing.join('; ')}\n`);
+if (missing.length > 0) process.stderr.write(`skipping validation against third-party CRDs: ${missing.join('; ')}\n`);
 
 const namespace = `neighbours-${Date.now().toString(36)}`;
 const { signal } = new AbortController();

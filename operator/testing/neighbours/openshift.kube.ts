@@ -13,64 +13,67 @@ import { openShiftRule } from './openshift-rule.ts';
 
 const helm = await findHelm();
 const missing = 'missing' in helm ? [helm.missing] : [];
-if (process.env['KUBECONFIG'] === undefined) missing.push('KUBECONFIG names no Kubernetes');
-if (missing.length > 0) process.stderr.write(`the rule of OpenShift is not tried: ${missing.join('; ')}\n`);
+if (process.env['KUBECONFIG'] === undefined) missing.push('KUBECONFIG is not set');
+if (missing.length > 0) process.stderr.write(`skipping the OpenShift admission tests: ${missing.join('; ')}\n`);
 const helmPath = 'path' in helm ? helm.path : '';
 
 const namespace = `openshift-${Date.now().toString(36)}`;
 const { signal } = new AbortController();
 const rule = openShiftRule(namespace);
 
-describe.skipIf(missing.length > 0)("when pods may use only their namespace's IDs, as on OpenShift", () => {
-  let kube: ReturnType<typeof connectTestKube>;
+describe.skipIf(missing.length > 0)(
+  "when pods may use only their namespace's range of user and group IDs, as on OpenShift",
+  () => {
+    let kube: ReturnType<typeof connectTestKube>;
 
-  /** Applies a pod as a dry run and returns the server's error, if any. */
-  async function rejection(spec: { readonly volumes?: unknown } = {}): Promise<string | undefined> {
-    // The service account does not exist here, and the data volume normally comes from the StatefulSet.
-    const volumes = [...(Array.isArray(spec.volumes) ? spec.volumes : []), { name: 'data', emptyDir: {} }];
-    const placed = { ...spec, serviceAccountName: 'default', volumes };
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'tried', namespace }, spec: placed };
-    const options = { fieldManager: 'openshift', force: true, dryRun: true };
-    return kube.api.apply(pods, pod, options, signal).then(() => undefined, String);
-  }
+    /** Applies a pod as a dry run and returns the server's error, if any. */
+    async function rejection(spec: { readonly volumes?: unknown } = {}): Promise<string | undefined> {
+      // The service account does not exist here, and the data volume normally comes from the StatefulSet.
+      const volumes = [...(Array.isArray(spec.volumes) ? spec.volumes : []), { name: 'data', emptyDir: {} }];
+      const placed = { ...spec, serviceAccountName: 'default', volumes };
+      const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'tried', namespace }, spec: placed };
+      const options = { fieldManager: 'openshift', force: true, dryRun: true };
+      return kube.api.apply(pods, pod, options, signal).then(() => undefined, String);
+    }
 
-  const ofNodes = (hasNamespaceIds?: true) =>
-    [{}, rebuiltCluster].map((more) => podTemplate(withPod({ hasNamespaceIds }, more), newFacts).spec);
+    const ofNodes = (hasNamespaceIds?: true) =>
+      [{}, rebuiltCluster].map((more) => podTemplate(withPod({ hasNamespaceIds }, more), newFacts).spec);
 
-  beforeAll(async () => {
-    kube = connectTestKube();
-    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-    const metadata = { name: namespace, labels };
-    await kube.api.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata }, signal);
-    for (const [resource, object] of rule) await kube.api.create(resource, object, signal);
-    // A new policy takes a moment to become effective.
-    await vi.waitUntil(async () => (await rejection(ofNodes()[0]))?.includes('must be in the ranges'), {
-      timeout: 30_000,
+    beforeAll(async () => {
+      kube = connectTestKube();
+      const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+      const metadata = { name: namespace, labels };
+      await kube.api.create(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata }, signal);
+      for (const [resource, object] of rule) await kube.api.create(resource, object, signal);
+      // A new policy takes a moment to become effective.
+      await vi.waitUntil(async () => (await rejection(ofNodes()[0]))?.includes('must be in the ranges'), {
+        timeout: 30_000,
+      });
     });
-  });
 
-  afterAll(async () => {
-    for (const [resource, { metadata }] of rule)
-      await kube.api.delete(resource, { namespace: undefined, name: metadata.name }, {}, signal);
-    await kube.api.delete(namespacesOf, { namespace: undefined, name: namespace }, {}, signal);
-    kube.close();
-  });
+    afterAll(async () => {
+      for (const [resource, { metadata }] of rule)
+        await kube.api.delete(resource, { namespace: undefined, name: metadata.name }, {}, signal);
+      await kube.api.delete(namespacesOf, { namespace: undefined, name: namespace }, {}, signal);
+      kube.close();
+    });
 
-  test('node pods are accepted with userIDs: Namespace and rejected without it', async () => {
-    expect(await Promise.all(ofNodes(true).map(rejection))).toEqual([undefined, undefined]);
-    for (const response of await Promise.all(ofNodes().map(rejection)))
-      expect(response).toContain('runAsUser: Invalid value: must be in the ranges');
-  });
+    test('node pods are accepted with userIDs: Namespace and rejected without it', async () => {
+      expect(await Promise.all(ofNodes(true).map(rejection))).toEqual([undefined, undefined]);
+      for (const response of await Promise.all(ofNodes().map(rejection)))
+        expect(response).toContain('runAsUser: Invalid value: must be in the ranges');
+    });
 
-  test('chart pods are accepted with the values from the OpenShift documentation page', async () => {
-    const render = async (chart: string, values: object): Promise<readonly Manifest[]> =>
-      new Chart(helmPath, chart, 'links').render({ ...values });
-    const manifests = [
-      ...(await render('shortlink-operator', { podSecurityContext: { runAsUser: null, runAsGroup: null } })),
-      ...(await render('shortlink-cluster', { spec: { storage: { size: '10Gi' }, userIDs: 'Namespace' } })),
-    ];
-    const specs = manifests.filter(({ kind }) => kind === 'Pod' || kind === 'Deployment').map(podSpecOf);
-    expect(specs).toHaveLength(3);
-    expect(await Promise.all(specs.map(rejection))).toEqual([undefined, undefined, undefined]);
-  });
-});
+    test('chart pods are accepted with the values from the OpenShift documentation page', async () => {
+      const render = async (chart: string, values: object): Promise<readonly Manifest[]> =>
+        new Chart(helmPath, chart, 'links').render({ ...values });
+      const manifests = [
+        ...(await render('shortlink-operator', { podSecurityContext: { runAsUser: null, runAsGroup: null } })),
+        ...(await render('shortlink-cluster', { spec: { storage: { size: '10Gi' }, userIDs: 'Namespace' } })),
+      ];
+      const specs = manifests.filter(({ kind }) => kind === 'Pod' || kind === 'Deployment').map(podSpecOf);
+      expect(specs).toHaveLength(3);
+      expect(await Promise.all(specs.map(rejection))).toEqual([undefined, undefined, undefined]);
+    });
+  },
+);

@@ -19,7 +19,7 @@ test('values are equal when their JSON is equal', () => {
   expect(isEqual([], {})).toBe(false);
 });
 
-test('equal values have one canonical text', () => {
+test('canonicalText() sorts fields, so that equal values produce the same text', () => {
   expect(canonicalText({ b: { d: 1, c: 2 }, a: 1 })).toBe('{"a":1,"b":{"c":2,"d":1}}');
 });
 

@@ -75,7 +75,7 @@ export function canonicalText(value: Json): string {
   );
 }
 
-/** Returns the fields without the named ones and without undefined ones. */
+/** Returns a copy of `fields` that omits the given names and all undefined values. */
 export function without(fields: JsonMap, names: readonly string[]): JsonMap {
   return Object.fromEntries(
     Object.entries(fields).filter(([name, value]) => value !== undefined && !names.includes(name)),

@@ -37,7 +37,7 @@ const usual: Installation = { defaultImage: 'shortlink/node:dev', defaultPullPol
 export class OperatorProcess {
   readonly gateway: Gateway;
   readonly reported: string[] = [];
-  /** All requests that were sent to the API server, formatted by `askedText`. */
+  /** All requests that were sent to the API server, formatted by `describeAccess`. */
   readonly requested = new Set<string>();
   readonly points: CrashPoints;
   readonly #reconcile: Reconcile;

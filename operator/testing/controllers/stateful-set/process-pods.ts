@@ -79,8 +79,8 @@ function createClaims(observed: ObservedSet, ordinal: number): boolean {
 }
 
 /**
- * A rejection, such as by a quota, is reported only in an event on the StatefulSet (`recordPodEvent` in
- * pkg/controller/statefulset/stateful_pod_control.go).
+ * Creates a pod and returns whether it succeeded. A rejection, such as by a quota, is reported only in an event on the
+ * StatefulSet (`recordPodEvent` in pkg/controller/statefulset/stateful_pod_control.go).
  */
 function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
   const { client, set } = observed;
@@ -146,8 +146,8 @@ function processCondemned(observed: ObservedSet): boolean {
 }
 
 /**
- * With RollingUpdate, deletes the highest pod of an old revision once all pods above it are healthy. With OnDelete,
- * does nothing.
+ * With RollingUpdate, deletes the outdated pod with the highest ordinal once all pods with higher ordinals are healthy.
+ * With OnDelete, does nothing.
  */
 export function updatePods(observed: ObservedSet): void {
   const { updateStrategy } = observed.set.spec;

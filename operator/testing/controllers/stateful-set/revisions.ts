@@ -13,7 +13,7 @@ export interface Revision {
   readonly template: Template;
 }
 
-/** FNV-1a: equal templates get equal names, even if the set was deleted and created again. */
+/** Computes an FNV-1a hash, so that equal templates get the same revision name, even after the set is recreated. */
 function hashOf(text: string): string {
   let hash = 0x811c_9dc5;
   for (const character of text) hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x0100_0193) >>> 0;

@@ -13,7 +13,7 @@ import { processPods, updatePods } from './process-pods.ts';
 import { revisionsOf } from './revisions.ts';
 import { statusOf } from './status.ts';
 
-/** The rate limiter of client-go's work queues (`DefaultTypedControllerRateLimiter`). */
+/** The initial and maximum backoff of client-go's work queues (`DefaultTypedControllerRateLimiter`). */
 const firstPauseMs = 5;
 const maxPauseMs = 1_000_000;
 

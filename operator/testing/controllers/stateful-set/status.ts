@@ -11,7 +11,10 @@ export function isAvailable(set: StatefulSet, pod: Pod, nowMs: number): boolean 
   return minReadyMs === 0 || since + minReadyMs <= nowMs;
 }
 
-/** Returns the status of the set. Terminating pods count as replicas, but not for any revision. */
+/**
+ * Returns the status of the set. Terminating pods count toward `replicas`, but not toward `currentReplicas` or
+ * `updatedReplicas`.
+ */
 export function statusOf(observed: ObservedSet): StatefulSetStatus {
   const { set, current, update, client } = observed;
   const all = observed.own.map(({ pod }) => pod);
