@@ -53,7 +53,7 @@ describe('the HTTP API', () => {
     ['PATCH', '/api/v1/streams/log', { keepMessages: 1 }],
     ['DELETE', '/api/v1/streams/log/messages/1', undefined],
     ['DELETE', '/api/v1/streams/log', undefined],
-  ])('%s %s waits for the replicas, also when it is retried', async (method, path, body) => {
+  ])('%s %s waits for the requested number of replicas, even when it is retried', async (method, path, body) => {
     const { request, shards } = await start();
     const send = async (ack: string) =>
       request(method, path, { body, headers: { 'x-shortlink-ack': ack, 'idempotency-key': 'once' } });
@@ -68,17 +68,20 @@ describe('the HTTP API', () => {
     expect((await send(' ALL')).headers.get('x-shortlink-ack')).toBe('all');
   });
 
-  test.each(['4', '0', 'none', 'majority', ''])('rejects the level "%s" before it writes', async (ack) => {
-    const { request } = await start();
-    const response = await request('PUT', '/api/v1/keys/k', {
-      body: { value: 'v' },
-      headers: { 'x-shortlink-ack': ack },
-    });
-    expect(response).toMatchObject({ status: 422, body: { field: 'X-Shortlink-Ack' } });
-    expect((await request('GET', '/api/v1/keys/k')).status).toBe(404);
-  });
+  test.each(['4', '0', 'none', 'majority', ''])(
+    'rejects the acknowledgement level "%s" before it writes anything',
+    async (ack) => {
+      const { request } = await start();
+      const response = await request('PUT', '/api/v1/keys/k', {
+        body: { value: 'v' },
+        headers: { 'x-shortlink-ack': ack },
+      });
+      expect(response).toMatchObject({ status: 422, body: { field: 'X-Shortlink-Ack' } });
+      expect((await request('GET', '/api/v1/keys/k')).status).toBe(404);
+    },
+  );
 
-  test('names the number of replicas if a shard has fewer than the policy allows', async () => {
+  test("reports the shard's replica count if it has fewer replicas than the acknowledgement level requires", async () => {
     const { request, shards } = await start();
     const map = shards.map();
     const limitReplicas = (...counts: number[]) =>
@@ -122,7 +125,7 @@ describe('gRPC', () => {
   }
   const put = create(PutRequestSchema, { key: utf8('k'), value: utf8('v') });
 
-  test('reports a committed write in the trailers', async () => {
+  test('reports in the trailers that a write was committed although a replica did not acknowledge it', async () => {
     const { kvClient, options, kv } = await start('all');
     await expect(kvClient.put(put, options)).rejects.toSatisfy(
       (error: { metadata: { get(name: string): unknown[] } }) =>
@@ -134,7 +137,7 @@ describe('gRPC', () => {
   test.each([
     ['all', { case: 'error', value: { kind: 'timeout', committed: true } }],
     ['2', { case: 'put' }],
-  ])('applies the level %s to each request of a stream', async (ack, outcome) => {
+  ])('applies the acknowledgement level "%s" to each request of a stream', async (ack, outcome) => {
     const { kvClient, options } = await start(ack);
     const call = kvClient.mutate(options);
     const { replies, ended } = collectResponses(call);
@@ -143,7 +146,7 @@ describe('gRPC', () => {
     expect(replies).toMatchObject([{ outcome }]);
   });
 
-  test('accepts none only for an unconditional append', async () => {
+  test('accepts the acknowledgement level "none" only for an unconditional append', async () => {
     const { kvClient, options, client, streams } = await start('none');
     const append = async (fields: object) =>
       serviceClient(StreamService, client).append(
@@ -163,7 +166,7 @@ describe('the live listener', () => {
     headers: { 'content-type': 'text/plain', 'x-shortlink-ack': ack },
   });
 
-  test.each([10, 3 * 1024 * 1024])('waits for all replicas of a message of %i bytes', async (bytes) => {
+  test.each([10, 3 * 1024 * 1024])('waits for all replicas to acknowledge a message of %i bytes', async (bytes) => {
     await using live = await serveStreams();
     await live.request('PUT', 'log', append('quorum', ''));
     withReplicaDown(live.shards);
@@ -171,7 +174,7 @@ describe('the live listener', () => {
     expect(await response.json()).toMatchObject({ status: 503, committed: true });
   });
 
-  test('responds to none before the commit, and rejects appends when the queue is full', async () => {
+  test('responds before the commit at acknowledgement level "none", and rejects appends when the queue is full', async () => {
     await using live = await serveStreams();
     await live.request('PUT', 'log', append('quorum', ''));
     const { promise, resolve } = Promise.withResolvers<void>();

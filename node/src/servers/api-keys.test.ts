@@ -96,11 +96,14 @@ test.each([
   ['creatorId=ann', 200],
   ['creatorId=bob', 403],
   ['code=bob', 403],
-])("a member's watch of %s returns %d, also beside a proxy's Basic credentials", async (query, expected) => {
-  const live = await startLive();
-  onTestFinished(async () => live.server.close());
-  const { token } = await live.apiKeys.create(member, options);
-  const response = await live.request(`${query}&access_token=${token}`, { headers: { authorization: 'Basic YTpi' } });
-  await response.body?.cancel();
-  expect(response.status).toBe(expected);
-});
+])(
+  "a member's watch of %s returns %d, even if a proxy adds Basic credentials to the request",
+  async (query, expected) => {
+    const live = await startLive();
+    onTestFinished(async () => live.server.close());
+    const { token } = await live.apiKeys.create(member, options);
+    const response = await live.request(`${query}&access_token=${token}`, { headers: { authorization: 'Basic YTpi' } });
+    await response.body?.cancel();
+    expect(response.status).toBe(expected);
+  },
+);

@@ -20,7 +20,7 @@ const patterns = { allowed: ['*.corp.example'], blocked: ['bücher.corp.example'
 const open = { codeLength: 8, destinations: { schemes: new Set(['http', 'https']), ownHosts: new Set<string>() } };
 const policy = { ...open, destinations: { ...open.destinations, hostLists: new HostLists(patterns) } };
 const dependencies = fakeDependencies(new FakeShards(['i']));
-/** Writes links as they were before the lists were set. */
+/** Writes links without the host lists, to simulate links that were created before the lists were configured. */
 const unrestricted = newLinksService(dependencies, open);
 const options = { timeoutMs: 1000 };
 const good = 'https://wiki.corp.example/';
@@ -78,7 +78,7 @@ describe.each([
     expect(received.replies[0]?.outcome.value).toMatchObject({ message: expect.stringContaining(reason) });
   });
 
-  test.each(settings)('cannot be restored as %s', async (_, fields) => {
+  test.each(settings)('is rejected as %s when a deleted link is restored', async (_, fields) => {
     const { code } = await unrestricted.create(fields, options);
     await unrestricted.delete(code, options);
     expect(await responseText('POST', 'links:restore', { code })).toContain(reason);
@@ -98,6 +98,6 @@ describe.each([
   });
 });
 
-test('the API returns the lists', async () => {
+test('the API returns the lists of allowed and blocked destinations', async () => {
   expect(JSON.parse(await responseText('GET', 'destination-policy'))).toEqual(patterns);
 });

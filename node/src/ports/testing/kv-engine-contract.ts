@@ -5,7 +5,7 @@ import type { Column, KeyRange, KvEngine, Row } from '../kv-engine.ts';
 import { columns, cursorPageBytes } from '../kv-engine.ts';
 
 export interface KvEngineFixture {
-  /** Opens the store, with the same data each time. */
+  /** Opens the store. Every call opens the same data. */
   open(): Promise<KvEngine>;
   /**
    * Stops the store as kill -9 would, which may lose data that is not durable, and reopens it. Undefined if the fixture
@@ -35,7 +35,7 @@ function getText(engine: KvEngine, column: Column, key: string): string | undefi
   return value === undefined ? undefined : fromUtf8(value);
 }
 
-/** Registers the tests that every KvEngine must pass. `fixture` makes an empty store for each. */
+/** Registers the tests that every KvEngine must pass. `fixture` creates an empty store for each test. */
 export function describeKvEngineContract(name: string, fixture: () => Promise<KvEngineFixture>): void {
   describe(`${name} keeps the contract of KvEngine`, () => {
     let current: KvEngineFixture;
@@ -74,7 +74,7 @@ export function describeKvEngineContract(name: string, fixture: () => Promise<Kv
 
 function describePoints(engine: () => KvEngine): void {
   describe('point reads and batches', () => {
-    it('reads writes immediately, and keeps columns separate', () => {
+    it('makes writes readable immediately, and keeps columns separate', () => {
       const store = engine();
       for (const column of columns) putAll(store, column, { k: `in ${column}` });
       for (const column of columns) expect(getText(store, column, 'k')).toBe(`in ${column}`);
@@ -89,7 +89,7 @@ function describePoints(engine: () => KvEngine): void {
       expect(store.getMany('raft', [])).toEqual([]);
     });
 
-    it('shows nothing of a batch before it is written and everything afterwards', () => {
+    it('makes a batch visible only when it is written, and then in full', () => {
       const store = engine();
       putAll(store, 'state', { gone: 'x' });
       const batch = store.batch();
@@ -130,7 +130,7 @@ function describePoints(engine: () => KvEngine): void {
       expect(getText(store, 'state', 'k')).toBe('first');
     });
 
-    it('writes a batch only once', () => {
+    it('rejects reuse of a batch that was already written', () => {
       const store = engine();
       const batch = store.batch();
       batch.put('state', utf8('k'), utf8('1'));
@@ -245,7 +245,7 @@ function describeCursors(engine: () => KvEngine): void {
       cursor.close();
     });
 
-    it('end exactly at a full page without repeating a row', () => {
+    it('do not repeat a row when the range ends at a page boundary', () => {
       const store = engine();
       putAll(store, 'state', { a: '1', b: '2' });
       const cursor = store.cursor('state', range('a', 'z'));
@@ -334,7 +334,7 @@ function describeRangeDeletes(engine: () => KvEngine, reopen: () => Promise<void
       expect(getText(store, 'raft', 'b')).toBe('2');
     });
 
-    it('leave later writes of the range alone', () => {
+    it('do not affect later writes to the range', () => {
       const store = engine();
       putAll(store, 'state', { b: 'old' });
       store.deleteRange('state', range('a', 'z'));
@@ -350,7 +350,7 @@ function describeRangeDeletes(engine: () => KvEngine, reopen: () => Promise<void
       expect(getText(store, 'state', 'b')).toBe('1');
     });
 
-    it('are durable with the next synchronous write', async () => {
+    it('become durable with the next synchronous write', async () => {
       putAll(engine(), 'state', { a: '1', b: '2' }, true);
       engine().deleteRange('state', range('a', 'b'));
       putAll(engine(), 'meta', { m: '1' }, true);

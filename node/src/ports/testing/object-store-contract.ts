@@ -8,7 +8,7 @@ import { describeUploadEnds, describeUploads } from './object-upload-contract.ts
 
 const writers = 12;
 
-/** Registers the tests that every ObjectStore must pass. `fixture` makes an empty store for each. */
+/** Registers the tests that every ObjectStore must pass. `fixture` creates an empty store for each test. */
 export function describeObjectStoreContract(
   name: string,
   fixture: () => Promise<ObjectStoreFixture>,
@@ -33,15 +33,15 @@ export function describeObjectStoreContract(
 }
 
 function describeCreation(stores: Stores): void {
-  describe('a whole object', () => {
-    it('is created once, and every reader sees it at once', async () => {
+  describe('an object written with a single put', () => {
+    it('is visible to every reader as soon as it is created', async () => {
       const { store, other } = stores();
       await putText(store, 'a/b', 'first');
       expect(await textOf(store, 'a/b')).toBe('first');
       expect(await textOf(other, 'a/b')).toBe('first');
     });
 
-    it('is never overwritten by another object of its name', async () => {
+    it('is never overwritten by a later put of the same name', async () => {
       const { store, other } = stores();
       await putText(store, 'a', 'first');
       for (const text of ['second', 'fires', '', 'a longer one than before']) {
@@ -50,7 +50,7 @@ function describeCreation(stores: Stores): void {
       expect(await textOf(store, 'a')).toBe('first');
     });
 
-    it('is created by exactly one concurrent writer, and the others get exists', async () => {
+    it('is created by exactly one of several concurrent writers, and the others get the result "exists"', async () => {
       const { store, other } = stores();
       for (const size of [10, 200_000]) {
         const name = `race-${size}`;
@@ -75,7 +75,7 @@ function describeCreation(stores: Stores): void {
       expect(await bodyOf(store, 'all')).toEqual(all);
     });
 
-    it('contains the bytes as of the call, even from a view into a larger buffer', async () => {
+    it('contains the bytes as they were when put was called, even from a view into a larger buffer', async () => {
       const { store } = stores();
       const buffer = Buffer.from('..hello..');
       const body = buffer.subarray(2, 7);
@@ -123,7 +123,7 @@ function describeReads(stores: Stores): void {
       }
     });
 
-    it('of a range are exactly that range', async () => {
+    it('of a range return exactly that range', async () => {
       const { store } = stores();
       const body = pattern(100_000);
       await store.put('a', body, call);
@@ -164,14 +164,14 @@ function describeReads(stores: Stores): void {
       }
     });
 
-    it('of a whole object have a limit', async () => {
+    it('of a whole object fail if the object exceeds maxBytes', async () => {
       const { store } = stores();
       await store.put('a', pattern(1000), call);
       expect(await kindOf(store.get('a', { ...call, maxBytes: 999 }))).toBe('invalid');
       expect(await store.get('a', { ...call, maxBytes: 1000 })).toHaveLength(1000);
     });
 
-    it('of the head return the name, size and creation time', async () => {
+    it('of metadata (head) return the name, size and creation time', async () => {
       const { store } = stores();
       await store.put('a/b', pattern(1234), call);
       const head = await store.head('a/b', call);
@@ -210,7 +210,7 @@ function describeLists(stores: Stores): void {
       }
     });
 
-    it('come in pages of any size, without a gap or a repetition', async () => {
+    it('can be paginated with any page size, without gaps or duplicates', async () => {
       const { store } = stores();
       for (const name of names) await putText(store, name, 'x');
       for (const limit of [1, 2, 3, names.length, names.length + 1]) {
@@ -266,7 +266,7 @@ function describeDeletes(stores: Stores, { racesOnEmptyDirectories = false }: St
       expect(await namesIn(store, '')).toEqual(['a/b/c']);
     });
 
-    it('lose nothing when they run concurrently with creations', async () => {
+    it('do not remove objects that are created concurrently in the same directory', async () => {
       const { store, other } = stores();
       if (racesOnEmptyDirectories) await putText(store, 'x/y/anchor', 'a');
       await Promise.all(

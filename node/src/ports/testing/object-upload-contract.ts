@@ -77,7 +77,7 @@ export function describeUploads(stores: Stores): void {
       await expectBody(store, 'a', begun.whole);
     });
 
-    it("stores a part's bytes as of the call", async () => {
+    it("stores a part's bytes as they were when writePart was called", async () => {
       const { store } = stores();
       const { upload, parts, whole } = await begin(store, 'a', 1);
       const buffer = Buffer.concat([Uint8Array.of(1, 2), parts[0] ?? new Uint8Array(0), Uint8Array.of(3)]);
@@ -138,7 +138,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       expect(await textOf(store, 'a')).toBe('first');
     });
 
-    it('races with other uploads and puts so that exactly one wins', async () => {
+    it('that races with other uploads and puts of the same name yields exactly one winner', async () => {
       const { store, other } = stores();
       const uploads = await Promise.all(
         [1, 2, 3, 4].map(async (seed) => begin(seed % 2 === 0 ? store : other, 'race', 1, seed)),
@@ -156,7 +156,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       await Promise.all(uploads.map(async ({ upload }) => upload.abort(call)));
     });
 
-    it('that is complete stays so when it is completed or aborted again', async () => {
+    it('keeps its completed object if complete or abort is called afterwards', async () => {
       const { store } = stores();
       const begun = await begin(store, 'a', 1);
       await writeAll(begun);

@@ -15,7 +15,7 @@ export interface ContractNode {
 }
 
 export interface PeersFixture {
-  /** Starts a node that listens. With an `address` it replaces a crashed one. */
+  /** Starts a listening node. If `address` is given, the node replaces the crashed node at that address. */
   addNode(options: {
     readonly nodeId: NodeId;
     readonly clusterId: string | undefined;
@@ -88,7 +88,9 @@ export function appendOf(index: number, data: Uint8Array = new Uint8Array(0)): M
   return message;
 }
 
-/** A snapshot whose parts are texts, which records how it was closed. The text `throw` makes it fail. */
+/**
+ * A snapshot source whose parts are strings. It records how it was closed, and throws when it reaches the part `throw`.
+ */
 export class TextSource implements SnapshotSource {
   readonly header: Uint8Array;
   readonly outcomes: string[] = [];
@@ -131,7 +133,9 @@ class World {
   }
 }
 
-/** Registers the tests that every transport between nodes must pass. `fixture` makes an empty network for each. */
+/**
+ * Registers the tests that every transport between nodes must pass. `fixture` creates an empty network for each test.
+ */
 export function describePeersContract(name: string, fixture: () => Promise<PeersFixture>): void {
   describe(`${name} keeps the contract of Peers`, () => {
     let world: World;
@@ -190,7 +194,7 @@ function describeFrames(world: () => World): void {
     expect(a.peers.isConnected('node-x')).toBe(false);
   });
 
-  it('has something to flush only after something was sent', async () => {
+  it('flush returns a promise only if a frame was sent since the last flush', async () => {
     const { fixture, handlers } = world();
     const { a } = await world().pair();
     await a.peers.flush();
@@ -218,7 +222,7 @@ function describeConnections(world: () => World): void {
     await fixture.until(() => back.frames.length === 1);
   });
 
-  it('follows a peer to another address', async () => {
+  it('reconnects to a peer that has moved to another address', async () => {
     const { fixture } = world();
     const { a, b } = await world().pair();
     await b.crash();
@@ -251,7 +255,7 @@ function describeConnections(world: () => World): void {
     }
   });
 
-  it('is silent after it was closed', async () => {
+  it('fails snapshots and calls, and reports no disconnects, after it has been closed', async () => {
     const { fixture, handlers } = world();
     const { a, b } = await world().pair();
     await a.peers.close();
@@ -290,7 +294,7 @@ function describeSnapshots(world: () => World): void {
     expect(source.outcomes).toEqual(['finished']);
   });
 
-  it('fails when the receiver rejects the snapshot', async () => {
+  it('fails a snapshot transfer if the receiver rejects the header', async () => {
     world().handlers.b.rejectHeader = 'header';
     const source = new TextSource('header', ['one']);
     await send(source);
@@ -298,7 +302,7 @@ function describeSnapshots(world: () => World): void {
     expect(source.outcomes).toEqual(['failed']);
   });
 
-  it('fails when the receiver rejects a part, and aborts the sink once', async () => {
+  it('fails a snapshot transfer if the receiver rejects a part, and aborts the sink once', async () => {
     world().handlers.b.rejectPart = 'two';
     const source = new TextSource('header', ['one', 'two', 'three']);
     await send(source);
@@ -306,7 +310,7 @@ function describeSnapshots(world: () => World): void {
     expect(source.outcomes).toEqual(['failed']);
   });
 
-  it('fails when the source throws, and never completes at the receiver', async () => {
+  it('fails a snapshot transfer if the source throws, and the receiver never completes the snapshot', async () => {
     const source = new TextSource('header', ['one', 'throw', 'three']);
     await send(source);
     expect(source.outcomes).toEqual(['failed']);
@@ -317,7 +321,7 @@ function describeSnapshots(world: () => World): void {
     expect(events.at(-1) ?? 'abort').toBe('abort');
   });
 
-  it('fails for a node whose address is not known', async () => {
+  it('fails a snapshot transfer to a node whose address is unknown', async () => {
     const source = new TextSource('header', ['one']);
     await send(source, 'node-x');
     expect(source.outcomes).toEqual(['failed']);

@@ -31,13 +31,13 @@ test.each([
   `live ${hash('a')} x | delete stream=a`,
   `limited ${hash('a')} x | watch code=a, append code=b`,
   `live ${hash('a')} x | watch key=%`,
-])('%j is rejected with only its line number', (line) => {
+])('the invalid line %j is rejected with an error that gives its line number but not its content', (line) => {
   expect(() => parseTokens(`# first\n${line}`)).toThrow(
     'tokens file: line 2 must have the form "api|admin sha256hex name" or "limited',
   );
 });
 
-test('a token has its scope, and admin includes api', () => {
+test('a token grants only its own scope, except that the admin scope includes the api scope', () => {
   const authenticator = newAuthenticator(() => parseTokens(file));
   const kindOf = (authorization: string | undefined, scope: 'api' | 'admin') =>
     authenticator.authenticate({ authorization, hasClientCertificate: true }, scope).kind;
@@ -71,7 +71,7 @@ test.each(['', ' \n', 'two words', 'a\nb', 'ü'])('%j is not a valid admin token
   expect(() => parseAdminToken(text)).toThrow('must contain one token');
 });
 
-test('an accepted client certificate has both scopes', () => {
+test('an accepted client certificate grants both the api and admin scopes', () => {
   const authenticator = newAuthenticator(undefined, true);
   const kindOf = (hasClientCertificate: boolean) =>
     authenticator.authenticate({ authorization: undefined, hasClientCertificate }, 'admin').kind;
@@ -79,7 +79,7 @@ test('an accepted client certificate has both scopes', () => {
   expect(kindOf(false)).toBe('unauthenticated');
 });
 
-test('without authentication the APIs stay on the loopback', () => {
+test('without authentication, the APIs may listen only on a loopback address', () => {
   const problem = (host: string, hasAuthentication = false) => {
     return exposureProblem({ option: 'api.address', address: { host, port: 8081 } }, hasAuthentication);
   };

@@ -10,7 +10,7 @@ test.each([
   ['read prefix=a/', 'a', 'a0', false],
   ['read prefix=', '', undefined, true],
   ['read key=a', 'a', 'b', false],
-])('%s covers the keys from %j to %j: %j', (grant, value, end, expected) => {
+])('the grant "%s" covers the keys from %j to %j: %j', (grant, value, end, expected) => {
   const grants = parseGrants(grant) ?? expect.fail('no grant');
   expect(isGranted(grants, { action: 'read', item: 'range', value, end })).toBe(expected);
   expect(isGranted(grants, { action: 'write', item: 'range', value, end })).toBe(false);

@@ -21,7 +21,7 @@ function fixture(keys = testKeys()) {
   const of = (token: string) => ({ authorization: `Bearer ${token}`, hasClientCertificate: false });
   const issue = (caller: string, grants: readonly string[], ttlSeconds = 900) => {
     const principal = authenticator.principalOf(of(caller));
-    if (principal === undefined) throw new Error('the caller has no token that counts');
+    if (principal === undefined) throw new Error('the caller has no valid token');
     return issueToken(signed, principal, { grants, ttlSeconds });
   };
   const authorize = (token: string, ...wanted: readonly Permission[]): AuthResult =>
@@ -91,20 +91,23 @@ test('a token with an unknown key is reported as expired until a day after its e
   expect(authorize(token)).toEqual({ kind: 'unauthenticated' });
 });
 
-test.each([0, 1, 2])('a token derived through several nodes depends on the key of node %d', (removed) => {
-  const privateKeys = [0, 1, 2].map(() => generateKeyPairSync('ed25519').privateKey);
-  const publicKeys = privateKeys.map(publicKeyText);
-  const nodes = privateKeys.map((key) => fixture(new TokenKeys(() => key)));
-  for (const { signed } of nodes) signed.keys.useKeys(publicKeys);
-  const token = nodes.reduce((caller, { issue }) => issue(caller, ['read prefix=colour/']).token, 'a');
-  for (const { signed, authorize } of nodes) {
-    expect(authorize(token, colour).kind).toBe('granted');
-    signed.keys.useKeys(publicKeys.toSpliced(removed, 1));
-    expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
-  }
-});
+test.each([0, 1, 2])(
+  'a token derived through three nodes becomes invalid when the signing key of node %d is removed',
+  (removed) => {
+    const privateKeys = [0, 1, 2].map(() => generateKeyPairSync('ed25519').privateKey);
+    const publicKeys = privateKeys.map(publicKeyText);
+    const nodes = privateKeys.map((key) => fixture(new TokenKeys(() => key)));
+    for (const { signed } of nodes) signed.keys.useKeys(publicKeys);
+    const token = nodes.reduce((caller, { issue }) => issue(caller, ['read prefix=colour/']).token, 'a');
+    for (const { signed, authorize } of nodes) {
+      expect(authorize(token, colour).kind).toBe('granted');
+      signed.keys.useKeys(publicKeys.toSpliced(removed, 1));
+      expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
+    }
+  },
+);
 
-test('a token does not grow by being exchanged at the same node', () => {
+test('exchanging a token at the node that signed it does not make the token longer', () => {
   const { issue } = fixture();
   const { token } = issue('a', ['read key=a']);
   expect(issue(token, ['read key=a']).token).toHaveLength(token.length);
@@ -113,8 +116,8 @@ test('a token does not grow by being exchanged at the same node', () => {
 test.each([
   ['the admin token', 'admin token'],
   ['client certificates', 'client certificate'],
-  ['another line, as far as the log keeps it', `${'x'.repeat(128)} one`],
-])('removing a static token invalidates its signed tokens, even if it shares the name of %s', (_, name) => {
+  ['another token after truncation', `${'x'.repeat(128)} one`],
+])('removing a static token invalidates the tokens derived from it, even if it has the same name as %s', (_, name) => {
   const { issue, file, signed, of } = fixture();
   const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
   file.text = `api ${hash('a')} ${name}\n${other}`;
@@ -141,7 +144,7 @@ test.each([
   expect(() => fixture().issue('a', grants, ttlSeconds)).toThrow(message);
 });
 
-test('rechecks do not scan all tokens, and notice a removed token', () => {
+test('repeated authorization checks do not scan all tokens, but still detect a removed token', () => {
   const { issue, signed, of, file } = fixture();
   const clients = [of('a'), of(issue('a', ['read prefix=colour/']).token)];
   let lookups = 0;
@@ -175,7 +178,7 @@ test('revocation affects open requests and derived tokens, but no other token', 
   expect(authorize(neighbour.token, colour).kind).toBe('granted');
 });
 
-test('an overflowing revocation list expires the older tokens of its issuer, but not new ones', () => {
+test("a revocation list that overflows expires the issuer's older tokens, but not tokens issued afterwards", () => {
   const { issue, authorize, signed, clock } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ token, expiresAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];

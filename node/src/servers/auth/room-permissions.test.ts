@@ -17,7 +17,7 @@ it.each([
   expect(coversRooms(granted, required)).toBe(isCovered);
 });
 
-it('never covers a pattern that matches a room outside the grant', () => {
+it('a grant never covers a pattern that matches a room outside the grant', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '*', '?', '\\', '[', ']'), maxLength: 3 });
   const escapes = (granted: string, required: string, room: string): boolean =>
     coversRooms(granted, required) && matchesGlob(required, room) && !matchesGlob(granted, room);
@@ -29,7 +29,7 @@ it('never covers a pattern that matches a room outside the grant', () => {
   );
 });
 
-it('names a missing grant in a form that grants exactly that room', () => {
+it('a missing permission is formatted as a grant that covers exactly the requested room', () => {
   const room = Buffer.from('café #1*').toString('latin1');
   const grants = parseGrants(formatGrant(roomPermission('write', room))) ?? [];
   expect(isGranted(grants, roomPermission('write', room))).toBe(true);
@@ -37,7 +37,7 @@ it('names a missing grant in a form that grants exactly that room', () => {
   expect(isGranted(grants, roomPermission('read', room))).toBe(false);
 });
 
-it('rejects actions that rooms lack, and warns about the wildcard of streams', () => {
+it('room grants reject unsupported actions, and the stream wildcard ">" causes a warning', () => {
   expect(['watch room=a', 'append room=a', 'read room='].map(parseGrant)).toEqual([undefined, undefined, undefined]);
   expect(grantWarning('read room=chat.*')).toBeUndefined();
   expect(grantWarning('read room=chat.>')).toContain('use "*"');

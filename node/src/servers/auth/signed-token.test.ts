@@ -38,7 +38,7 @@ test('other programs can check the token', async () => {
   expect(await webcrypto.subtle.verify('Ed25519', key, Buffer.from(signature, 'base64url'), signed)).toBe(true);
 });
 
-test('rejects other keys, claims, algorithms and lengths', () => {
+test('rejects a token with an unknown key, altered claims, another algorithm, a bad format or excessive length', () => {
   const [header = '', payload = '', signature = ''] = token.split('.');
   const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const more = encode({ sub: 'Ann’s page', iss: 'line:a', via: [], grants: ['write prefix='], exp: 1_800_000_000 });

@@ -8,7 +8,7 @@ const settings = { shortUrlBase: 'https://go/"', historyDays: 30, goLinkDomains:
 const site = new ConsoleSite(async () => bundle, settings);
 const get = async (path: string, headers = {}, from = site) => from.respond(path, { method: 'GET', headers });
 
-test('serves the page with the encoded settings and a strict policy', async () => {
+test('serves the page with the encoded settings and a strict Content-Security-Policy', async () => {
   const page = await get('/console/');
   const [, content = ''] = String(page?.bytes).split('"');
   expect(JSON.parse(decodeURIComponent(content))).toEqual(settings);
@@ -50,11 +50,11 @@ test.each([
   expect(shortUrlBase(publicUrl, address)).toBe(base);
 });
 
-test('rejects other methods', async () => {
+test('rejects a POST request with 405', async () => {
   expect(await site.respond('/console/', { method: 'POST', headers: {} })).toMatchObject({ status: 405 });
 });
 
-test('loads on first use, retries after a failure, and then keeps the files', async () => {
+test('loads the bundle on first use, retries after a failure, and then caches the files', async () => {
   const load = vi.fn<() => Promise<typeof bundle>>(async () => bundle).mockRejectedValueOnce(new Error('build failed'));
   const lazy = new ConsoleSite(load, settings);
   expect(load).not.toHaveBeenCalled();

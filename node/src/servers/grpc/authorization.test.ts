@@ -33,8 +33,8 @@ it('a stream closes when its token is revoked', async () => {
 });
 
 /**
- * Starts a server whose tokens can change. The state counts token lookups, and all tokens are revoked after `endsAfter`
- * lookups.
+ * Starts a server whose tokens can change. The returned `state` counts token lookups, and all tokens are revoked after
+ * `state.endsAfter` lookups.
  */
 async function startWithTokens() {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
@@ -50,7 +50,7 @@ it.each([
   { held: 'the request', token: apiToken, lookups: 1, laterMs: 5000 },
   { held: 'the request', token: pageToken, lookups: 2, laterMs: 0 },
   { held: 'its end', token: pageToken, lookups: 3, laterMs: 5000 },
-])('nothing is written when $token is revoked while a client delays $held', async (row) => {
+])('a put writes nothing if $token is revoked while the request is incomplete (delayed: $held)', async (row) => {
   const { state, grpc } = await startWithTokens();
   const key = utf8('colour/a');
   const request = Buffer.from(toBinary(PutRequestSchema, create(PutRequestSchema, { key, value: utf8('late') })));
@@ -90,21 +90,26 @@ it('a large message is rejected if its permission is revoked during the upload',
   await grpc.close();
 });
 
-it.each([1, 2])('a watch is rejected if its token is revoked after %d lookups for its request', async (lookups) => {
-  const { state, grpc } = await startWithTokens();
-  const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));
-  const received = collectResponses(call);
-  const add = (watchId: bigint, code: string): void => {
-    const value = create(AddWatchSchema, { codes: [code] });
-    call.write(create(WatchRequestSchema, { watchId, request: { case: 'add', value } }));
-  };
-  add(1n, 'hello');
-  await waitForReply(call, 1n);
-  state.endsAfter = state.lookupCount + lookups;
-  add(2n, 'secret');
-  expect(await Promise.race([received.ended, waitForReply(call, 2n)])).toMatchObject({ code: status.UNAUTHENTICATED });
-  await grpc.close();
-});
+it.each([1, 2])(
+  'a watch is rejected if its token is revoked after %d token lookups while the watch is being authorized',
+  async (lookups) => {
+    const { state, grpc } = await startWithTokens();
+    const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));
+    const received = collectResponses(call);
+    const add = (watchId: bigint, code: string): void => {
+      const value = create(AddWatchSchema, { codes: [code] });
+      call.write(create(WatchRequestSchema, { watchId, request: { case: 'add', value } }));
+    };
+    add(1n, 'hello');
+    await waitForReply(call, 1n);
+    state.endsAfter = state.lookupCount + lookups;
+    add(2n, 'secret');
+    expect(await Promise.race([received.ended, waitForReply(call, 2n)])).toMatchObject({
+      code: status.UNAUTHENTICATED,
+    });
+    await grpc.close();
+  },
+);
 
 /** Avoids `expect.poll`, which would advance the fake timers and trigger the periodic token checks. */
 async function waitForReply(call: ClientDuplexStream<WatchRequest, WatchResponse>, id: bigint): Promise<void> {

@@ -54,7 +54,7 @@ test('uploads one shard or all, and reports what was sealed', async () => {
   expect(results[1]?.waitForGeneration).toBeUndefined();
 });
 
-test('rejects callers without the scope, unknown shards, and nodes without an object store', async () => {
+test('upload fails without the admin scope, for an unknown shard, and on a node without an object store', async () => {
   const rejected = admin().upload(create(UploadRequestSchema), asApp);
   expect((await failureOf(rejected)).code).toBe(status.PERMISSION_DENIED);
   expect((await failureOf(upload(9))).code).toBe(status.NOT_FOUND);

@@ -60,7 +60,7 @@ describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certifica
     expect(await codeOf(kv.get(get))).toBe(status.OK);
   });
 
-  test('without a certificate, tokens are used', async () => {
+  test('a client without a certificate is authenticated by its token', async () => {
     const { admin, kv } = await start(undefined);
     expect(await codeOf(kv.get(get))).toBe(status.UNAUTHENTICATED);
     expect(await codeOf(kv.get(get, asApp))).toBe(status.OK);

@@ -34,7 +34,7 @@ let services: ReturnType<typeof fakeServices>;
 let server: GrpcServer;
 let client: Client;
 let errors: unknown[];
-/** Difference between the clock of the server and that of the machine. */
+/** How far the server's clock is ahead of the machine's clock. */
 let clockAheadMs: number;
 
 beforeEach(async () => {
@@ -125,7 +125,7 @@ describe('links', () => {
     ]);
   });
 
-  test('failures are status codes with their kind and field', async () => {
+  test('errors are returned as gRPC status codes, with the error kind and field in the trailers', async () => {
     const failure = await failureOf(links().createLink(link({ url: 'ftp://x' }), asApp));
     expect(failure.code).toBe(status.INVALID_ARGUMENT);
     expect(failure.metadata.get(kindTrailer)).toEqual(['invalid']);
@@ -226,7 +226,7 @@ describe('streams', () => {
     expect(order).toEqual([2n, 1n]);
   });
 
-  test('links can be written and read over streams, and a message without a case fails alone', async () => {
+  test('links can be written and read over streams, and a message without a mutation does not affect the others', async () => {
     const mutations: MessageInitShape<typeof linksProto.MutateRequestSchema>['mutation'][] = [
       { case: 'create', value: { link: { url, code: 'a' } } },
       { case: 'batchCreate', value: { links: [{ url, code: 'b' }] } },
@@ -278,7 +278,7 @@ describe('streams', () => {
     expect(replies.map((reply) => [reply.requestId, reply.outcome.case])).toEqual([[9n, 'put']]);
   });
 
-  test('a range streams across the shards', async () => {
+  test('range reads return keys from several shards, both streamed and paginated', async () => {
     for (const key of 'abyz')
       await kv().put(create(kvProto.PutRequestSchema, { key: bytes(key), value: bytes(key) }), asApp);
     const keys: string[] = [];

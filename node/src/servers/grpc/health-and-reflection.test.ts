@@ -48,7 +48,7 @@ describe('health and reflection', () => {
     expect((await failureOf(check('nobody'))).code).toBe(status.NOT_FOUND);
   });
 
-  test('a watch reports each change, and ends with a drain', async () => {
+  test('a health watch reports each status change, and closes when the server drains', async () => {
     const call = serviceClient(Health, client).watch(create(HealthCheckRequestSchema));
     const seen: ServingStatus[] = [];
     call.on('data', (reply: HealthCheckResponse) => {

@@ -85,7 +85,7 @@ it('rejects an oversized message, and a stream that starts with a piece', async 
   await expect(response).rejects.toThrow('append is missing');
 });
 
-it('rejects an excessive expected size before the first piece', async () => {
+it('rejects an oversized expected_size before the first piece is sent', async () => {
   await expect(open(newStream, BigInt(8 * mib + 1)).response).rejects.toThrow('message must be at most');
   const { response, send, end } = open(newStream, BigInt(8 * mib));
   send(Buffer.alloc(1));

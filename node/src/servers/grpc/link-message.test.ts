@@ -9,12 +9,12 @@ const attributes = { title: 't', tags: ['a'], notes: 'n' };
 const changed = (fields: MessageInitShape<typeof UpdateLinkRequestSchema>) =>
   changesOf(create(UpdateLinkRequestSchema, fields));
 
-it('passes on the attributes of a create and of an update', () => {
+it('converts the title, tags and notes of create and update requests', () => {
   expect(newLinkOf(create(NewLinkSchema, attributes), 'link')).toMatchObject(attributes);
   expect(changed(attributes)).toEqual(attributes);
 });
 
-it('leaves attributes alone in an update from a client that does not know them', () => {
+it('leaves attributes unchanged in an update from a client that does not know about them', () => {
   expect(changed({ disabled: true })).toEqual({ disabled: true });
 });
 

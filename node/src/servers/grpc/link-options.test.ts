@@ -62,7 +62,7 @@ it('purges a link for administrators only', async () => {
   expect((await client.purgeLink(request, asAdmin)).backupsUntil).toBeDefined();
 });
 
-it('counts each call and each pipelined request against the rate limit of a key', async () => {
+it('counts each call and each pipelined request against the rate limit of an API key', async () => {
   await grpc.links.create({ url, code: 'a' }, options);
   const { token } = await grpc.apiKeys.create(
     { name: 'k', creatorId: 'k', role: 'viewer', requestsPerMinute: 3 },

@@ -36,7 +36,7 @@ async function codeOf(call: Promise<unknown>): Promise<number> {
 
 const url = 'https://example.org/';
 
-test('a token with grants permits only the requests that they cover', async () => {
+test('a token with grants permits only the requests that those grants cover', async () => {
   const links = serviceClient(linksProto.LinksService, grpc.client);
   const kv = serviceClient(kvProto.KvService, grpc.client);
   const streams = serviceClient(streamsProto.StreamService, grpc.client);

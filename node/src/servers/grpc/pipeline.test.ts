@@ -37,7 +37,7 @@ function createLink(requestId: number, code: string, idempotencyKey = '') {
   return create(linksProto.MutateRequestSchema, { requestId: BigInt(requestId), mutation: { case: 'create', value } });
 }
 
-/** Makes enough round trips for the server to process any messages that it is going to read. */
+/** Makes enough round trips to let the server process every message that back-pressure allows it to read. */
 async function roundTrips({ client }: GrpcFixture): Promise<void> {
   const health = serviceClient(Health, client);
   for (let i = 0; i < 20; i++) await health.check(create(HealthCheckRequestSchema));
@@ -134,7 +134,7 @@ function framed(message: Uint8Array): Buffer {
 }
 
 describe('the outcome of a message', () => {
-  test('concurrent creates share proposals, each with its own key and response', async () => {
+  test('concurrent creates are batched into shared proposals, but each keeps its own idempotency key and response', async () => {
     const server = await start();
     const call = server.linkCalls.mutate(asApp);
     const { replies, ended } = collectResponses(call);
@@ -174,7 +174,7 @@ describe('the outcome of a message', () => {
     expect(error).toMatchObject({ code: status.DEADLINE_EXCEEDED });
   });
 
-  test('a bug is reported, and returned as an internal error without details', async () => {
+  test('an unexpected exception is reported to onError, and the client gets an internal error without details', async () => {
     const server = await start();
     server.shards.write = async () => Promise.reject(new TypeError('secret'));
     const kv = server.kvCalls.mutate(asApp);
@@ -210,7 +210,7 @@ describe('the outcome of a message', () => {
 });
 
 describe('the end of a stream', () => {
-  test('messages that are unread when the client cancels are never started', async () => {
+  test('messages that the server has not yet read when the client cancels are never executed', async () => {
     const server = await start({ limits: { streamMaxMessages: 1 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
