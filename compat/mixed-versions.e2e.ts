@@ -22,9 +22,9 @@ import { releasedTree } from './tools/released-tree.ts';
 import { commitOf, levelOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
 
-/** Nodes are upgraded and rolled back repeatedly for this long; by default, once. */
+/** Nodes are upgraded and rolled back repeatedly for this many minutes. The default of 0 runs one cycle. */
 const minutes = Number(process.env['MIXED_MINUTES'] ?? 0);
-/** The first run installs the release. */
+/** The timeout allows for installing the release on the first run. */
 const timeout = (minutes + 20) * 60_000;
 const retryMs = 60_000;
 const pace = { retryMs, pauseMs: 30, createPauseMs: 50 };
@@ -71,7 +71,7 @@ describe.for(releases)('release $version and this version', ({ version, tags, re
       const expectSameAnswers = async (): Promise<void> => {
         const now = await records.readAll();
         answers ??= now;
-        // Responses may have more fields than in the release.
+        // Responses may contain fields that the release did not return.
         expect(now).toMatchObject([...answers]);
       };
       const endMs = performance.now() + minutes * 60_000;
@@ -247,8 +247,9 @@ async function start(cluster: TestCluster, node: TestNode, program = node.progra
 }
 
 /**
- * Restarts one node at a time with another program. While both programs run, calls `whileMixed` and kills the leader: first one
- * that runs the new program, then one that runs the old one.
+ * Restarts one node at a time with another program. While the cluster is mixed, calls `whileMixed` and kills the
+ * leader. This happens twice: first with a leader that runs the new program, and then with a leader that runs the old
+ * program.
  */
 async function rollTo(program: string, { cluster, workload }: Scene, whileMixed: () => Promise<void>): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
@@ -294,7 +295,7 @@ async function expectEqualStateHashes(cluster: TestCluster): Promise<void> {
 function roundRobin(cluster: TestCluster, first: number): LinksTarget {
   let next = first;
   let node = cluster.node(next);
-  // Each request reads both addresses of its target, `api` first.
+  // Each request reads `api` and then `redirect`, so only the `api` getter advances to the next node.
   return {
     get api() {
       node = cluster.node(next++ % cluster.nodes.length);

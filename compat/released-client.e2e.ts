@@ -10,7 +10,7 @@ import { releasedTree } from './tools/released-tree.ts';
 import { commitOf, levelOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
 
-/** The first run installs the release. */
+/** The timeout allows for installing the release on the first run. */
 const options = { timeout: 10 * 60_000 };
 const url = 'https://example.com/';
 /** Release 0.1 has no client. */
@@ -128,7 +128,7 @@ type Request = readonly [line: string, body?: unknown];
 
 const oddValues = [null, '', 'x', 0, -1, 1.5, 1e20, true, [], {}];
 
-/** Returns the valid request, then variants in which one field is missing or has an odd value. */
+/** Returns the valid request, followed by variants in which one field is missing or has an unusual value. */
 function variants(line: string, valid: object, wrap = (body: object): unknown => body): Request[] {
   const changed = [...Object.keys(valid), 'unknown'].flatMap((name) =>
     [undefined, ...oddValues].map((value) => ({ ...valid, [name]: value })),

@@ -48,7 +48,8 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
     onTestFinished(() => rmSync(data, { recursive: true }));
     await using cluster = await restoreBackup(data, clockMs, shortlink);
     expect(restored).not.toEqual([]);
-    // Release 0.3 did not restore the cache definitions in its backups, so expect those of the source cluster.
+    // A restore by release 0.3 omits the cache definitions in a backup, so expect the cache list of the source cluster
+    // instead of the recorded restore's.
     const isCacheList = ({ question }: QueryResult): boolean =>
       'path' in question && question.path === '/api/v1/caches';
     await expectAnswers(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);

@@ -30,7 +30,7 @@ it.each(releasedVersions)(
     if (levelOf(version) < 4) expect((await shard('split', '1')).err).toContain('require feature level 4');
     await raiseLevel(cluster.nodes);
     const ids = await shardIds();
-    // The nodes were killed during a membership change, which must finish first.
+    // The volumes were recorded during a membership change, so retry the merge until that change has finished.
     await expect
       .poll(async () => shard('merge', ...ids.slice(0, 2)), { timeout: 120_000 })
       .toMatchObject({ exitCode: 0 });

@@ -22,7 +22,7 @@ async function take(following: AsyncGenerator<Messages<string>>): Promise<Messag
   return (await following.next()).value as Messages<string>;
 }
 
-it('a consumer receives numbers and deletions of earlier messages, and stops when the stream closes', async () => {
+it('a consumer receives message numbers and deletions of earlier messages, and stops when the stream closes', async () => {
   const { stream, streams } = await start('a', 'b');
   expect(await stream.append('c')).toEqual({ firstNumber: 3, nextNumber: 4 });
   const following = stream.follow();
@@ -38,7 +38,7 @@ it('a consumer receives numbers and deletions of earlier messages, and stops whe
   ]);
 });
 
-it('consumers beyond maxWaiting poll, and switch to waiting when a slot is free', async () => {
+it('consumers in excess of maxWaiting use short polling, and switch to long polling when a slot becomes free', async () => {
   const { url, stream } = await start('a');
   const nodes = [new URL(url).origin];
   const limited = connect({ nodes, live: nodes, maxWaiting: 1 }).stream<string>('a');
@@ -59,11 +59,14 @@ it('consumers beyond maxWaiting poll, and switch to waiting when a slot is free'
   expect((await received).messages).toMatchObject([{ value: 'b' }]);
 });
 
-it.each([0, Infinity])('a consumer beyond the end is rewound, with maxWaiting %s', async (maxWaiting) => {
-  const nodes = [new URL((await start('a')).url).origin];
-  const stream = connect({ nodes, live: nodes, maxWaiting }).stream<string>('a');
-  expect((await take(stream.follow({ from: 100 }))).gone?.rewoundTo).toBe(2);
-});
+it.each([0, Infinity])(
+  'a consumer that starts past the end of the stream is rewound to the end, with maxWaiting %s',
+  async (maxWaiting) => {
+    const nodes = [new URL((await start('a')).url).origin];
+    const stream = connect({ nodes, live: nodes, maxWaiting }).stream<string>('a');
+    expect((await take(stream.follow({ from: 100 }))).gone?.rewoundTo).toBe(2);
+  },
+);
 
 it('a consumer that was offline receives every deletion', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
@@ -74,7 +77,7 @@ it('a consumer that was offline receives every deletion', async () => {
   expect(await Array.fromAsync(stream.follow({ from: next }))).toMatchObject([{ messages: [], gone: { deleted } }]);
 });
 
-it('a read that a trim has overtaken fails', async () => {
+it('a read fails with 410 if the messages at its position have been trimmed', async () => {
   const { stream, streams } = await start('a');
   const { next } = await take(stream.follow());
   await stream.appendAll(['b', 'c']);
@@ -83,7 +86,7 @@ it('a read that a trim has overtaken fails', async () => {
   expect(await Array.fromAsync(stream.read())).toEqual(['c']);
 });
 
-it('a rewind is reported, and repeats no message', async () => {
+it('after a cluster rebuild, follow reports a rewind without repeating messages, and read fails with 410', async () => {
   const { next } = await take((await start('a', 'lost')).stream.follow());
   const { stream, shards } = await start('a');
   shards.clusterId = 'rebuilt';
@@ -94,7 +97,7 @@ it('a rewind is reported, and repeats no message', async () => {
   await expect(stream.read({ from: next }).next()).rejects.toMatchObject({ status: 410, kind: 'rewound' });
 });
 
-it('a name is not interpreted as a path', async () => {
+it('a stream name is not interpreted as a relative path', async () => {
   const { shortlink, streams } = await start('a');
   await shortlink.stream('x/../a').append('other');
   expect((await streams.list({ prefix: '' }, options)).names).toEqual(['a', 'x/../a']);
@@ -144,7 +147,7 @@ it('a consumer that starts at the tail receives messages appended while its firs
   expect((await received).messages).toMatchObject([{ value: 'new' }]);
 });
 
-it('a page served over plain HTTP, which has no randomUUID, can write', async () => {
+it('can append to and delete a stream without crypto.randomUUID, which pages served over plain HTTP lack', async () => {
   const { shortlink } = await start('a');
   vi.stubGlobal('crypto', { getRandomValues: crypto.getRandomValues.bind(crypto) });
   const stream = shortlink.stream('b');
@@ -152,7 +155,7 @@ it('a page served over plain HTTP, which has no randomUUID, can write', async ()
   await stream.delete();
 });
 
-it('a client is one producer with one order, however many objects it makes for a stream', async () => {
+it('all stream objects of a client share one producer ID, and their appends are written in call order', async () => {
   const { shortlink, stream } = await start('first');
   const producers = new Set<string | null>();
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
@@ -167,7 +170,7 @@ it('a client is one producer with one order, however many objects it makes for a
   expect(await Array.fromAsync(shortlink.stream('b').read())).toEqual(values);
 });
 
-it('an append whose response was lost is written once', async () => {
+it('an append that is retried after a lost response is written only once', async () => {
   const { stream } = await start('a');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -179,7 +182,7 @@ it('an append whose response was lost is written once', async () => {
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b', 'c']);
 });
 
-it('an append that failed is not written after a later one', async () => {
+it('a delayed request of a failed append is rejected once a later append has succeeded', async () => {
   const { stream } = await start('a');
   const late = Promise.withResolvers<Parameters<typeof fetch>>();
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
@@ -192,7 +195,7 @@ it('an append that failed is not written after a later one', async () => {
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b']);
 });
 
-it('a consumer can start before the stream exists, and still fails when it is deleted', async () => {
+it('with waitForCreation, a consumer waits for the stream to be created, but fails if it is later deleted', async () => {
   const stream = (await start('a')).shortlink.stream<string>('later');
   await expect(stream.follow().next()).rejects.toMatchObject({ status: 404 });
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {

@@ -6,7 +6,7 @@ import type { SignedToken } from './index.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it('a page uses tokens from its server, each for three quarters of its lifetime', async () => {
+it('a client reuses a token from its backend, and renews it after three quarters of its lifetime', async () => {
   await using stack = new AsyncDisposableStack();
   const api = await startApi();
   stack.defer(async () => api.server.close());

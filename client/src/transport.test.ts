@@ -22,7 +22,7 @@ it('requests that fail together all fail over to the next node', async () => {
   expect(requests).toEqual([down, down, up, up]);
 });
 
-it('a browser that lacks the addresses for streams gets an error immediately', async () => {
+it('a stream call in a browser fails without retries if the live addresses are not configured', async () => {
   const hidden = vi.fn<() => Promise<object>>(async () => ({ type: 'opaqueredirect', status: 0, body: null }));
   vi.stubGlobal('fetch', hidden);
   const stream = connect({ nodes: [up] }).stream('a');
@@ -31,24 +31,27 @@ it('a browser that lacks the addresses for streams gets an error immediately', a
   expect(hidden).toHaveBeenCalledTimes(2);
 });
 
-it.each([301, 302, 307, 308])('a proxy that rewrites the path with a %i changes no other key', async (status) => {
-  const paths: string[] = [];
-  await using proxy = createServer(({ url = '' }, response) => {
-    paths.push(url);
-    const rewritten = decodeURIComponent(url).replaceAll('//', '/');
-    if (rewritten === url) response.end('{}');
-    else response.writeHead(status, { location: rewritten }).end();
-  }).listen(0, '127.0.0.1');
-  await once(proxy, 'listening');
-  const nodes = [`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`];
-  const client = connect({ nodes, live: nodes });
-  await expect(client.keys.set('a//b', 'v')).rejects.toThrow('/a%2F%2Fb redirects to /api/v1/keys/a/b;');
-  await expect(client.keys.get('a//b')).rejects.toThrow('redirects to');
-  await expect(client.stream('a b//c').append(1)).rejects.toThrow('redirects to');
-  expect(paths).toHaveLength(3);
-});
+it.each([301, 302, 307, 308])(
+  'a %i redirect from a proxy that rewrites the path is not followed, so no other key is modified',
+  async (status) => {
+    const paths: string[] = [];
+    await using proxy = createServer(({ url = '' }, response) => {
+      paths.push(url);
+      const rewritten = decodeURIComponent(url).replaceAll('//', '/');
+      if (rewritten === url) response.end('{}');
+      else response.writeHead(status, { location: rewritten }).end();
+    }).listen(0, '127.0.0.1');
+    await once(proxy, 'listening');
+    const nodes = [`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`];
+    const client = connect({ nodes, live: nodes });
+    await expect(client.keys.set('a//b', 'v')).rejects.toThrow('/a%2F%2Fb redirects to /api/v1/keys/a/b;');
+    await expect(client.keys.get('a//b')).rejects.toThrow('redirects to');
+    await expect(client.stream('a b//c').append(1)).rejects.toThrow('redirects to');
+    expect(paths).toHaveLength(3);
+  },
+);
 
-it('a watch names links by their codes or their creator', async () => {
+it('a watch selects links by code or by creator', async () => {
   const requests: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
     requests.push(new URL(url).search);
@@ -62,7 +65,7 @@ it('a watch names links by their codes or their creator', async () => {
   expect(requests).toEqual(['?code=a', '?creatorId=ann', '?code=a&creatorId=ann&creatorId=bob']);
 });
 
-it.each([408, 429])('the status %i of a proxy does not invalidate the address for streams', async (status) => {
+it.each([408, 429])('live address discovery is retried after a proxy responds with status %i', async (status) => {
   const live = 'http://live.invalid';
   const responses = [new Response('later', { status }), Response.redirect(`${live}/api/v1/watch`, 307)];
   const requests: string[] = [];
@@ -76,7 +79,7 @@ it.each([408, 429])('the status %i of a proxy does not invalidate the address fo
   expect(requests).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
 });
 
-it('takes signals without AbortSignal.any, which Node.js 20.0 lacks, and leaves no listener on them', async () => {
+it('supports signals without AbortSignal.any, which Node.js 20.0 lacks, and removes its abort listeners', async () => {
   const { signal } = new AbortController();
   vi.stubGlobal('AbortSignal', {});
   vi.stubGlobal('fetch', async () => new Response('event: mark\nid: 1\ndata: {}\n\n'));
@@ -87,7 +90,7 @@ it('takes signals without AbortSignal.any, which Node.js 20.0 lacks, and leaves 
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-it('any number of calls share one listener of their signal, since Node.js 20 warns of more than ten', async () => {
+it('calls with the same signal share one abort listener, because Node.js 20 warns about more than ten', async () => {
   const stop = new AbortController();
   const left = new AbortController();
   const others = Array.from({ length: 12 }, () => new AbortController());

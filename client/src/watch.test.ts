@@ -18,7 +18,10 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-/** Starts a watch on stub nodes that return these responses, and then whatever the test sends. */
+/**
+ * Starts a watch on stub nodes. The nodes first return `responses`, and then an event stream that the test writes to
+ * with `send`.
+ */
 async function watching(nodes: readonly string[], ...responses: Response[]) {
   const requests: { node: string; from: string | null }[] = [];
   let body: ReadableStreamDefaultController<Uint8Array> | undefined;
@@ -56,7 +59,7 @@ async function watching(nodes: readonly string[], ...responses: Response[]) {
   };
 }
 
-it('delivers changes that no bookmark follows, and continues on the same connection', async () => {
+it('delivers changes after a delay if no bookmark follows them, and keeps the connection open', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(1000);
@@ -74,7 +77,7 @@ it('delivers changes together with their bookmark after an idle period', async (
 });
 
 it.each(['close', 'fail'] as const)(
-  'delivers buffered changes when connections %s, and resumes after them',
+  'delivers buffered changes when connections %s, and resumes from the last delivered change',
   async (how) => {
     const watch = await watching([one]);
     await watch.send(change('a'));
@@ -85,13 +88,13 @@ it.each(['close', 'fail'] as const)(
   },
 );
 
-it('leaves out the changes before a reset', async () => {
+it('discards buffered changes when it receives a reset', async () => {
   const watch = await watching([one]);
   await watch.send(`${change('a')}event: reset\ndata: {}\n\n${change('b')}${mark('1')}`);
   expect(watch.received).toEqual([{ ...part(['b'], '1'), isReset: true }]);
 });
 
-it('delivers nothing after it is aborted, and leaves no timer', async () => {
+it('delivers nothing after it is aborted, and leaves no timer running', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await watch.end();
@@ -105,7 +108,7 @@ it('fails over from a node that becomes unresponsive after a change', async () =
   expect(watch.requests.at(-1)).toEqual({ node: two, from: 'a' });
 });
 
-it.each([408, 429])('survives the status %i of a proxy', async (status) => {
+it.each([408, 429])('reconnects after a proxy responds with status %i', async (status) => {
   const watch = await watching([one], new Response('later', { status }), new Response(mark('1')));
   await vi.advanceTimersByTimeAsync(1000);
   expect(watch.received).toEqual([part([], '1')]);
@@ -114,7 +117,7 @@ it.each([408, 429])('survives the status %i of a proxy', async (status) => {
 it.each([
   ['retry:', new Response(': full\nretry: 10000\n\n')],
   ['Retry-After', new Response('', { status: 503, headers: { 'retry-after': '10' } })],
-])('retries a node after the delay in its %s', async (_, response) => {
+])('reconnects to a node only after the delay that the node requested with %s', async (_, response) => {
   const watch = await watching([one], response);
   await vi.advanceTimersByTimeAsync(9000);
   expect(watch.requests).toHaveLength(1);
@@ -122,13 +125,13 @@ it.each([
   expect(watch.requests).toHaveLength(2);
 });
 
-it('uses the other nodes in the meantime', async () => {
+it("connects to other nodes while one node's retry delay is pending", async () => {
   const watch = await watching([one, two], new Response('retry: 10000\n\n'), new Response('retry: soon\n\n'));
   await vi.advanceTimersByTimeAsync(1000);
   expect(watch.requests.map(({ node }) => node)).toEqual([one, two, two]);
 });
 
-it('narrows a change by `deleted`, as a property or with `in`', () => {
+it('the type of a change can be narrowed by reading `deleted` or by testing for it with `in`', () => {
   const changes: Changes['changes'] = [{ kind: 'link', id: 'a', deleted: true, revision: 1 }];
   const byProperty: string[] = changes.map((item) =>
     item.deleted ? item.id : item.kind === 'link' ? item.value.url : '',

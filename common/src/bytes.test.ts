@@ -25,7 +25,7 @@ describe('bytes', () => {
     );
   });
 
-  it('have a prefix end that sorts after every key with the prefix', () => {
+  it('with a given prefix all sort before prefixEnd of that prefix', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 4 }), fc.uint8Array({ maxLength: 4 }), (prefix, rest) => {
         const end = prefixEnd(prefix);
@@ -36,7 +36,7 @@ describe('bytes', () => {
     );
   });
 
-  it('are not modified by prefixEnd, even in a Buffer, whose slices are views', () => {
+  it('passed to prefixEnd are not modified, even if they are a Buffer, whose slice method does not copy', () => {
     const prefix = Buffer.from('ab');
     expect(prefixEnd(prefix)).toEqual(utf8('ac'));
     expect(prefix.toString()).toBe('ab');
@@ -116,8 +116,8 @@ describe('writer and reader', () => {
   });
 });
 
-describe('new bytes', () => {
-  it('are zero and not shared, for all sizes', () => {
+describe('newBytes', () => {
+  it('returns zero-filled arrays that do not overlap, for any size', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 6000 }), { minLength: 1, maxLength: 40 }), (lengths) => {
         const all = lengths.map((length, i) => {
@@ -157,7 +157,7 @@ describe('writers', () => {
   });
 });
 
-it('distinguishes strings of equal length, and rejects a truncated one read earlier', () => {
+it('the reader does not confuse strings of equal length, and rejects a truncated copy of a string it has read', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'é', 'Ã', '©'), maxLength: 3 });
   fc.assert(
     fc.property(fc.array(text), (texts) => {

@@ -48,7 +48,7 @@ describe('crc32c', () => {
     expect(() => crc32c(new Uint8Array(4), 3, 2)).toThrow(RangeError);
   });
 
-  it('masks and unmasks', () => {
+  it('unmasking a masked checksum restores the original value', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 0xffffffff }), (crc) => {
         expect(unmaskCrc32c(maskCrc32c(crc))).toBe(crc);

@@ -20,7 +20,7 @@ describe('matchesGlob', () => {
     expect([...matching, ...others].filter((text) => matchesGlob(pattern, text))).toEqual(matching);
   });
 
-  it('agrees with a regular expression on long patterns, also when it is reused', () => {
+  it('agrees with an equivalent regular expression on long patterns, even if a Glob object is reused', () => {
     const run = fc.array(fc.constantFrom('a', 'a', 'a', '?', '[ab]', '[^b]'), { maxLength: 70, size: 'max' });
     const runs = fc.array(
       run.map((elements) => elements.join('')),

@@ -24,7 +24,7 @@ describe('values', () => {
     [wait, '5m', 300_000],
     [wait, '250ms', 250],
     [wait, '7', 7],
-  ])('%# parses numbers with units', (spec, raw, value) => {
+  ])('parses a number with an optional unit (case %#)', (spec, raw, value) => {
     expect(parseOption(spec, raw)).toEqual({ value });
   });
 
@@ -35,7 +35,7 @@ describe('values', () => {
     [size, null],
     [wait, '5KiB'],
     [wait, [1]],
-  ])('%# rejects anything but an integer with a known unit', (spec, raw) => {
+  ])('rejects a value that is not an integer with a known unit (case %#)', (spec, raw) => {
     expect(problemOf(spec, raw)).toContain('must be an integer');
   });
 

@@ -27,7 +27,7 @@ test.each([
   expect(normalizeTemplate(template, (url) => new URL(url).href)).toBe(normalized);
 });
 
-test('no remainder leaves the base path or changes another part of the URL', () => {
+test('a forwarded path cannot escape the base path or change another part of the URL', () => {
   const unit = fc.constantFrom(...'. .. %2e %2E / %2f \\ %5c ; & = # ? @ : a \t \r\n \u00FF'.split(' '));
   const options = [{ forwardPath: true }, { urlTemplate: 'https://example.com/base/{2}/{path}?q={1}&r=1#top' }];
   fc.assert(

@@ -14,7 +14,7 @@ function versionWith(texts: Readonly<Record<string, string>>, number = '0.2.0-de
 }
 
 describe('the version of a build', () => {
-  test('is the number alone for a release', () => {
+  test('is the plain version number for a release', () => {
     expect(versionWith({ '/app/REVISION': commit }, '0.1.0')).toBe('0.1.0');
   });
 
@@ -42,11 +42,11 @@ describe('the version of a build', () => {
         '/main/.git/worktrees/app/../../refs/heads/work': `${commit}\n`,
       },
     ],
-  ])('names the commit of a checkout of %s', (_, files) => {
+  ])('includes the commit when run from a Git checkout of %s', (_, files) => {
     expect(versionWith(files)).toBe('0.2.0-dev+27d88bf07ed0');
   });
 
-  test('reports an unknown commit if no file names one', () => {
+  test('reports the commit as unknown if there is no REVISION file or Git metadata', () => {
     expect(versionWith({})).toBe('0.2.0-dev+unknown');
   });
 });

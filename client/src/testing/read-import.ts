@@ -20,7 +20,7 @@ export async function readRows(content: string | Uint8Array, options: Options = 
   return { rows, format: opened.format, notices: opened.notices().join('\n') };
 }
 
-/** Returns each link, or the line, status and message of a row that is not one. */
+/** Returns the link of each row. For a row that yields no link, returns its line number, status and message instead. */
 export async function read(content: string | Uint8Array, options: Options = {}, partBytes?: number) {
   const { rows } = await readRows(content, options, partBytes);
   return rows.map((row) => row.link ?? `${row.line} ${row.status}: ${row.message}`);

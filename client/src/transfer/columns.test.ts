@@ -25,7 +25,7 @@ describe('columns', () => {
     `{"slug":"menu","destination":"${url}","images":["https://example.com/a.png"]}`,
     `{"menu": {"url": "${url}"}}`,
     `{"redirects":[{"url":"/menu","action_code":301,"action_data":{"url":"${url}"},"match_type":"url","regex":false}]}`,
-  ])('are found in %j', async (content) => {
+  ])('the code and destination columns are detected in %j', async (content) => {
     expect(await read(content)).toMatchObject([menu]);
   });
 
@@ -45,27 +45,27 @@ describe('columns', () => {
     [`source,url\n${`mail,${url}\n`.repeat(4)}`, 'columns', 'repeats'],
     [`${url}\n${url}?ids=a,b\n${url}`, 'separator', 'comma'],
     [`${url};menu;Tea, hot`, 'separator', 'separates'],
-  ])('%j does not start without --%s', async (content, option, message) => {
+  ])('the ambiguous file %j is rejected with an error that asks for --%s', async (content, option, message) => {
     await expect(read(content)).rejects.toMatchObject({ option, message: matching(message) });
   });
 
-  test('a tab in one title is not the separator', async () => {
+  test('a tab inside a title is not mistaken for the separator', async () => {
     expect(await read(`${url},menu,Our\tmenu\n${url},jobs,Our jobs`)).toMatchObject([menu, { code: 'jobs' }]);
   });
 
-  test('the options settle a doubt', async () => {
+  test('the separator and columns options resolve an ambiguous layout', async () => {
     expect(await read(`${url}?ids=a,b`, { separator: 'none' })).toEqual([{ url: `${url}?ids=a,b` }]);
     expect(await read(`id,url\n12,${url}`, { columns: { code: '' } })).toEqual([{ url }]);
     expect(await read('/menu,/a\n/jobs,/b', { columns: { code: '1', url: '2' } })).toHaveLength(2);
   });
 
-  test('no code is generated for a late row that may have one', async () => {
+  test('a row after line 200 that may contain a code is reported instead of being given a generated code', async () => {
     const csv = `url,Kürzel\n${`${url},\n`.repeat(200)}${url},menu`;
     expect((await read(csv)).at(-1)).toContain('pass --columns code="Kürzel"');
     expect((await read(`${`${url}\n`.repeat(200)}${url};menu`)).at(-1)).toContain('pass --separator');
   });
 
-  test('rows of a redirect plugin that are not links are skipped', async () => {
+  test("regular-expression and non-redirect rows in a redirect plugin's export are skipped", async () => {
     expect(await read(`source,target,regex,code\n^/a,${url},1,301\n/b,${url},0,403\n/menu,${url},0,301`)).toEqual([
       matching('regular expression'),
       matching('403'),
@@ -73,12 +73,12 @@ describe('columns', () => {
     ]);
   });
 
-  test('a denial is not published when the user chooses the other columns', async () => {
+  test('a row with status 403 is rejected even if the user selects only the code and URL columns', async () => {
     const columns = { code: '1', url: '2' };
     expect(await read(`/menu,${url},301\n/b,${url},403`, { columns })).toEqual([menu, matching('may restrict')]);
   });
 
-  test('a row that an earlier wildcard matches has a warning', async () => {
+  test('a row gets a warning if an earlier wildcard rule matches its path', async () => {
     expect((await readRows(`from,to\n/old/*,${url}\n/old/page,${url}\n/older,${url}`)).rows).toMatchObject([
       { status: 'skipped' },
       { warnings: [matching('line 2')] },
@@ -86,7 +86,7 @@ describe('columns', () => {
     ]);
   });
 
-  test('null is an absent value in a table, but not in a JSON string', async () => {
+  test('the text null means an absent value in a table cell, but is literal text in a JSON string', async () => {
     expect(await read(`key,url,expiresAt,title,description,tags\nmenu,${url},null,null,NULL,\\N`)).toEqual([menu]);
     expect(await read(JSON.stringify({ ...menu, title: 'null', notes: null }))).toEqual([{ ...menu, title: 'null' }]);
   });
@@ -100,12 +100,15 @@ describe('codes and destinations', () => {
     ['code', 'menu@s.example', { link: { code: 'menu' }, host: 's.example' }],
     ['code', 'tool@1.2', { message: matching('cannot contain "@"') }],
     ['source', '/tool%40s.example', { message: matching('cannot contain "@"') }],
-  ])('%s %s', async (heading, cell, expected) => {
-    expect((await readRows(`${heading},long_url\n${cell},${url}`)).rows).toMatchObject([expected]);
-  });
+  ])(
+    'in the column %s, the cell %s is parsed into a code and host, or is rejected',
+    async (heading, cell, expected) => {
+      expect((await readRows(`${heading},long_url\n${cell},${url}`)).rows).toMatchObject([expected]);
+    },
+  );
 
   test.each(['guide/start', '../up', './here', '?page=2', '/top', '//cdn.example/a', 'page.html'])(
-    '%s resolves as in a browser',
+    'the relative destination %s is resolved as a browser would resolve it',
     async (target) => {
       const expected = [{ url: new URL(target, 'https://example.com/docs/old/').href }];
       const baseUrl = 'https://example.com';
@@ -115,7 +118,7 @@ describe('codes and destinations', () => {
     },
   );
 
-  test('a remark is not a destination, and a template is reported', async () => {
+  test('free text is rejected as a destination, and a URL that looks like a template gets a warning', async () => {
     expect(await read('code,url\na,ask Ann', { baseUrl: url })).toEqual([matching('is not a URL')]);
     expect((await readRows(`code,url\na,${url}/%s`)).rows).toMatchObject([{ warnings: [matching('template')] }]);
   });
@@ -131,7 +134,7 @@ describe('columns that are not imported', () => {
   };
 
   describe.each(Object.entries(formats))('in %s', (_format, render) => {
-    test('are reported', async () => {
+    test('are listed in a notice', async () => {
       expect(await readRows(render('color', 'red'))).toMatchObject({
         rows: [{ link: menu }],
         notices: matching('color'),
@@ -149,7 +152,7 @@ describe('columns that are not imported', () => {
       ['rules', 'staff only'],
       ['Nenosiri', '$2b$12$abc'],
       ['Mwisho', '2999-01-01'],
-    ])('%s keeps the link from being public', async (key, value) => {
+    ])('the column %s prevents the link from being imported as public', async (key, value) => {
       const [row] = await read(render(key, value));
       if (typeof row === 'string') expect(row).toMatch(/invalid: .*pass --/);
       else expect(row).toMatchObject({ hasPassword: true });
@@ -157,13 +160,13 @@ describe('columns that are not imported', () => {
     });
   });
 
-  test('a flag that permits access restricts the link unless it is set', async () => {
+  test('a row whose public column is false is rejected, unless that column is ignored', async () => {
     const csv = `code,url,public\nmenu,${url},yes\nmenu,${url},no\n`;
     expect(await read(csv)).toEqual([menu, matching('--ignore "public"')]);
     expect(await read(csv, { ignore: ['Public'] })).toEqual([menu, menu]);
   });
 
-  test('destinations for devices become rules', async () => {
+  test('device-specific destinations become rules, and country-specific destinations cause the row to be rejected', async () => {
     const sink = { slug: 'menu', url, apple: `${url}/ios`, google: null, redirectWithQuery: true };
     expect(await read(JSON.stringify(sink))).toEqual([
       { ...menu, rules: [{ devices: ['ios'], url: `${url}/ios` }], forwardQuery: true },
@@ -171,7 +174,7 @@ describe('columns that are not imported', () => {
     expect(await read(JSON.stringify({ ...sink, geo: { DE: url } }))).toEqual([matching('"geo.DE" may restrict')]);
   });
 
-  test('a password around the list stops the import', async () => {
+  test('a top-level password next to the list of links aborts the import', async () => {
     await expect(read(JSON.stringify({ password: 'x', links: [menu] }))).rejects.toThrow('may protect all links');
   });
 });
@@ -188,11 +191,14 @@ test.each([
     `{"shortUrls":{"data":[{"shortCode":"menu","longUrl":"${url}","forwardQuery":true}],"pagination":{}}}`,
     /^ignored columns: shortUrls.pagination$/,
   ],
-])('the source of %j forwards the query, and has its notices', async (content, notices) => {
-  const result = await readRows(content);
-  expect(result.rows).toMatchObject([{ link: { ...menu, forwardQuery: true } }]);
-  expect(result.notices).toMatch(notices);
-});
+])(
+  'the exporting product is detected from %j, which enables query forwarding and adds notices',
+  async (content, notices) => {
+    const result = await readRows(content);
+    expect(result.rows).toMatchObject([{ link: { ...menu, forwardQuery: true } }]);
+    expect(result.notices).toMatch(notices);
+  },
+);
 
 test.each([
   ['{"links": [\n{"url": ', 'not valid JSON'],
@@ -203,6 +209,6 @@ test.each([
   ['server {\n  listen 80;\n}', 'no redirects'],
   ['server {\n  return 301 /a;', 'truncated'],
   ['<IfModule a>\nRedirect /a /b', 'truncated'],
-])('the message for %j names its format or its fault', async (content, message) => {
+])('%j is rejected with a message that names the format or the defect', async (content, message) => {
   await expect(read(content)).rejects.toThrow(message);
 });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Renders known links in many layouts. Each file must yield the same links or be rejected, and never publish a protected one.
+// Renders known links in many layouts. Each file must either yield the same links or be rejected. A password-protected
+// link must never be imported as public.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readRows } from '../testing/read-import.ts';
@@ -46,7 +47,7 @@ const headings = [
   { code: 'Kürzel', url: 'Ziel', title: 'Titel', clicks: 'Klicks', password: 'Kennwort' },
   { code: 'Lien court', url: 'URL', title: 'Titre', clicks: 'Clics', password: 'Mot de passe' },
   { code: '短縮コード', url: 'リンク先', title: 'タイトル', clicks: '回数', password: 'パスワード' },
-  // No list of words has these.
+  // Headings in a language that the importer's word lists do not cover.
   { code: 'Msimbo', url: 'Anwani', title: 'Kichwa', clicks: 'Mibofyo', password: 'Nenosiri' },
 ];
 const columns = fc
@@ -54,7 +55,7 @@ const columns = fc
   .chain((more) => fc.shuffledSubarray<keyof Link>(['code', 'url', ...more], { minLength: more.length + 2 }));
 const codeStyles = fc.constantFrom('', '/', 'https://s.example/');
 
-/** Returns whether all links were imported. */
+/** Asserts that every imported link is correct, and returns whether all links were imported. */
 async function check(text: string, expected: readonly Link[], hasPasswords: boolean): Promise<boolean> {
   const result = await readRows(text).catch((error: unknown) => {
     if (!(error instanceof ImportError)) throw error;
@@ -74,7 +75,10 @@ async function check(text: string, expected: readonly Link[], hasPasswords: bool
   return result.rows.every(({ link }) => link !== undefined);
 }
 
-/** A reader that rejected every file would pass the property alone. */
+/**
+ * Checks the property, and requires that more than `share` of the files are fully imported. Without that requirement, a
+ * reader that rejected every file would pass.
+ */
 async function expectMostImported<T>(share: number, files: fc.Arbitrary<T>, isImported: (file: T) => Promise<boolean>) {
   const results: boolean[] = [];
   await fc.assert(
@@ -84,7 +88,7 @@ async function expectMostImported<T>(share: number, files: fc.Arbitrary<T>, isIm
   expect(results.filter(Boolean).length / results.length).toBeGreaterThan(share);
 }
 
-test('tables', async () => {
+test('a delimited table in any layout yields the original links or is rejected', async () => {
   const tables = fc.record({
     all: links,
     order: columns,
@@ -104,9 +108,10 @@ test('tables', async () => {
   });
 });
 
-test('JSON', async () => {
+test('a JSON file in any layout yields the original links or is rejected', async () => {
   const containers = [
-    // A lone object with only URLs would map codes to destinations.
+    // Wrap a single item in an array, because a lone object whose values are all URLs would be read as a map from codes
+    // to destinations.
     (items: object[]) => (items.length > 1 ? items : [items]).map((item) => JSON.stringify(item)).join('\n'),
     (items: object[]) => JSON.stringify(items),
     (items: object[]) => JSON.stringify(items, undefined, 2),
@@ -125,7 +130,7 @@ test('JSON', async () => {
   });
 });
 
-test('redirects of web servers and site hosts', async () => {
+test('the redirect rules of web servers and static site hosts yield the original links', async () => {
   const each = (all: readonly Link[], line: (code: string, url: string) => string) =>
     all.map(({ code, url }) => line(code, url)).join('\n');
   const formats = [

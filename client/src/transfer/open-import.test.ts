@@ -8,7 +8,7 @@ const url = 'https://example.com/a?b=1,2';
 const matching = (text: string) => expect.stringContaining(text) as string;
 
 describe('exports of other shorteners', () => {
-  test('Bitly has two codes per row, deleted links and month-first dates', async () => {
+  test('a Bitly export yields both codes of a row, skips deleted links and has its dates read month first', async () => {
     const csv = `Link,Custom Link,Date Created,Title,Destination URL,,Engagements Max History (1/1/2020 - 2/2/2026),Status
 bit.ly/3abc,https://go.example.com/tea,3/4/2024,Tea,"${url}",,12,Active
 bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
@@ -48,13 +48,13 @@ bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
         tags: ['a', 'b'],
       }),
     ],
-  ])('%s', async (_name, content) => {
+  ])('imports the code, destination, creation time, clicks and tags from: %s', async (_name, content) => {
     expect(await read(content, { forwardQuery: false, columns: { forwardPath: '' } })).toEqual([
       { code: '007', url, createdAt: '2024-03-04T00:00:00.000Z', clicks: 12, tags: ['a', 'b'] },
     ]);
   });
 
-  test.each([65_536, 1])('a MySQL dump, read in parts of %i bytes', async (partBytes) => {
+  test.each([65_536, 1])('imports a MySQL dump that is read in parts of %i bytes', async (partBytes) => {
     const dump = String.raw`-- MySQL dump
 /*!40101 SET NAMES utf8mb4 */;
 INSERT INTO ${'`yourls_log`'} VALUES (1,'2024-01-01','tea','https://referrer.example/; INSERT');
@@ -108,7 +108,7 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
       `COPY t (address, target, description, password) FROM stdin; \ntea\t${url}\ta\t\\N \n\\. \n`,
       'a',
     ],
-  ])('SQL with %s', async (_name, dump, title) => {
+  ])('imports an SQL dump: %s', async (_name, dump, title) => {
     expect(await read(dump)).toEqual([{ code: 'tea', url, title }]);
   });
 
@@ -139,7 +139,7 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
   });
 });
 
-describe('files as people save them', () => {
+describe('user-edited files', () => {
   const expected = [{ code: 'tea', url, title: 'Thé à 5 €', createdAt: '2024-03-25T00:00:00.000Z', clicks: 1234 }];
   const csv = (separator = ',', date = '2024-03-25', clicks = '1234') =>
     `${['Code', 'Long_URL ', 'TITLE', 'Date created', 'Clicks'].join(separator)}\n${['tea', `"${url}"`, 'Thé à 5 €', `"${date}"`, `"${clicks}"`].join(separator)}\n`;
@@ -170,18 +170,18 @@ describe('files as people save them', () => {
       clicks,
       csv(',', undefined, clicks),
     ]),
-  ])('%s', async (_name, content) => {
+  ])('are imported correctly with %s', async (_name, content) => {
     expect(await read(content)).toEqual(expected);
     expect(await read(content, {}, 1)).toEqual(expected);
   });
 
-  test('the short URL decides the code, because that is what was printed', async () => {
+  test('the code is taken from the short URL column by default, because that URL is already in circulation', async () => {
     const sheet = `Short URL,Long URL,Source\nbit.ly/tea,"${url}",newsletter\nbit.ly/MAR1,"${url}",1-Mar`;
     expect(await read(sheet)).toMatchObject([{ code: 'tea' }, { code: 'MAR1' }]);
     expect(await read(sheet, { columns: { shortUrl: '' } })).toMatchObject([{ code: 'newsletter' }, { code: '1-Mar' }]);
   });
 
-  test('codes are decoded once and composed', async () => {
+  test('codes are percent-decoded once and normalized to composed Unicode form', async () => {
     expect(await read(`code,url\ncafe%CC%81%2541,"${url}"`)).toEqual([{ code: 'café%41', url }]);
   });
 
@@ -189,12 +189,12 @@ describe('files as people save them', () => {
     expect(await read(`${csv()}Total,,,,1234`)).toEqual([...expected, matching('3 skipped')]);
   });
 
-  test('columns can be chosen in JSON lines', async () => {
+  test('the columns option also applies to JSON lines', async () => {
     const line = JSON.stringify({ Ziel: url, Owner: 'ann', status: 'neu' });
     expect(await read(line, { columns: { url: 'Ziel', creatorId: '', status: '' } })).toEqual([{ url }]);
   });
 
-  test('a URL and an optional code need no header', async () => {
+  test('a file of URLs with optional codes needs no header', async () => {
     expect(await read('https://example.com/b\nhttps://example.com/a;tea')).toMatchObject([{}, { code: 'tea' }]);
     expect(await read('https://example.com/a;tea\nhttps://example.com/b')).toEqual([
       { url: 'https://example.com/a', code: 'tea' },
@@ -202,7 +202,7 @@ describe('files as people save them', () => {
     ]);
   });
 
-  test('a later row decides the date order, and only an ambiguous expiry blocks a link', async () => {
+  test('a later row can determine the date order, and an ambiguous date rejects a link only if it is the expiry', async () => {
     const row = (heading: string, ...dates: string[]) =>
       [`url,${heading}`, ...dates.map((date) => `https://example.com/,${date}`)].join('\n');
     const many = Array.from({ length: 300 }, () => '03/04/2024');
@@ -217,7 +217,7 @@ describe('files as people save them', () => {
     ]);
   });
 
-  test('any text survives a CSV export, and no separator exposes a formula', async () => {
+  test('any text round-trips through a CSV export, and no cell starts with a formula under any separator', async () => {
     const pieces = fc.constantFrom('\n', '\n'.repeat(300), ';', '\t', ',', '"', "'", ' ', '=', '-', '＝', `a,${url}`);
     const texts = fc.array(pieces).map((some) => `${some.join('').trimStart()}.`);
     const property = fc.asyncProperty(texts, async (notes) => {
@@ -253,7 +253,7 @@ describe('files as people save them', () => {
     ]);
   });
 
-  test('unknown columns and encodings name the option that resolves them', async () => {
+  test('the error for an unknown column or encoding names the option that resolves it', async () => {
     const german = 'Kürzel,Ziel,Abteilung\ntea,https://example.com/,Einkauf';
     await expect(read(german)).rejects.toMatchObject({ option: 'columns', message: matching('"Ziel"') });
     await expect(read(german, { columns: { url: 'Ziel', code: 'typo' } })).rejects.toThrow('no column "typo"');

@@ -29,18 +29,18 @@ describe('golink', () => {
     },
   );
 
-  test('reports what a link does differently', async () => {
+  test('warns about capital letters and slash encoding, where an imported link behaves differently from golink', async () => {
     const { rows } = await readRows(file(`${url}/{{PathEscape .Path}}`, 'Wiki'));
     expect(rows).toMatchObject([{ warnings: [expect.stringMatching(/capital letters.*encodes slashes/)] }]);
   });
 
-  test('does not forward paths if the field is ignored', async () => {
+  test('does not enable path forwarding if the forwardPath column is mapped to nothing', async () => {
     expect(await read(file(url), { columns: { forwardPath: '' } })).toEqual([{ code: 'a', url, forwardQuery }]);
   });
 });
 
 describe('a trailing wildcard in _redirects', () => {
-  test('forwards the path or becomes a template', async () => {
+  test('is imported as path forwarding or as a URL template', async () => {
     const rules = `/docs/old ${url}/old\n/docs/* ${url}/manual/:splat\n/find/* /search?q=:splat\n/u/* /u/:splat.html`;
     expect(await read(rules, { baseUrl: url })).toEqual([
       { code: 'docs/old', url: `${url}/old`, forwardQuery },
@@ -57,7 +57,7 @@ describe('a trailing wildcard in _redirects', () => {
     ['/:section/private /login', 'line 1 may apply first'],
     ['/docs /start', 'line 1 applies first'],
     ['/* /index.html 200', 'line 1 applies first'],
-  ])('is skipped after %s', async (earlier, reason) => {
+  ])('is skipped if it follows the overlapping rule %s', async (earlier, reason) => {
     expect((await read(`${earlier}\n/docs/* ${url}/:splat`))[1]).toEqual(reported(reason));
   });
 
@@ -67,7 +67,7 @@ describe('a trailing wildcard in _redirects', () => {
     [`/a/* ${url}/:splat 200`, 'not a redirect'],
     [`/a/* ${url}/:splat 302 Country=de`, 'condition'],
     ['/a/* /b?q=:splat', 'pass --base-url'],
-  ])('%s is reported', async (rule, reason) => {
+  ])('is reported as unsupported in the rule %s', async (rule, reason) => {
     expect(await read(rule, { format: 'redirects' })).toEqual([reported(reason)]);
   });
 });

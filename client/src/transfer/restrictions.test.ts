@@ -6,7 +6,7 @@ const url = 'https://example.com/menu';
 const menu = { code: 'menu', url };
 const matching = (text: string) => expect.stringContaining(text) as string;
 
-/** Each format renders one link with the further columns of a query string. */
+/** Each function renders a file with one row from the given column names and values. */
 const formats = {
   csv: (keys: string[], values: string[]) => `${keys.join()}\n${values.join()}\n`,
   json: (keys: string[], values: string[]) =>
@@ -40,7 +40,7 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
     'expire_after_clicks=50000',
     'expires_at=2999-01-01&expire_after_clicks=1',
     'status_code=301&http_status=403',
-  ])('%s rejects the row', async (columns) => {
+  ])('a row with %s is rejected as possibly restricted', async (columns) => {
     expect(await read(file(columns))).toEqual([matching('may restrict the link; pass --ignore')]);
   });
 
@@ -50,7 +50,7 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
     'publicStats=false&tracking_enabled=false',
     'enabled=true&is_active=yes&status=active&link_status=live',
     'has_password=no&Password protected=off&requires_password=0&protected=none',
-  ])('%s leaves the link public', async (columns) => {
+  ])('a row with %s is imported as a public link', async (columns) => {
     expect(await read(file(columns))).toEqual([menu]);
   });
 
@@ -69,26 +69,29 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
     ['max_visits=5&click_limit=5', { ...menu, maxVisits: 5 }],
     ['max_visits=5&click_limit=1', matching('"max_visits" and "click_limit" differ')],
     ['expires_at=2999-01-01&valid_until=2998-01-01', matching('pass --ignore "valid_until"')],
-  ])('no restriction of %s is lost', async (columns, expected) => {
+  ])('a row with %s keeps its restriction or is not imported', async (columns, expected) => {
     expect(await read(file(columns))).toEqual([expected]);
   });
 
-  test('--ignore settles a difference between two columns', async () => {
+  test('--ignore resolves a conflict between two columns', async () => {
     const content = file('max_visits=5&click_limit=1');
     expect(await read(content, { ignore: ['max_visits'] })).toEqual([{ ...menu, maxVisits: 1 }]);
   });
 
-  test.each(['never', 'none', 'no', 'off', 'non', '0'])('%s can be a password', async (word) => {
-    for (const heading of ['password', 'secret_key', 'has_password=no&user_password'])
-      expect(await read(file(`${heading}=${word}`))).toEqual([{ ...menu, hasPassword: true }]);
-  });
+  test.each(['never', 'none', 'no', 'off', 'non', '0'])(
+    'the word %s in a password column is treated as a password',
+    async (word) => {
+      for (const heading of ['password', 'secret_key', 'has_password=no&user_password'])
+        expect(await read(file(`${heading}=${word}`))).toEqual([{ ...menu, hasPassword: true }]);
+    },
+  );
 });
 
-test('a nested flag that is off rejects the row', async () => {
+test('a row with a nested enabled flag that is false is rejected as possibly restricted', async () => {
   expect(await read(JSON.stringify({ ...menu, settings: { enabled: false } }))).toEqual([matching('may restrict')]);
 });
 
-test("the password in Kutt's API is a boolean", async () => {
+test("the boolean password field of Kutt's API is imported as hasPassword", async () => {
   const data = [false, true].map((password) => ({ address: `a-${password}`, target: url, banned: false, password }));
   expect(await read(JSON.stringify({ total: 2, data }))).toEqual([
     { code: 'a-false', url },
@@ -96,9 +99,12 @@ test("the password in Kutt's API is a boolean", async () => {
   ]);
 });
 
-test.each(['FALSE', '-', 'None', 'NULL'])('%s in a table is no password, with a notice', async (cell) => {
-  expect(await readRows(`code,url,password\nmenu,${url},${cell}\n`)).toMatchObject({
-    rows: [{ link: expect.not.objectContaining({ hasPassword: true }) as object }],
-    notices: matching(`"${cell}" in the column "password" was read as no password`),
-  });
-});
+test.each(['FALSE', '-', 'None', 'NULL'])(
+  'the cell %s in a password column is read as no password, and a notice reports this',
+  async (cell) => {
+    expect(await readRows(`code,url,password\nmenu,${url},${cell}\n`)).toMatchObject({
+      rows: [{ link: expect.not.objectContaining({ hasPassword: true }) as object }],
+      notices: matching(`"${cell}" in the column "password" was read as no password`),
+    });
+  },
+);

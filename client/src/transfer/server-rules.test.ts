@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// e2e/scenarios/import-servers.e2e.ts compares generated files with nginx and Apache themselves.
+// e2e/scenarios/import-servers.e2e.ts compares the import of generated files with the behaviour of real nginx and
+// Apache servers.
 import { describe, expect, test } from 'vitest';
 import { read, readRows } from '../testing/read-import.ts';
 
@@ -7,8 +8,8 @@ const url = 'https://example.com/';
 const link = (code: string, forwardQuery = false) => ({ code, url: url + code, ...(forwardQuery && { forwardQuery }) });
 const skipped = (line: number, reason: string) => expect.stringMatching(`^${line} skipped: .*${reason}`) as string;
 
-describe('site hosts', () => {
-  test('_redirects', async () => {
+describe('static site hosts', () => {
+  test('imports the plain redirects of a _redirects file, and gives a reason for each skipped rule', async () => {
     const rules = `# docs
 /tea  ${url}tea  302!
 /old/* ${url}new
@@ -40,14 +41,14 @@ https://old.example/* ${url}:splat 301!
     ]);
   });
 
-  test('netlify.toml', async () => {
+  test('imports the plain redirects of netlify.toml, and gives a reason for each skipped rule', async () => {
     const rule = (from: string, more = '') => `[[redirects]]\nfrom = "/${from}"\nto = "${url}${from}"\n${more}\n`;
     const toml = `[build]\npublish = "a"\n${rule('a', 'status = 301')}${rule('b', 'conditions = { Role = ["x"] }')}${rule('c', 'status = 200')}`;
     expect(await read(toml)).toEqual([link('a', true), skipped(7, 'condition'), skipped(11, 'not a redirect')]);
     expect((await readRows(toml)).notices).toBe('ignored columns: build');
   });
 
-  test('vercel.json', async () => {
+  test('imports the plain redirects of vercel.json, and gives a reason for each skipped rule', async () => {
     const rule = (source: string, more = {}) =>
       JSON.stringify({ source: `/${source}`, destination: url + source, ...more });
     const rules = [
@@ -74,7 +75,7 @@ https://old.example/* ${url}:splat 301!
 });
 
 describe('nginx', () => {
-  test('a map', async () => {
+  test('imports the literal entries of a map, and skips those with a regular expression or a variable', async () => {
     const map = `map $uri $to {\n default "";\n /a ${url}#top; "/b"\n  "${url};x"; # comment\n ~^/c(.*) ${url};\n /d $host;\n}\nserver { root /var/www; }`;
     expect(await read(map)).toEqual([
       { code: 'a', url: `${url}#top` },
@@ -84,7 +85,7 @@ describe('nginx', () => {
     ]);
   });
 
-  test('only the maps of paths that are used for redirects are imported', async () => {
+  test('imports a map only if it is keyed by the request path and its values are redirect destinations', async () => {
     const config = `map $uri $target { /menu ${url}menu; }
 map $arg_id $article { 17 ${url}; }
 map $http_x_service $upstream { billing http://10.0.3.7:8080/internal; }
@@ -104,7 +105,7 @@ server {
     ]);
   });
 
-  test('restricted, conditional and hidden rules are reported', async () => {
+  test('reports rules that are access-restricted, conditional or shadowed by another rule', async () => {
     const config = `server { server_name www.s.example s.example; auth_basic "Staff";
   if ($host = www.s.example) { return 301 https://s.example$request_uri; }
   location = /a { return 301 ${url}; }
@@ -138,12 +139,12 @@ server {
     ['/etc/nginx/proxy_params', false],
     ['/etc/letsencrypt/options-ssl-nginx.conf', false],
     ['/etc/nginx/modules-enabled/*.conf', false],
-  ])('include %s is reported: %s', async (file, isReported) => {
+  ])('whether "include %s" is reported as skipped: %s', async (file, isReported) => {
     const rows = await read(`location = /b { return 301 ${url}b; }\ninclude ${file};`);
     expect(rows).toEqual([link('b'), ...(isReported ? [skipped(2, 'includes another')] : [])]);
   });
 
-  test('a pattern that could run for long hides the paths that it may match', async () => {
+  test('assumes that a pattern with catastrophic backtracking shadows every path that it might match', async () => {
     const code = 'a'.repeat(100);
     const config = `rewrite ^/aa(a+)+b$ /x last;\nlocation = /${code} { return 301 ${url}; }\nlocation = /b { return 301 ${url}b; }`;
     expect(await read(config)).toEqual([skipped(1, 'not a redirect'), skipped(2, 'line 1'), link('b')]);
@@ -151,7 +152,7 @@ server {
 });
 
 describe('Apache', () => {
-  test('an .htaccess file', async () => {
+  test('imports the plain redirects of an .htaccess file, and gives a reason for each skipped rule', async () => {
     const file = `Redirect 301 /menu ${url}menu
 Redirect /menu/old ${url}
 Redirect gone /x
@@ -190,7 +191,7 @@ RewriteRule . /index.php [L]
     ['<Files "a">\nRequire ip 10\n</Files>', 'restricts'],
     ['<Directory />\nRequire all denied\nRedirect /a /b\n</Directory>', 'example.com'],
     ['<Files "b">\nRequire all denied\n</Files>', 'example.com'],
-  ])('%j', async (guard, result) => {
+  ])('skips a redirect only if the access rules %j apply to it', async (guard, result) => {
     expect(JSON.stringify(await read(`${guard}\nRedirect /a ${url}`))).toContain(result);
   });
 });

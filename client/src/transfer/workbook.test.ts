@@ -41,7 +41,7 @@ describe('workbooks', () => {
       'xl/worksheets/_rels/sheet1.xml.rels': `<Relationships>${targets.map((target, i) => `<Relationship Id="h${i}" Target="${target}"/>`).join('')}</Relationships>`,
     });
 
-  test('rows keep their numbers', async () => {
+  test('rows are reported with their spreadsheet row numbers', async () => {
     const rows = `<row r="2">${text('B2', 'Slug')}${text('C2', 'URL')}</row><row r="3"><c r="B3"><v>42</v></c>${text('C3', url)}</row><row r="5">${text('B5', 'x')}</row>`;
     expect(await read(workbook(rows))).toEqual([{ code: '42', url }, matching('5 invalid')]);
   });

@@ -2,7 +2,7 @@
 import { expect, it, vi } from 'vitest';
 import { onStdoutPipeClosed } from './closed-pipe.ts';
 
-/** A process whose standard output is a pipe, and whose read from it fails with the given code. */
+/** Returns a fake process whose standard output is a pipe. Reading from that pipe fails with the given error code. */
 function processWith(code: string) {
   class Handle {
     open = (): number => 0;

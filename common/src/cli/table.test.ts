@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { renderTable } from './table.ts';
 
-test('columns are as wide as their widest cell, also in a table of very many rows', () => {
+test('columns are as wide as their widest cell, even in a table of 400,000 rows', () => {
   const rows = Array.from({ length: 400_000 }, () => ['k', '1']);
   const lines = renderTable(['key', 'revision'], [...rows, ['longest', '2']]).split('\n');
   expect(lines).toHaveLength(400_002);

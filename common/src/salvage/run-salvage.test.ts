@@ -65,7 +65,7 @@ describe('runSalvage', () => {
     expect((await salvage({}, undefined, known).report).shards).toMatchObject([{ source: 'b', isComplete: false }]);
   });
 
-  it('lets no survivor leave Raft in a dry run, or if another one fails its checks (SV-I3)', async () => {
+  it('no survivor is told to leave Raft in a dry run, or if another survivor fails its checks (SV-I3)', async () => {
     const dry = salvage({ dryRun: true });
     await dry.report;
     const failed = salvage({}, 'b');
