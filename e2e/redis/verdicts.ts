@@ -22,7 +22,10 @@ export interface Verdict {
   readonly obsolete: readonly string[];
 }
 
-/** This list is independent of the node, so that the suites fail if the node lacks one of these commands. */
+/**
+ * The supported commands. They are listed here instead of being read from the node, so that the suites fail if the node
+ * lacks one.
+ */
 const supported = new Set(
   [
     'hello auth select client info ping quit command echo time multi exec discard',

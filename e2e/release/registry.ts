@@ -9,12 +9,15 @@ import { run } from '../kubernetes/providers/kubectl/run.ts';
 const version = 'v0.22.1';
 const port = 5000;
 const buildLimitMs = 20 * 60_000;
-/** Configures containerd to read its registry configuration directory. Nodes of kind 0.20 or newer already do. */
+/**
+ * A script that configures containerd to read its registry configuration directory. This is already the default in kind
+ * 0.20 and newer.
+ */
 const readRegistries = `grep -q config_path /etc/containerd/config.toml || {
   printf '[plugins."io.containerd.grpc.v1.cri".registry]\\nconfig_path = "/etc/containerd/certs.d"\\n' >>/etc/containerd/config.toml
   systemctl restart containerd
 }`;
-/** The directory of the crane binary, which also serves as the registry. */
+/** The directory that contains the crane binary. crane serves as both the registry and its client. */
 export const craneDirectory: string = join(programs, 'bin');
 
 /** An image registry that runs in a container on the `kind` Docker network. */

@@ -59,7 +59,9 @@ it('hides a member’s links from other members in search, tags, history and the
   expect((await bob.listTrash()).links).toMatchObject([{ code: 'bob-deleted', removedBy: 'bob' }]);
 });
 
-it('signs in behind nginx with TLS and a path prefix, and blocks pages on other ports', async ({ skip }) => {
+it('a browser signs in through nginx with TLS and a path prefix, and a page on another port cannot use the session', async ({
+  skip,
+}) => {
   const nginx = await findNginx();
   if ('why' in nginx || !hasOpenssl()) return skip('nginx and openssl are required');
   makePair(directory, 'shortlink');
@@ -95,7 +97,7 @@ it('signs in behind nginx with TLS and a path prefix, and blocks pages on other 
 });
 
 it(
-  'accepts a key on all listeners, closes its watches on revocation, and survives kill -9',
+  'an API key works on all listeners, revoking it closes its watches, and the revocation survives kill -9',
   { tags: ['smoke'] },
   async () => {
     const kept = await newMember('dee');
@@ -121,7 +123,7 @@ it(
   },
 );
 
-it('restores keys and revocations from a backup', async () => {
+it('restores API keys and their revocations from the object store', async () => {
   await using store = directoryStore();
   const set = [
     `auth.adminTokenFile=${directory}/token`,

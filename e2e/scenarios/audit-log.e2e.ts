@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows docs/audit-log.md on real nodes.
+// Tests the behaviour described in docs/audit-log.md on real nodes.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -16,43 +16,47 @@ const set = ['events.keepDays=30'];
 const patiently = { timeout: 60_000, interval: 500 };
 const summary = ({ type, subject }: Api.AuditEvent): string => `${type} ${subject}`;
 
-it('follows the audit log through a failover, and reports a node that disagrees', { tags: ['smoke'] }, async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
-  await eventually('ready', () => /^ready$/m.test(cluster.output));
-  const nodes = cluster.nodes.map((node) => node.api);
-  const { api } = connect({ nodes, timeoutMs: 60_000 });
-  const args = ['events', '--follow', '--output', 'ndjson', '--api', nodes.join(',')];
-  const follower = spawn(shortlink, args, { stdio: ['ignore', 'pipe', 'ignore'] });
-  onTestFinished(() => void follower.kill());
-  const events: Api.AuditEvent[] = [];
-  createInterface({ input: follower.stdout }).on('line', (line) => events.push(JSON.parse(line) as Api.AuditEvent));
+it(
+  'events --follow continues through a failover, and events warns if nodes disagree about events.keepDays',
+  { tags: ['smoke'] },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
+    await eventually('ready', () => /^ready$/m.test(cluster.output));
+    const nodes = cluster.nodes.map((node) => node.api);
+    const { api } = connect({ nodes, timeoutMs: 60_000 });
+    const args = ['events', '--follow', '--output', 'ndjson', '--api', nodes.join(',')];
+    const follower = spawn(shortlink, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+    onTestFinished(() => void follower.kill());
+    const events: Api.AuditEvent[] = [];
+    createInterface({ input: follower.stdout }).on('line', (line) => events.push(JSON.parse(line) as Api.AuditEvent));
 
-  await api.createLink({ body: { url, code: 'docs' } });
-  await api.createLinks({ body: { links: [{ url }, { url }] } });
-  await api.importLinks({ body: { links: [{ url, code: 'old' }] } });
-  await api.uploadShards();
-  await eventually('the first events', () => events.length === 5);
-  const leader = await cluster.leader();
-  await leader.kill();
-  await api.updateLink({ code: 'docs', body: { url: `${url}new` } });
-  await api.deleteLink({ code: 'docs' });
-  await eventually('the later events', () => events.length >= 7);
-  follower.kill('SIGINT');
-  expect(await once(follower, 'exit')).toEqual([0, null]);
-  const ofLink = ['link.created docs', 'link.updated docs', 'link.deleted docs'];
-  expect(events.map(summary).filter((text) => text.endsWith(' docs'))).toEqual(ofLink);
-  expect(events.map(summary)).toContain('link.imported old');
-  expect(events.map(summary)).toContain('admin.request POST /api/v1/admin/shards:upload');
-  expect(cluster.nodes.map(({ log }) => log).join()).toContain('"audit event"');
+    await api.createLink({ body: { url, code: 'docs' } });
+    await api.createLinks({ body: { links: [{ url }, { url }] } });
+    await api.importLinks({ body: { links: [{ url, code: 'old' }] } });
+    await api.uploadShards();
+    await eventually('the first events', () => events.length === 5);
+    const leader = await cluster.leader();
+    await leader.kill();
+    await api.updateLink({ code: 'docs', body: { url: `${url}new` } });
+    await api.deleteLink({ code: 'docs' });
+    await eventually('the later events', () => events.length >= 7);
+    follower.kill('SIGINT');
+    expect(await once(follower, 'exit')).toEqual([0, null]);
+    const ofLink = ['link.created docs', 'link.updated docs', 'link.deleted docs'];
+    expect(events.map(summary).filter((text) => text.endsWith(' docs'))).toEqual(ofLink);
+    expect(events.map(summary)).toContain('link.imported old');
+    expect(events.map(summary)).toContain('admin.request POST /api/v1/admin/shards:upload');
+    expect(cluster.nodes.map(({ log }) => log).join()).toContain('"audit event"');
 
-  leader.start({ SHORTLINK_EVENTS_KEEP_DAYS: '0' });
-  await expect.poll(async () => (await api.getCluster()).audit?.state, patiently).toBe('inconsistent');
-  const { out, err } = await cli(cluster, 'events', '--code', 'docs', '--since', '1h');
-  expect(out).toMatch(/link\.updated +anonymous +docs +url https:\/\/example\.com\/new$/m);
-  expect(err).toContain('some changes are not audited, because nodes disagree about events.keepDays');
-});
+    leader.start({ SHORTLINK_EVENTS_KEEP_DAYS: '0' });
+    await expect.poll(async () => (await api.getCluster()).audit?.state, patiently).toBe('inconsistent');
+    const { out, err } = await cli(cluster, 'events', '--code', 'docs', '--since', '1h');
+    expect(out).toMatch(/link\.updated +anonymous +docs +url https:\/\/example\.com\/new$/m);
+    expect(err).toContain('some changes are not audited, because nodes disagree about events.keepDays');
+  },
+);
 
-it('a region of readers lists the events of the home, and records its own requests', async () => {
+it('a read-only region lists the events of the home region, and its own admin requests are audited', async () => {
   await using cluster = await TestCluster.start({
     nodes: 2,
     regions: 'eu:1,us:1',

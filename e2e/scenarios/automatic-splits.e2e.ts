@@ -30,7 +30,9 @@ async function clusterMetric(name: string): Promise<number> {
   return values.reduce((sum, value) => sum + value);
 }
 
-/** Writes until the shard has split and stayed split, and then waits for the merge. */
+/**
+ * Writes until the shard splits, checks that it stays split under load, and then stops writing and waits for the merge.
+ */
 async function splitAndMerge(write: () => Promise<unknown>): Promise<void> {
   const stop = new AbortController();
   const writing = (async () => {

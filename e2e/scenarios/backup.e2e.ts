@@ -66,7 +66,7 @@ function startLoad(api: Api.Methods): { readonly codes: string[]; readonly stop:
   };
 }
 
-/** Writes every kind of data, and uploads the first half to chunks. */
+/** Writes every kind of data. The first half is uploaded to chunks, and the rest stays in the hot tier. */
 async function fill(cluster: TestCluster, film: string): Promise<Api.CreatedApiKey> {
   const api = apiOf(cluster);
   const add = async (views: number) => api.addToSeries({ series: 'pages', body: { sums: { views }, wait: true } });
@@ -81,7 +81,7 @@ async function fill(cluster: TestCluster, film: string): Promise<Api.CreatedApiK
   return key;
 }
 
-it('a backup under load survives kill -9 and restores all data after a total loss', async () => {
+it('a backup under load completes despite kill -9 of the meta leader, and restores all data after a total loss', async () => {
   await using live = directoryStore();
   await using backups = directoryStore();
   // The rate limit makes the backup last long enough to be interrupted.
@@ -141,7 +141,7 @@ it('a backup under load survives kill -9 and restores all data after a total los
 }, 240_000);
 
 it(
-  'a point-in-time copy undoes a bad change while the source keeps uploading',
+  'a point-in-time restore to a second cluster undoes a bad change, and the source cluster keeps uploading',
   { tags: ['smoke'], timeout: 240_000 },
   async () => {
     await using live = directoryStore();

@@ -39,7 +39,9 @@ async function issue(node: TestNode, ttlSeconds: number): Promise<Issued> {
   return issued ?? expect.fail('no token');
 }
 
-it('an EventSource survives node shutdown and token renewal, and closes on revocation', async ({ skip }) => {
+it('an EventSource survives a node shutdown and token renewals, and closes when its token is revoked', async ({
+  skip,
+}) => {
   await using browser = await startBrowser(skip);
   using site = await startWebSite();
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-tokens-'));
@@ -56,7 +58,8 @@ it('an EventSource survives node shutdown and token renewal, and closes on revoc
   const [first, second, third] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   const portOf = ({ live }: TestNode): number => Number(new URL(live).port);
   await using balancer = await TcpProxy.open({ host: '127.0.0.1', port: portOf(first) });
-  // Open the tabs before issuing the first token, so that this does not use up its lifetime.
+  // Open the tabs before issuing the first token, so that the time to open them does not count against the token's
+  // lifetime.
   const [tab, otherTab] = [await site.open(browser), await site.open(browser)];
   const watch = async (page: Page, url: string) => BrowserWatch.open(page, url, { withCredentials: true });
 

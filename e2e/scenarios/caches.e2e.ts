@@ -87,7 +87,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
     await expect.poll(read, { timeout: 30_000 }).toEqual([3, 2, 1, 1, 64 * 2 ** 20]);
   });
 
-  it('is not served by a paused owner that resumes after it was replaced', async () => {
+  it('returns no stale value from a paused owner that resumes after another node took over', async () => {
     const { owner, other } = await cacheRoles(cluster);
     using atOwner = await RespClient.connect(owner.respPort);
     using elsewhere = await RespClient.connect(other.respPort);
@@ -109,7 +109,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
   });
 });
 
-it('a node starts its cache thread only for the first cache', { timeout }, async () => {
+it('a node does not start its cache thread until the first cache is created', { timeout }, async () => {
   await using cluster = await TestCluster.start({ nodes: 1, replicas: 1, shards: 1 });
   const shortlink = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
   const heapBytes = async (): Promise<number> => metric(cluster.node(0), 'shortlink_node_heap_bytes{thread="cache"}');
@@ -121,45 +121,49 @@ it('a node starts its cache thread only for the first cache', { timeout }, async
   await eventually('the metrics of the cache thread', async () => (await heapBytes()) > 0);
 });
 
-it('a Redis client authenticates over TLS with an API key and is disconnected on revocation', { timeout }, async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'shortlink-resp-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const [token, port] = ['an-admin-token-for-this-test-only', await freePort()];
-  const [tokenFile, certFile, keyFile] = [join(directory, 'token'), join(directory, 'cert'), join(directory, 'key')];
-  writeFileSync(tokenFile, token);
-  const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=IP:127.0.0.1'];
-  await run('openssl', [
-    'req',
-    '-x509',
-    '-newkey',
-    'rsa:2048',
-    '-nodes',
-    '-keyout',
-    keyFile,
-    '-out',
-    certFile,
-    ...subject,
-  ]);
-  const tls = [`resp.tlsAddress=127.0.0.1:${port}`, `tls.api.certFile=${certFile}`, `tls.api.keyFile=${keyFile}`];
-  await using cluster = await TestCluster.start({
-    nodes: 1,
-    replicas: 1,
-    shards: 1,
-    set: [...tls, `auth.adminTokenFile=${tokenFile}`],
-  });
-  const { api } = connect({ nodes: [cluster.node(0).api], token, timeoutMs: 60_000 });
-  await api.putCache({ cache: 'c', body: {} });
-  const key = await api.createApiKey({ body: { name: 'app', grants: ['read cache=c'] } });
-  const socket = connectTls({ host: '127.0.0.1', port, ca: readFileSync(certFile) });
-  await once(socket, 'secureConnect');
-  using client = new RespClient(socket);
-  expect(await client.pipeline(['PING', `AUTH ${key.token}`, 'SELECT c', 'GET a', 'SET a 1'])).toEqual([
-    '-NOAUTH Authentication required.',
-    '+OK',
-    '+OK',
-    null,
-    '-NOPERM the token lacks the grant "write cache=c"',
-  ]);
-  await api.revokeApiKey({ id: key.id });
-  await client.closed;
-});
+it(
+  'a Redis client authenticates over TLS with an API key, and is disconnected when the key is revoked',
+  { timeout },
+  async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'shortlink-resp-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const [token, port] = ['an-admin-token-for-this-test-only', await freePort()];
+    const [tokenFile, certFile, keyFile] = [join(directory, 'token'), join(directory, 'cert'), join(directory, 'key')];
+    writeFileSync(tokenFile, token);
+    const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=IP:127.0.0.1'];
+    await run('openssl', [
+      'req',
+      '-x509',
+      '-newkey',
+      'rsa:2048',
+      '-nodes',
+      '-keyout',
+      keyFile,
+      '-out',
+      certFile,
+      ...subject,
+    ]);
+    const tls = [`resp.tlsAddress=127.0.0.1:${port}`, `tls.api.certFile=${certFile}`, `tls.api.keyFile=${keyFile}`];
+    await using cluster = await TestCluster.start({
+      nodes: 1,
+      replicas: 1,
+      shards: 1,
+      set: [...tls, `auth.adminTokenFile=${tokenFile}`],
+    });
+    const { api } = connect({ nodes: [cluster.node(0).api], token, timeoutMs: 60_000 });
+    await api.putCache({ cache: 'c', body: {} });
+    const key = await api.createApiKey({ body: { name: 'app', grants: ['read cache=c'] } });
+    const socket = connectTls({ host: '127.0.0.1', port, ca: readFileSync(certFile) });
+    await once(socket, 'secureConnect');
+    using client = new RespClient(socket);
+    expect(await client.pipeline(['PING', `AUTH ${key.token}`, 'SELECT c', 'GET a', 'SET a 1'])).toEqual([
+      '-NOAUTH Authentication required.',
+      '+OK',
+      '+OK',
+      null,
+      '-NOPERM the token lacks the grant "write cache=c"',
+    ]);
+    await api.revokeApiKey({ id: key.id });
+    await client.closed;
+  },
+);

@@ -8,46 +8,50 @@ import { userAgents } from '../harness/user-agents.ts';
 
 const [linkCount, days, dayMs] = [1000, 30, 86_400_000];
 
-test('sums a month of a tag with 1,000 links, from the hot tier and from chunks', { timeout: 600_000 }, async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
-  const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
-  const visits = Array.from({ length: days }, (_, day) => ({
-    at: new Date(Date.now() - day * dayMs).toISOString(),
-    userAgent: userAgents.iPhone,
-    country: 'DE',
-    referrer: 'https://news.example/',
-  }));
-  const pending = Array.from({ length: linkCount }, (_, i) => `${i % 2 === 0 ? '0' : 'z'}-${i}`);
-  const load = async (): Promise<void> => {
-    for (let code = pending.pop(); code !== undefined; code = pending.pop()) {
-      await api.createLink({ body: { code, url: 'https://example.com/', tags: ['launch'] } });
-      await api.importClicks({ body: { code, visits } });
-    }
-  };
-  await Promise.all(Array.from({ length: 16 }, load));
-  await fetch(`${cluster.node(1).redirect}/z-7?qr`, { redirect: 'manual' });
+test(
+  'sums 30 days of clicks for a tag with 1,000 links, both from the hot tier and from chunks',
+  { timeout: 600_000 },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
+    const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
+    const visits = Array.from({ length: days }, (_, day) => ({
+      at: new Date(Date.now() - day * dayMs).toISOString(),
+      userAgent: userAgents.iPhone,
+      country: 'DE',
+      referrer: 'https://news.example/',
+    }));
+    const pending = Array.from({ length: linkCount }, (_, i) => `${i % 2 === 0 ? '0' : 'z'}-${i}`);
+    const load = async (): Promise<void> => {
+      for (let code = pending.pop(); code !== undefined; code = pending.pop()) {
+        await api.createLink({ body: { code, url: 'https://example.com/', tags: ['launch'] } });
+        await api.importClicks({ body: { code, visits } });
+      }
+    };
+    await Promise.all(Array.from({ length: 16 }, load));
+    await fetch(`${cluster.node(1).redirect}/z-7?qr`, { redirect: 'manual' });
 
-  const query = { tag: 'launch', timeZone: 'Europe/Berlin', includePrevious: true, top: 1 };
-  const from = new Date(Date.now() - days * dayMs).toISOString();
-  const expected = {
-    period: { clicks: linkCount * days + 1, scans: 1 },
-    topLinks: [{ code: 'z-7', clicks: days + 1 }],
-  };
-  for (const tier of ['the hot tier', 'chunks']) {
-    if (tier === 'chunks')
-      expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
-    await expect.poll(async () => api.getClicks({ ...query, from }), { timeout: 60_000 }).toMatchObject(expected);
-    const timesMs = [];
-    while (timesMs.length < 5) {
-      const startMs = performance.now();
-      await api.getClicks({ ...query, from });
-      timesMs.push(Math.round(performance.now() - startMs));
+    const query = { tag: 'launch', timeZone: 'Europe/Berlin', includePrevious: true, top: 1 };
+    const from = new Date(Date.now() - days * dayMs).toISOString();
+    const expected = {
+      period: { clicks: linkCount * days + 1, scans: 1 },
+      topLinks: [{ code: 'z-7', clicks: days + 1 }],
+    };
+    for (const tier of ['the hot tier', 'chunks']) {
+      if (tier === 'chunks')
+        expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+      await expect.poll(async () => api.getClicks({ ...query, from }), { timeout: 60_000 }).toMatchObject(expected);
+      const timesMs = [];
+      while (timesMs.length < 5) {
+        const startMs = performance.now();
+        await api.getClicks({ ...query, from });
+        timesMs.push(Math.round(performance.now() - startMs));
+      }
+      process.stderr.write(`${linkCount} links from ${tier}: ${timesMs.join(', ')} ms\n`);
     }
-    process.stderr.write(`${linkCount} links from ${tier}: ${timesMs.join(', ')} ms\n`);
-  }
-  const flags = ['--tag', 'launch', '--time-zone', 'Asia/Kolkata', '--previous', '--top', '1'];
-  expect(await cli(cluster, 'link', 'stats', ...flags)).toMatchObject({
-    out: expect.stringMatching(/from QR codes +1\b.*^z-7 +3\d/ms),
-    err: expect.stringContaining('up to 30 minutes from midnight'),
-  });
-});
+    const flags = ['--tag', 'launch', '--time-zone', 'Asia/Kolkata', '--previous', '--top', '1'];
+    expect(await cli(cluster, 'link', 'stats', ...flags)).toMatchObject({
+      out: expect.stringMatching(/from QR codes +1\b.*^z-7 +3\d/ms),
+      err: expect.stringContaining('up to 30 minutes from midnight'),
+    });
+  },
+);

@@ -46,7 +46,7 @@ async function retired(cluster: TestCluster, atLeast: number): Promise<void> {
     (await metric(node, 'shortlink_node_generations_waiting')) === 0;
   const all = async (): Promise<boolean> => (await Promise.all(cluster.nodes.map(isRetired))).every(Boolean);
   try {
-    await eventually(`${atLeast} retired chunks on every node, and no generation that waits`, all, 60_000);
+    await eventually(`${atLeast} retired chunks on every node, and no generation awaiting upload`, all, 60_000);
   } catch (cause) {
     throw new Error((await Promise.all(cluster.nodes.map(chunkStateOf))).join('\n\n'), { cause });
   }
@@ -80,7 +80,7 @@ it('moves links to the object store, bounds hot data, and serves them through ev
   expect(recreated.status).toBe(409);
 });
 
-it('uploads on request and waits until every row is in the object store', async () => {
+it('shard upload --wait returns once every row is in the object store', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
   await load(cluster, 'u', 60);
   const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait');

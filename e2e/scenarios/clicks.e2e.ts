@@ -95,14 +95,14 @@ test(
   },
 );
 
-test('a reused code starts at zero', async () => {
+test('the click count of a reused code starts at zero', async () => {
   await apiOf(0).deleteLink({ code: 'team/wiki' });
   await create('team/wiki');
   await visit(cluster.node(1), 'team/wiki');
   await expectTotal('team/wiki', 1);
 });
 
-test('a graceful shutdown commits the last visits, and a crash loses none that were committed', async () => {
+test('a graceful shutdown commits buffered visits, and a crash loses no committed visits', async () => {
   await create('restart');
   const node = cluster.node(2);
   await Promise.all(Array.from({ length: 20 }, async () => visit(node, 'restart')));
@@ -123,7 +123,7 @@ test('a node with click counting disabled redirects without counting', async () 
   await expectTotal('restart', 21);
 });
 
-test('a full queue drops counts and reports them, while every redirect succeeds', async () => {
+test('a full click queue drops visits and reports them in a metric, while every redirect still succeeds', async () => {
   await create('flood');
   const node = cluster.node(0);
   const headers = { cookie: 'x'.repeat(7000) };
@@ -150,7 +150,7 @@ test('visits during a quorum loss are counted exactly once after recovery', asyn
   await expectTotal('outage', 4);
 });
 
-test('links are ranked by clicks that have moved to the object store', async () => {
+test('search sorts links by click count after the counts have moved to the object store', async () => {
   expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
   const ranking = async () =>
     (await apiOf(2).searchLinks({ sort: 'clicks' })).links

@@ -96,7 +96,7 @@ it('a page from an allowed origin writes and reads links, keys and streams', asy
   });
 });
 
-it('a page from another origin cannot write', async ({ skip }) => {
+it('a page from an origin that is not allowed cannot write', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   using other = await startWebSite(scripts);
   const client = await connectPage(browser, { timeoutMs: 10_000 }, other);
@@ -107,7 +107,7 @@ it('a page from another origin cannot write', async ({ skip }) => {
 it.for([
   [{ live: undefined }, 'pass connect({ nodes, live })'],
   [{ token: 'wrong' }, 'ShortlinkError'],
-] as const)('a page gets a descriptive error with %o', async ([options, cause], { skip }) => {
+] as const)('a page gets a descriptive error when it connects with %o', async ([options, cause], { skip }) => {
   await using browser = await startBrowser(skip);
   const client = await connectPage(browser, options);
   await expect(client.evaluate(async (shortlink) => shortlink.watch({ keys: ['k'] }).next())).rejects.toThrow(cause);
@@ -121,10 +121,12 @@ it('a page gets a descriptive error for an oversized message', async ({ skip }) 
   );
 });
 
-it('a page can append with more watches and consumers than browser connections', async ({ skip }) => {
+it('a page can still append when it has more watches and stream consumers than the browser’s connection limit', async ({
+  skip,
+}) => {
   await using browser = await startBrowser(skip);
   const { api, live } = cluster.node(0);
-  // The timeout is shorter than a long poll.
+  // The timeout is shorter than a long poll, so an append that had to wait for a connection would fail.
   const client = await connectPage(browser, { nodes: [api], live: [live], timeoutMs: 10_000 });
   const names = Array.from({ length: 12 }, (_, i) => `room.${i}`);
   const followers = [];
@@ -142,7 +144,7 @@ it('a page can append with more watches and consumers than browser connections',
   for (const got of followers) await expect.poll(got, pollOptions).toEqual([1, 2]);
 });
 
-it('a page survives the crash of its node without missing or repeating a message', async ({ skip }) => {
+it('a page neither misses nor repeats a message when the node that it uses crashes', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   const client = await connectPage(browser);
   const append = async (value: number) =>

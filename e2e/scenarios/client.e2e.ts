@@ -7,7 +7,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
 it(
-  '@shortlink/client keeps watching, appending and following when its node crashes',
+  'watches, appends and stream consumers of @shortlink/client continue when their node crashes',
   { timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });

@@ -14,7 +14,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { isAlive, TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 
-it('manages links and keys, and has an exit code for each kind of failure', async () => {
+it('the CLI manages links and keys, and returns a distinct exit code for each kind of failure', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const run = async (...args: string[]): Promise<CommandResult> => cli(cluster, ...args);
 
@@ -43,10 +43,10 @@ it('manages links and keys, and has an exit code for each kind of failure', asyn
   expect(await run('get', 'a')).toMatchObject({ exitCode: 3 });
 });
 
-it('fails over when a node is down, and ping names the unresponsive node', async () => {
+it('the CLI fails over when a node is down, and ping names the unresponsive node', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   await cluster.node(0).kill();
-  await eventually('dev to report the end of the node', () => cluster.output.includes('node0 ended (SIGKILL)'));
+  await eventually('dev to report that the node exited', () => cluster.output.includes('node0 ended (SIGKILL)'));
   expect(await cli(cluster, 'link', 'create', 'https://example.com')).toMatchObject({ exitCode: 0 });
   const ping = await cli(cluster, 'ping');
   expect(ping).toMatchObject({ exitCode: 5 });
@@ -73,18 +73,21 @@ it('adds a node to a dev cluster and removes another', async () => {
   await added.terminate();
 });
 
-it.each(['SIGTERM', 'SIGINT', 'SIGKILL'] as const)('leaves no node running when dev receives %s', async (signal) => {
-  const data = mkdtempSync(join(tmpdir(), 'shortlink-e2e-'));
-  const basePort = await freeBasePort(3);
-  const nodes = [0, 1, 2].map((index) => new TestNode(data, index, basePort));
-  const args = ['dev', '--nodes', '3', '--data', data, '--base-port', String(basePort)];
-  const dev = spawn(shortlink, args, { stdio: ['ignore', 'pipe', 'ignore'] });
-  const ended = once(dev, 'exit');
-  for await (const line of createInterface({ input: dev.stdout })) if (line === 'ready') break;
-  const pids = nodes.map((node) => node.pid());
-  expect(pids.every(isAlive)).toBe(true);
-  dev.kill(signal);
-  expect(await ended).toEqual(signal === 'SIGKILL' ? [null, signal] : [0, null]);
-  await eventually('all nodes to end', () => !pids.some(isAlive));
-  rmSync(data, { recursive: true });
-});
+it.each(['SIGTERM', 'SIGINT', 'SIGKILL'] as const)(
+  'leaves no node running after shortlink dev receives %s',
+  async (signal) => {
+    const data = mkdtempSync(join(tmpdir(), 'shortlink-e2e-'));
+    const basePort = await freeBasePort(3);
+    const nodes = [0, 1, 2].map((index) => new TestNode(data, index, basePort));
+    const args = ['dev', '--nodes', '3', '--data', data, '--base-port', String(basePort)];
+    const dev = spawn(shortlink, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+    const ended = once(dev, 'exit');
+    for await (const line of createInterface({ input: dev.stdout })) if (line === 'ready') break;
+    const pids = nodes.map((node) => node.pid());
+    expect(pids.every(isAlive)).toBe(true);
+    dev.kill(signal);
+    expect(await ended).toEqual(signal === 'SIGKILL' ? [null, signal] : [0, null]);
+    await eventually('all nodes to end', () => !pids.some(isAlive));
+    rmSync(data, { recursive: true });
+  },
+);

@@ -51,38 +51,42 @@ async function settled(members: number) {
   await eventually(`${members} members without lag`, isSettled, 90_000);
 }
 
-it('delivers every message while members are killed and paused, and a node crashes', { timeout }, async () => {
-  using killed = worker();
-  using paused = worker();
-  using survivor = worker();
-  await settled(3);
-  await produce(30);
-  killed.child.kill('SIGKILL');
-  paused.child.kill('SIGSTOP');
-  await produce(30);
-  await settled(1);
+it(
+  'a consumer group receives every message although one member is killed, another is paused and a node crashes',
+  { timeout },
+  async () => {
+    using killed = worker();
+    using paused = worker();
+    using survivor = worker();
+    await settled(3);
+    await produce(30);
+    killed.child.kill('SIGKILL');
+    paused.child.kill('SIGSTOP');
+    await produce(30);
+    await settled(1);
 
-  const beforeResume = paused.lines.length;
-  paused.child.kill('SIGCONT');
-  await settled(2);
-  expect(paused.lines.length, 'a replaced member skips the pages that it had fetched').toBe(beforeResume);
+    const beforeResume = paused.lines.length;
+    paused.child.kill('SIGCONT');
+    await settled(2);
+    expect(paused.lines.length, 'a replaced member skips the pages that it had fetched').toBe(beforeResume);
 
-  await cluster.node(0).kill();
-  await produce(30);
-  await settled(2);
-  await cluster.node(0).startUntilReady();
+    await cluster.node(0).kill();
+    await produce(30);
+    await settled(2);
+    await cluster.node(0).startUntilReady();
 
-  const billed = [killed, paused, survivor].flatMap(({ lines }) => lines.map((line) => Number(line.split(' ')[2])));
-  expect(new Set(billed).size).toBe(orders);
-  for (const { child } of [paused, survivor]) {
-    child.kill('SIGTERM');
-    expect(await once(child, 'exit')).toEqual([0, null]);
-  }
-  expect((await client.api.getGroup(name)).members).toEqual([]);
-});
+    const billed = [killed, paused, survivor].flatMap(({ lines }) => lines.map((line) => Number(line.split(' ')[2])));
+    expect(new Set(billed).size).toBe(orders);
+    for (const { child } of [paused, survivor]) {
+      child.kill('SIGTERM');
+      expect(await once(child, 'exit')).toEqual([0, null]);
+    }
+    expect((await client.api.getGroup(name)).members).toEqual([]);
+  },
+);
 
 it(
-  'manages a group with the CLI as documented, and reports its lag as a metric',
+  'the documented CLI commands manage a consumer group, and its lag is reported as a metric',
   { tags: ['smoke'], timeout },
   async () => {
     await cli('topic', 'create', 'events', '--partitions', '2');
@@ -107,7 +111,7 @@ it(
   },
 );
 
-it('acknowledges `all` only once stale reads on every node return the write', { timeout }, async () => {
+it('a write with `ack: all` is acknowledged only once stale reads on every node return it', { timeout }, async () => {
   const readers = cluster.nodes.map(({ api }) => connect({ nodes: [api] }).api);
   for (let i = 0; i < 50; i++) {
     const { revision } = await client.keys.set('mode', String(i), { ack: 'all' });

@@ -49,7 +49,7 @@ async function metric(node: TestNode, name: string): Promise<number[]> {
 /** Waits until every node reports a retired chunk and no generation awaiting upload. */
 async function retired(cluster: TestCluster): Promise<void> {
   await eventually(
-    'retired chunks, and no generation that waits',
+    'retired chunks, and no generation awaiting upload',
     async () => {
       for (const node of cluster.nodes) {
         const [chunks = 0] = await metric(node, 'shortlink_node_chunks{state="retired"}');
@@ -76,8 +76,8 @@ async function expectAll(cluster: TestCluster): Promise<void> {
 }
 
 /**
- * Creates a cluster with some links in chunks, and with other links and some deletions only in a checkpoint. Then kills
- * all nodes and copies their data directories to `saved`.
+ * Creates a cluster in which some links are stored in chunks, while other links and some deletions exist only in a
+ * checkpoint. Then kills all nodes and copies their data directories to `saved`.
  */
 async function loseCluster(store: TestStore, saved: string) {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings(store) });
@@ -155,7 +155,7 @@ async function expectFormationRejected(store: TestStore, data: string): Promise<
   writeFileSync(join(node.folder, 'config.yaml'), JSON.stringify(config));
   node.start();
   try {
-    await eventually('the node to give the reason', async () =>
+    await eventually('the node to report that formation is refused', async () =>
       /formation is refused/.test((await node.health())?.waitingFor ?? ''),
     );
     expect(node.log).toContain('formation is refused');

@@ -24,7 +24,7 @@ async function visit({ redirect }: TestNode, host: string, target: string): Prom
 }
 
 it(
-  'a Unicode code in a domain works through caches, watches, chunks, search and restarts',
+  'a link with a Unicode code on a custom domain can be cached, watched, uploaded, searched and read after restarts',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using store = directoryStore();

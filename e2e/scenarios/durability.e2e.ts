@@ -38,10 +38,11 @@ async function countSyncs(node: TestNode): Promise<{ readonly stop: () => Promis
   };
 }
 
-// Count the calls, because kill -9 cannot reveal a missing fsync: the written data survives in the page cache.
-it.skipIf(!hasStrace)('calls fsync at least once for each create on a quorum of nodes', async () => {
-  // strace pauses a node while attaching and slows it afterwards. A long election timeout keeps the same leader for all
-  // creates, which the count requires.
+// This test counts fsync calls. A kill -9 cannot reveal a missing fsync, because written data survives in the page
+// cache.
+it.skipIf(!hasStrace)('a quorum of nodes calls fsync at least once for each link that is created', async () => {
+  // strace pauses a node while attaching, and slows it afterwards. The count is valid only if the leader does not
+  // change, so use a long election timeout.
   await using cluster = await TestCluster.start({ nodes: 3, set: ['raft.electionTicks=50'] });
   const counters = await Promise.all(cluster.nodes.map(countSyncs));
   const leader = await cluster.leader();

@@ -10,7 +10,10 @@ import { whyNoFaults } from '../faults/library/build.ts';
 import { tryFault } from '../faults/trial.ts';
 
 const lastsMs = 1000;
-/** Longer than the timeouts within a test, even on a busy machine, so that a failure names the wait that timed out. */
+/**
+ * This limit exceeds the timeouts within a test, even on a busy machine, so that a failure names the specific wait that
+ * timed out.
+ */
 const limitMs = 600_000;
 
 const why = whyNoFaults();

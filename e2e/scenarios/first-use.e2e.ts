@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Optional threads start on first use, without losing the request or the click that starts them.
+// Tests that optional threads start on first use, and that the request or click that triggers the start is not lost.
 import { once } from 'node:events';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
@@ -42,7 +42,7 @@ async function restart(): Promise<void> {
   await cluster.ready();
 }
 
-test('an unused node runs no optional thread', async () => {
+test('a node runs no optional threads before they are first needed', async () => {
   await expect.poll(threads, { timeout: 30_000 }).toEqual(['chunk', 'engine', 'main', 'redirect']);
 });
 
@@ -64,7 +64,7 @@ test('the first requests on the live port succeed, even if the token file has be
   writeFileSync(tokenFile, token);
 });
 
-test('a graceful shutdown completes the request that is starting the live thread', async () => {
+test('a graceful shutdown completes a request that is still waiting for the live thread to start', async () => {
   await restart();
   const request = get(`${node.live}/streams/s0`, { headers, agent: false });
   const responded = once(request, 'response');

@@ -61,7 +61,7 @@ it('forms one cluster when nodes are killed repeatedly during formation', async 
   expect(new Set(await clusterIds(cluster.nodes)).size).toBe(1);
 });
 
-it('forms no second cluster when two of three disks are lost and the third node is down', async () => {
+it('forms no second cluster when two of three nodes lose their disks while the third node is down', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   const [first = null] = await clusterIds(cluster.nodes);
   expect(first).not.toBeNull();

@@ -49,12 +49,12 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
   }, 120_000);
   afterAll(async () => stack.disposeAsync());
 
-  it('upload and download over TLS', async () => {
+  it('a file can be uploaded and downloaded over TLS', async () => {
     const script = `echo hello | "$SL" stream append file --create --file - ${tls}; "$SL" stream get file 1 ${tls}`;
     expect(await shell(script)).toEqual({ stdout: 'appended 1\nhello\n', stderr: '' });
   });
 
-  it('explain a TLS mismatch, and warn about a plaintext token after HTTPS discovery', async () => {
+  it('a command explains a TLS mismatch, and warns if it sends a token unencrypted after discovery over HTTPS', async () => {
     const list = `"$SL" stream list --grpc 127.0.0.1:${grpcPort}`;
     await expect(shell(list)).rejects.toThrow('check that --grpc-tls');
     await expect(shell(`${list} --grpc-tls`)).rejects.toThrow('self-signed certificate');
@@ -70,13 +70,13 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
     },
   );
 
-  it('warn about piped input that they do not read', async () => {
+  it('stream append warns if it receives piped input without --file -', async () => {
     const { stdout, stderr } = await shell('echo hello | { "$SL" stream append piped --create; cat; }');
     expect(stderr).toContain('use --file -');
     expect(stdout).toContain('hello');
   });
 
-  it('get a large flow control window for uploads', async () => {
+  it('the node advertises a 4 MiB flow control window for large uploads', async () => {
     const session = connect(`https://127.0.0.1:${grpcPort}`, { ca: readFileSync(join(directory, 'api.pem')) });
     onTestFinished(() => session.destroy());
     const path = '/shortlink.streams.v1.StreamService/AppendLarge';
@@ -87,7 +87,7 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
     await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(4 * 1024 * 1024);
   });
 
-  it('use a certificate whose expiry the node exports', async () => {
+  it('the node exports the expiry time of its gRPC certificate as a metric', async () => {
     const seconds = new X509Certificate(readFileSync(join(directory, 'api.pem'))).validToDate.getTime() / 1000;
     const metrics = await (await fetch(`${cluster.node(0).ops}/metrics`)).text();
     expect(metrics).toMatch(new RegExp(`api_certificate_expiry_timestamp_seconds\\S* ${seconds}`));

@@ -51,7 +51,7 @@ it('an order queue worker waits for the first order', { timeout }, async () => {
   expect(worker.lines).toEqual(['waiting for the first order', 'making tea', 'making coffee']);
 });
 
-it('two workers resume after the completed orders and never process one twice', { timeout }, async () => {
+it('two competing workers skip the completed orders and never process an order twice', { timeout }, async () => {
   using first = start('order-queue', 'work');
   using second = start('order-queue', 'work');
   const lines = (): string[] => [...first.lines, ...second.lines];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates configurations whose rules compete for a few paths, and serves them with nginx and Apache. Each imported
-// link must match the server's redirect for every visitor, and each rule must be either imported or reported.
+// Generates redirect configurations whose rules compete for a few paths, and serves them with nginx and Apache. Each
+// imported link must match the server's redirect for every visitor. Each rule must either be imported or appear in the
+// import's report.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
@@ -10,7 +11,7 @@ import { expect, test } from 'vitest';
 import { findNginx } from '../harness/nginx.ts';
 import { findApache, startApacheWith, startNginxWith } from '../harness/web-servers.ts';
 
-/** Returns one rule. `url` differs for each rule of a file. */
+/** Returns the text of one rule. Each rule in a file gets a different `url`. */
 type Template = (path: string, url: string) => string;
 
 const sites = 300;
@@ -126,7 +127,10 @@ test('imported links match the redirects of nginx', async ({ skip }) => {
   expect(links).toBeGreaterThan(sites);
 });
 
-/** `^` stands for the start of a RewriteRule's pattern, which has a slash only in a virtual host. */
+/**
+ * In these templates, `^` marks the start of a RewriteRule's pattern. In a virtual host, the test replaces it with
+ * `^/`, because paths have a leading slash only there.
+ */
 const apacheRules: readonly Template[] = [
   (path, url) => `Redirect 301 /${path} ${url}`,
   (path, url) => `redirectpermanent "/${path}" \\\n  "${url}"`,

@@ -13,7 +13,7 @@ import { eventually } from '../harness/wait.ts';
 const rows = 8000;
 
 it(
-  'a killed import, rerun twice concurrently with a node down, creates each link once',
+  'each link is created once when a killed import is rerun by two concurrent processes while a node is down',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });

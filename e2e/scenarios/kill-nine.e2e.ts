@@ -4,7 +4,10 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 import { Workload } from '../harness/workload.ts';
 
-/** Longer than the timeouts within a test, even on a busy machine, so that a failure names the wait that timed out. */
+/**
+ * This limit exceeds the timeouts within a test, even on a busy machine, so that a failure names the specific wait that
+ * timed out.
+ */
 const limit = { timeout: 600_000 };
 
 /** Runs a test under load, then checks the history and all acknowledged links. */

@@ -34,7 +34,10 @@ async function expectRedirect(cluster: TestCluster, code: string, location: stri
   for (const node of cluster.nodes) expect(await visit(node, code)).toEqual({ status: 302, location });
 }
 
-/** Leaves history in chunks and in the hot tier of both shards. One node misses changes and catches up from a snapshot. */
+/**
+ * Changes links so that both shards have history in chunks and in the hot tier. One node misses some changes and
+ * catches up from a snapshot.
+ */
 async function changeLinks(cluster: TestCluster): Promise<void> {
   const links = linksAt(cluster.node(0));
   await run(
@@ -76,7 +79,7 @@ async function changeLinks(cluster: TestCluster): Promise<void> {
   await eventually('the expiry to be collected', async () => (await links.history('y'))[0]?.revision !== revision);
 }
 
-it('attributes, history and the trash survive chunks, kill -9 and a restore', async () => {
+it('link attributes, history and the trash survive an upload to chunks, kill -9 and a cluster restore', async () => {
   await using store = directoryStore();
   using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-history-'));
   const set = [
