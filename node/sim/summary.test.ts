@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { allMarks, Coverage } from './checkers/coverage.ts';
 import { Summary } from './summary.ts';
 
-it('names the marked branches that no seed took', () => {
+it('lists the marked branches that no seed reached, and sums the totals of all seeds', () => {
   const [first, second] = [new Coverage(), new Coverage()];
   first.counted('merged');
   second.logged('1 became leader at term 2');

@@ -134,7 +134,7 @@ async function levelOfShard(cluster: TestCluster, level: number): Promise<void> 
   );
 }
 
-it("records each write's token name in every replica's log, via any node", async () => {
+it('records the token name of each write in the replicated log, even if a follower received the request', async () => {
   const cluster = await formedCluster(3);
   await levelOfShard(cluster, newestLevel);
   const [, contacted, other] = rolesIn(cluster);
@@ -164,7 +164,7 @@ it('records no actor below the required feature level', async () => {
   expect(commands.flatMap(actorsIn).filter((name) => name !== undefined)).toEqual([]);
 });
 
-it('records the actor for the parts of a large message, and when they are freed', async () => {
+it('records the actor when the parts of a large message are appended and when they are freed', async () => {
   const cluster = await formedCluster(3);
   await levelOfShard(cluster, newestLevel);
   const leader = defined(rolesIn(cluster)[0], 'leader');
@@ -182,7 +182,7 @@ it('records the actor for the parts of a large message, and when they are freed'
   expect(commands.flatMap(actorsIn)).toEqual(commands.map(() => 'app'));
 });
 
-it("records the reader that renews a stream's TTL", async () => {
+it("records the reader as the actor when a read renews a stream's TTL", async () => {
   const cluster = await formedCluster(3);
   await levelOfShard(cluster, newestLevel);
   const leader = defined(rolesIn(cluster)[0], 'leader');
@@ -243,7 +243,7 @@ it.each([
   expect(namedMetaCommandsIn(engine)).toEqual(named.map((type) => `${type} root`));
 });
 
-it('records the administrator who raises the level that enables actors', async () => {
+it('records the administrator who raises the cluster to the feature level that introduces actors', async () => {
   const levelSoakMs = 3_600_000;
   const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1, levelSoakMs });
   await levelOfShard(cluster, actorLevel - 1);

@@ -18,9 +18,9 @@ export interface WorkloadOptions extends Connections {
   readonly operationsPerKeySet: number;
 }
 
-/** The maximum number of tries of a client's operation. All tries have the same idempotency key. */
+/** The maximum number of attempts of a client's operation. All attempts have the same idempotency key. */
 const maxTries = 4;
-/** The maximum number of tries of a read after all faults were repaired. */
+/** The maximum number of read attempts after all faults are healed. */
 const finalTries = 8;
 const keysPerSet = 6;
 const oldKeysChance = 0.2;
@@ -219,7 +219,9 @@ export class Workload {
     return response.isFirstTry;
   }
 
-  /** Checks a link that is never changed: its destination stays the same, and its code cannot be taken, in any tier. */
+  /**
+   * Checks a link that is never changed. In any tier, it must keep its destination, and its code must not be reused.
+   */
   async #revisit(node: SimNode, random: SimRandom): Promise<boolean> {
     const { violations } = this.#options;
     const known = [...this.generated];
@@ -261,7 +263,7 @@ export class Workload {
     return isCreated;
   }
 
-  /** Checks the links of all batches, as one node lists them. */
+  /** Lists the links of each batch through one node, and checks them. */
   async checkBatches(node: SimNode): Promise<void> {
     for (const batch of this.#batches) {
       const response = await this.#retry(node, this.#atSameNode(), (at) =>
@@ -299,7 +301,7 @@ export class Workload {
     return { max: maxTries, next };
   }
 
-  /** The final reads verify each node, so they retry on the same one. */
+  /** The final reads verify each node, so they retry on the same node. */
   #atSameNode(): Retries {
     const next = async (node: SimNode): Promise<SimNode> => {
       await this.#options.world.sleep(500_000);

@@ -7,7 +7,7 @@ import { simulate } from '../run/simulation.ts';
 import type { SimulationOptions, SimulationReport } from '../run/simulation.ts';
 import type { SimRandom } from '../world/sim-random.ts';
 
-/** How the seeds of a command run. */
+/** The settings that apply to all seeds of one command. */
 export interface SeedSettings {
   /** Simulated seconds with faults. */
   readonly seconds: number;
@@ -63,7 +63,7 @@ export async function runSeed(
   };
 }
 
-/** Makes upgrades rarer, because most reach the feature level for splits too late. */
+/** Enables splits and makes upgrades rarer, because most upgrades reach the feature level for splits too late. */
 function withSplits(profile: Profile, random: SimRandom): Profile {
   return { ...profile, hasSplits: true, isUpgraded: profile.isUpgraded && random.split('few upgrades').chance(0.3) };
 }

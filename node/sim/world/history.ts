@@ -9,7 +9,9 @@ export type OperationInput =
   | { readonly f: 'create'; readonly key: string; readonly value: string }
   /** Links only. It fails unless the link exists. */
   | { readonly f: 'update'; readonly key: string; readonly value: string }
-  /** Links only. It undoes the last update or deletion, before which the link had `value`. */
+  /**
+   * Links only. It undoes the last update or deletion. `value` is the destination that the link had before that change.
+   */
   | { readonly f: 'restore'; readonly key: string; readonly value: string }
   | { readonly f: 'put'; readonly key: string; readonly value: string }
   /** If `from` is null, the key must be absent. */
@@ -36,7 +38,7 @@ export interface RecordedOperation {
 /** A moment between two events of the history. */
 export type Position = number;
 
-/** A read that was recorded later, without events of its own. */
+/** A read that is recorded after it has completed, without events in the history. */
 export interface LaterRead {
   readonly process: number;
   readonly key: string;
@@ -77,7 +79,7 @@ export class History {
     return operation;
   }
 
-  /** Returns the present moment, which is later than all events and moments before it. */
+  /** Returns the current position, which is later than all recorded events and all positions returned so far. */
   now(): Position {
     return this.#events.length - 0.5 + ++this.#ticks / 1_000_000;
   }

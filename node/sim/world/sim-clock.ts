@@ -3,7 +3,7 @@ import type { CancelTimer, Clock, Timers } from '../../src/ports/clock.ts';
 import type { Owner } from './event-queue.ts';
 import type { World } from './world.ts';
 
-/** 2030-01-01. The time is far from zero, so that code that ignores the simulated clock is noticed. */
+/** 2030-01-01. The time is far from zero, which exposes code that ignores the simulated clock. */
 const epochMs = Date.UTC(2030, 0, 1);
 
 /**
@@ -31,7 +31,7 @@ export class SimClock implements Clock {
     return (this.#world.nowUs * this.rate) / 1000;
   }
 
-  /** Returns the clock of a process, whose monotonic time is `monotonicMs` now. */
+  /** Returns a clock for a process. Its monotonic time starts at `monotonicMs`. */
   countingFrom(monotonicMs: number): Clock {
     const zeroMs = this.monotonicMs() - monotonicMs;
     return { nowMs: () => this.nowMs(), monotonicMs: () => this.monotonicMs() - zeroMs };

@@ -16,9 +16,9 @@ export interface WorldOptions {
 const eventsPerRound = 256;
 
 /**
- * Simulates time, and runs the events of all nodes and clients one after the other. All activity consists of events in
- * one queue, and promises settle between two events, so that a run depends only on its seed. The trace hash covers each
- * note, so two runs have the same hash only if they do the same.
+ * Simulates time, and runs the events of all nodes and clients sequentially. All activity consists of events in one
+ * queue, and promises settle between two events, so a run depends only on its seed. The trace hash covers every note,
+ * so two runs have the same hash only if they behave identically.
  */
 export class World {
   readonly seed: number;
@@ -103,7 +103,7 @@ export class World {
 
   /**
    * Runs the next event whose owner is alive and not paused.
-   * @returns false if there is none until `untilUs`.
+   * @returns false if no such event is due by `untilUs`.
    */
   #runNext(untilUs: number): boolean {
     for (;;) {

@@ -98,7 +98,7 @@ describe('the directory of a file store', () => {
     expect(await store.put('c', utf8('x'), call)).toBe('created');
   });
 
-  it('is cleaned of day-old temporary files and nothing else', async () => {
+  it('is purged on open of temporary files older than a day, and keeps all other files', async () => {
     const left = join(root(), '.uploads', 'left');
     const young = join(root(), '.uploads', 'young');
     mkdirSync(join(root(), '.uploads', 'busy'));

@@ -65,7 +65,7 @@ it('rejects other URL schemes', async () => {
   await expect(openObjectStore({ ...nothing, url: 'ftp://chunks' })).rejects.toMatchObject({ kind: 'invalid' });
 });
 
-it('the SDK is loaded only for S3', () => {
+it('importing openObjectStore does not load the AWS SDK', () => {
   const here = fileURLToPath(new URL('open-object-store.ts', import.meta.url));
   const script = `import { openObjectStore } from ${JSON.stringify(here)};
     import { createRequire } from 'node:module';

@@ -19,7 +19,7 @@ let stub: StubS3;
 beforeEach(async () => {
   stub = new StubS3();
   await stub.listen();
-  // Keep the SDK from using this machine's credentials, the metadata service or any server but the stub.
+  // Keep the SDK from using this machine's credentials, the metadata service or any server other than the stub.
   vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
   vi.stubEnv('AWS_ENDPOINT_URL_S3', stub.settings().endpoint);
   for (const name of ['AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE']) vi.stubEnv(name, `${stub.credentialsFile}-no`);
@@ -85,7 +85,7 @@ describe('a configuration error is reported immediately, with advice:', () => {
     expect(stub.requests).toEqual([]);
   });
 
-  it('an access key with invalid characters, which the message hides', async () => {
+  it('an access key with invalid characters, without revealing the key', async () => {
     stub.writeCredentials('hidden-\u0001');
     const error = await failure({});
     expect(error).toMatchObject(errorWith('denied', 'the credentials contain an invalid character'));
@@ -102,7 +102,7 @@ describe('an error without a response', () => {
     ['ECONNREFUSED', 'unavailable', 'objectStore.endpoint'],
     ['ECONNRESET', 'unavailable', 'ECONNRESET'],
     ['ETIMEDOUT', 'unavailable', 'ETIMEDOUT'],
-  ])('%s is %s', (code, kind, words) => {
+  ])('%s maps to %s', (code, kind, words) => {
     const error = Object.assign(new Error('the words of Node.js'), { code, $metadata: { attempts: 1 } });
     expect(fromS3Error('put a', error)).toMatchObject({ kind, message: expect.stringContaining(words) });
   });
@@ -152,7 +152,7 @@ it('rejects a server that overwrites objects, and mentions Google Cloud Storage'
   expect(result.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
 });
 
-it('a Google Cloud Storage error says that the service is not supported', () => {
+it('an error from Google Cloud Storage notes that the service is not supported', () => {
   const rejected = Object.assign(new Error('Invalid argument'), {
     name: 'SignatureDoesNotMatch',
     $metadata: { httpStatusCode: 403 },

@@ -11,7 +11,7 @@ import type { S3Settings } from './s3-client.ts';
 import { S3ObjectStore } from './s3-store.ts';
 import { pagePolicy } from './testing/page-policy.ts';
 
-// The tests run against real servers from two vendors, so that they rely on neither's quirks.
+// The tests run against real servers from two vendors, so that they do not depend on one vendor's quirks.
 
 const call = { timeoutMs: 60_000 };
 const get = { ...call, maxBytes: 1000 };

@@ -96,7 +96,7 @@ describe('a response to a create', () => {
     expect(await upload.complete(call)).toBe('exists');
   });
 
-  it('404 NoSuchUpload means that the upload is gone, possibly completed by a prior attempt', async () => {
+  it('404 NoSuchUpload means that the upload is gone, possibly because an earlier attempt completed it', async () => {
     const upload = await uploadOfOnePart();
     stub.script(errorResponse(404, 'NoSuchUpload'));
     expect(await upload.complete(call)).toBe('gone');
@@ -104,14 +104,14 @@ describe('a response to a create', () => {
     await expect(upload.writePart(1, body, call)).rejects.toMatchObject({ kind: 'invalid' });
   });
 
-  it('409 ConditionalRequestConflict ends a multipart upload, but a put can be retried', async () => {
+  it('409 ConditionalRequestConflict is final for a multipart upload, but retryable for a put', async () => {
     const upload = await uploadOfOnePart();
     stub.script(errorResponse(409, 'ConditionalRequestConflict'));
     expect(await upload.complete(call)).toBe('gone');
     await expect(put()).rejects.toMatchObject({ kind: 'conflict', retryable: true });
   });
 
-  it('200 may carry an error in its body', async () => {
+  it('200 is treated as a failure if its body contains an error', async () => {
     const upload = await uploadOfOnePart();
     stub.script(errorResponse(200, 'InternalError'));
     await expect(upload.complete(call)).rejects.toMatchObject({ kind: 'unavailable' });
@@ -164,23 +164,23 @@ describe('a response to a create', () => {
 describe('a response to a read', () => {
   const headers = { 'content-length': '9' };
 
-  it('NoSuchKey means that there is no object', async () => {
+  it('NoSuchKey means that the object does not exist', async () => {
     stub.script(errorResponse(404, 'NoSuchKey'));
     expect(await store.get('a', get)).toBeUndefined();
     expect(await store.getRange('a', { offset: 0, length: 1 }, call)).toBeUndefined();
   });
 
   it.each<[string, StubResponder, ObjectStoreErrorKind]>([
-    ['404 of a proxy is not the word of the store', reply(404, '<html>not found</html>'), 'unavailable'],
-    ['404 without a body neither', reply(404), 'unavailable'],
+    ['404 from a proxy instead of the store', reply(404, '<html>not found</html>'), 'unavailable'],
+    ['404 without a body', reply(404), 'unavailable'],
     ['body that breaks off', cutResponse(500), 'unavailable'],
     ['body of unknown length', reply(200, '123456789'), 'unavailable'],
     [
-      'body with another checksum',
+      'body with a wrong checksum',
       reply(200, '12345678X', { ...headers, 'x-amz-checksum-crc32': checksum }),
       'corrupt',
     ],
-  ])('%s', async (_, response, kind) => {
+  ])('is an error if it is a %s', async (_, response, kind) => {
     stub.script(response);
     await expect(store.get('a', get)).rejects.toMatchObject({ kind });
   });
@@ -208,7 +208,7 @@ describe('a response to a read', () => {
     expect(stub.requests[0]?.headers.range).toBe('bytes=0-3');
   });
 
-  it('404 to a HEAD means no object only if the bucket exists', async () => {
+  it('404 to a HEAD request means that the object is missing only if the bucket exists', async () => {
     stub.script(reply(404), reply(200, '<ListBucketResult></ListBucketResult>'));
     expect(await store.head('a', call)).toBeUndefined();
     stub.script(reply(404), errorResponse(404, 'NoSuchBucket'));
@@ -218,7 +218,7 @@ describe('a response to a read', () => {
     await expect(store.head('a', call)).rejects.toMatchObject({ kind: 'unavailable' });
   });
 
-  it('404 to a HEAD needs only permission to list under the prefix', async () => {
+  it('404 to a HEAD request is confirmed with a list call that stays within the prefix', async () => {
     stub.script((response, request) => {
       const isList = request.query.get('list-type') === '2' && request.query.get('prefix') === 'p/';
       if (request.path === '/chunks/p/a') reply(404)(response, request);
@@ -229,7 +229,7 @@ describe('a response to a read', () => {
     expect(stub.requests.at(-1)?.query.get('max-keys')).toBe('1');
   });
 
-  it('may be an empty page that is followed by more', async () => {
+  it('may be an empty list page with a cursor to the next page', async () => {
     const page = (inside: string): string => `<ListBucketResult>${inside}</ListBucketResult>`;
     const key = (name: string): string => `<Contents><Key>${name}</Key><Size>3</Size></Contents>`;
     const next = '<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>';
@@ -288,7 +288,7 @@ describe('with more calls than connections', () => {
     }
   });
 
-  it('queued calls time out with an error that they were not sent', async () => {
+  it('a call that times out in the queue reports that it was not sent', async () => {
     const first = puts(connections);
     await expect.poll(() => held.length).toBe(connections);
     const late = {
@@ -301,7 +301,7 @@ describe('with more calls than connections', () => {
   });
 });
 
-it('fails in-flight and later calls once it is closed', async () => {
+it('closing the store fails in-flight and later calls', async () => {
   stub.script(hangingResponse(0));
   const running = store.put('a', body, call).catch((error: unknown) => error);
   await expect.poll(() => stub.requests.length).toBe(1);
@@ -320,7 +320,7 @@ describe('a credentials directory, as mounted from a Secret', () => {
   const sent = (): RegExpExecArray | null =>
     /Credential=([^/]+)/.exec(stub.requests.at(-1)?.headers.authorization ?? '');
 
-  it('supplies its current credentials, with an optional session token', async () => {
+  it('is read for each request, and may contain a session token', async () => {
     write('-1', { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' });
     stub.script(reply(200), reply(200));
     await store.put('a', body, call);
@@ -350,7 +350,7 @@ it('reports an invalid credentials file without revealing its contents', async (
   expect(stub.requests).toEqual([]);
 });
 
-it('treats an object that is listed without a timestamp as new, so that it is not collected by age', async () => {
+it('treats an object listed without a timestamp as new, so that it is not garbage-collected by age', async () => {
   stub.script(reply(200, '<ListBucketResult><Contents><Key>p/a</Key></Contents></ListBucketResult>'));
   const { objects } = await store.list({ prefix: '', limit: 1 }, call);
   expect(objects[0]?.modifiedMs).toBeGreaterThan(Date.UTC(2020, 0));

@@ -5,7 +5,7 @@ import { addressPolicy } from './address-policy.ts';
 
 const addresses = (text: string): string[] => text.trim().split(/\s+/);
 
-test('rejects addresses that are not public, however they are written', () => {
+test('rejects non-public addresses in every notation', () => {
   const special = addresses(`
     0.0.0.0 0.1.2.3 10.0.0.1 10.255.255.255 100.64.0.0 100.100.100.200 100.127.255.255 127.0.0.1 127.255.0.1
     168.63.129.16 169.254.169.254 172.16.0.0 172.31.255.255 192.0.0.192 192.0.2.1 192.88.99.1 192.168.1.1 198.19.0.1

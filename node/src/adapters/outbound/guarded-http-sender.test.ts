@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every URL here leads to a server of the test itself. address-policy.test.ts covers the other address ranges.
+// Every URL here points to a server that the test starts. address-policy.test.ts covers the other address ranges.
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import type { OutboundRequest } from '../../ports/http-sender.ts';
@@ -9,7 +9,7 @@ import { loopbackSender, startLoopback } from './testing/loopback.ts';
 const get = (url: string, timeoutMs = 5000): OutboundRequest => ({ method: 'GET', url, headers: {}, timeoutMs });
 
 test.each(['127.0.0.1', 'receiver.test', '2130706433', '0x7f.1', '127.0.0.1.', '[::ffff:127.0.0.1]'])(
-  'does not connect to a loopback server as %s',
+  'refuses to connect to a loopback server that is addressed as %s',
   async (host) => {
     const server = await startLoopback();
     for (const scheme of ['http', 'https']) {
@@ -20,7 +20,7 @@ test.each(['127.0.0.1', 'receiver.test', '2130706433', '0x7f.1', '127.0.0.1.', '
   },
 );
 
-test('checks the addresses from the system resolver', async () => {
+test('applies the address policy to addresses from the system resolver', async () => {
   const server = await startLoopback();
   const url = `http://localhost:${server.port}/`;
   const strict = new GuardedHttpSender({ allowedNetworks: [], setting: '' });
@@ -63,7 +63,7 @@ test('closes the connection instead of reading an endless body', async () => {
   await closed;
 });
 
-test('distinguishes timeouts, missing names and failed connections', async () => {
+test('distinguishes timeouts, unknown hosts and failed connections', async () => {
   const silent = await startLoopback(() => undefined);
   const upgrading = await startLoopback((_, response) =>
     response.socket?.write('HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n'),

@@ -152,7 +152,7 @@ it('is wire-compatible with the generated protobuf code in both directions', () 
   );
 });
 
-it('distinguishes a full disk from unknown free space, and truncates long problems', () => {
+it('distinguishes a full disk from unknown free space, and truncates long error messages in heartbeats', () => {
   const rest = {
     chunksHeld: 3,
     chunkBytes: 0,
@@ -210,7 +210,7 @@ it('encodes plain heartbeats in compact form', () => {
   ]);
 });
 
-it('returns a fault instead of throwing, for any input', () => {
+it('returns a fault instead of throwing when it decodes arbitrary or corrupt bytes', () => {
   const encoder = new FrameEncoder(generous);
   const damaged = fc
     .tuple(arbitraryFrame, fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { maxLength: 5 }), fc.nat())
@@ -254,9 +254,9 @@ it.each<[string, JsonObject, string]>([
     'entry of unknown type',
   ],
   ['a proposal of nothing', { messages: [{ type: 3, from: 1, to: 2 }] }, 'MsgProp'],
-  ['a snapshot message without one', { messages: [{ type: 8, from: 1, to: 2 }] }, 'MsgSnap'],
+  ['a snapshot message that has no snapshot', { messages: [{ type: 8, from: 1, to: 2 }] }, 'MsgSnap'],
   [
-    'a snapshot message, whose rows cannot have arrived',
+    'a snapshot message sent outside a snapshot stream',
     { messages: [{ type: 8, from: 1, to: 2, term: 3, snapshot: { index: 9, term: 3 } }] },
     'MsgSnap',
   ],
@@ -274,7 +274,7 @@ it('rejects a part with too many items', () => {
   expect('fault' in result ? result.fault : 'accepted').toContain('more than');
 });
 
-it('rejects a part with too many replica IDs, however they are spread and encoded', () => {
+it('rejects a part with too many replica IDs in total, in packed or unpacked encoding', () => {
   const withIds = (count: number): GroupMessage => {
     const ids = Array<number>(count).fill(1);
     const confState = { voters: ids, learners: ids, votersOutgoing: ids, learnersNext: ids, autoLeave: false };
@@ -304,7 +304,7 @@ it('does not count entries as items, since senders limit them by bytes only', ()
   expect(decoded(parts).raft[0]?.message.entries.length).toBe(entries.length);
 });
 
-it('rejects a part with too many entries, however they are spread', () => {
+it('rejects a part with too many entries in total across its messages', () => {
   const outcome = (counts: readonly number[]): string => {
     const entry = { term: 0, index: 0, type: 'normal' as const, data: new Uint8Array(0) };
     const raft = counts.map((length) => {
