@@ -199,7 +199,7 @@ const results: readonly (readonly [result: CommandResult, hex: string])[] = [
   [{ kind: 'stateHash', verdict: 'unknown' }, '010e02'],
 ];
 
-describe('released bytes', () => {
+describe('the encodings of released versions', () => {
   it.each(commands)('are stable for the command $type', (command, hex) => {
     expect(toHex(encodeCommand(command))).toBe(hex);
     expect(decodeCommand(fromHex(hex))).toEqual(command);

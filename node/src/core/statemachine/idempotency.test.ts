@@ -33,7 +33,7 @@ describe('a retry within the window', () => {
     expect(shard.state.revision).toBe(revision + 3);
   });
 
-  it('returns the code that was drawn first', () => {
+  it('returns the code that was generated for the first attempt', () => {
     const shard = new TestShard();
     const first = createLink('drawn1aa', { generated: true, dedup: dedup('one') });
     const response = shard.apply(first);
@@ -80,7 +80,7 @@ describe('a retry within the window', () => {
     expect(shard.apply(drawn)).toEqual({ kind: 'idempotencyMismatch' });
   });
 
-  it('is recognized in every generation', () => {
+  it('is recognized after the generation of the original write has been sealed', () => {
     const shard = new TestShard();
     const create = createLink('a');
     const first = shard.apply(create);
@@ -90,7 +90,7 @@ describe('a retry within the window', () => {
 });
 
 describe('the idempotency table', () => {
-  it('keeps each record for at least one window, and expires it under traffic', () => {
+  it('keeps each record for at least one window, and expires it as later writes arrive', () => {
     for (let offsetMs = 0; offsetMs < testWindowMs; offsetMs += 500) {
       const shard = new TestShard();
       shard.apply(createLink('opens-the-epoch'));
@@ -135,7 +135,7 @@ describe('the idempotency table', () => {
     expect(remembered(shard)).toBeLessThanOrEqual(20);
   });
 
-  it('applies a new window from the next entry', () => {
+  it('uses a changed window length from the next log entry on', () => {
     const shard = new TestShard();
     const create = createLink('a');
     const first = shard.apply(create);
@@ -148,7 +148,7 @@ describe('the idempotency table', () => {
     expect(shard.apply(create).kind).toBe('taken');
   });
 
-  it('limits a create to three point reads', () => {
+  it('keeps the cost of a create at three point reads when it has two epochs', () => {
     const shard = new TestShard();
     shard.apply(createLink('a'));
     shard.timeMs += testWindowMs;

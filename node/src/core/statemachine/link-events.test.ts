@@ -88,12 +88,12 @@ it('records the net effect of a transaction, and nothing if it is rolled back', 
   ]);
 });
 
-it('records a change in the entry that closes its shard', () => {
+it('records an event for a change in the same log entry that closes the shard', () => {
   const commands = [createLink('a'), { type: 'close', resharding: 2 } as const, createLink('b')];
   expect(summary(audit(new TestShard(), ...commands))).toEqual(['link.created a']);
 });
 
-it('leaves an entry unchanged if events are off, the level is too low or no link is involved', () => {
+it('adds nothing to a log entry if events are disabled, the feature level is too low or no link is involved', () => {
   const { memory: reader, scope, state } = new TestShard();
   const tier = { reader, scope, generations: state.generations };
   const context = { tier, seenIndex: 0, shardLevel: 4, clusterLevel: 5, eventsKeepMs: keepMs, random };
@@ -104,7 +104,7 @@ it('leaves an entry unchanged if events are off, the level is too low or no link
   expect(annotateCommands(keys, context)).toBe(keys);
 });
 
-it('keeps the largest entry small enough for a message between nodes', () => {
+it('the largest log entry still fits in a peer frame after events are added', () => {
   const shard = new TestShard();
   const command = deleteLink('x'.repeat(limits.codeMaxBytes));
   const sizeOf = (commands: readonly Command[]): number => shard.entry(...commands).data.length;

@@ -58,7 +58,7 @@ function drawn(fields: Partial<CreateLink> = {}): CreateLink {
 }
 
 describe('preparing a proposal', () => {
-  it('draws a code of the requested length for creates without one, and changes nothing else', () => {
+  it('generates a code of the requested length for each create that has no code, and changes nothing else', () => {
     const others = [createLink('custom'), updateLink('x'), deleteLink('x'), kvPut('k', 'v')];
     const prepared = prepare([...others, drawn(), drawn({ codeLength: 12 })]);
     expect(prepared.kind === 'prepared' && prepared.commands.slice(0, 4)).toEqual(others);
@@ -70,7 +70,7 @@ describe('preparing a proposal', () => {
     ).toBe(true);
   });
 
-  it('draws codes within the shard’s range, so that the create can be applied', () => {
+  it('generates codes within the shard’s range, so that the create can be applied', () => {
     const shardRange = { start: utf8('m'), end: utf8('n5') };
     const point = drawn({ dedup: { key: new Uint8Array(16).fill(0x9f), fingerprint: new Uint8Array(8) } });
     expect(inRange(shardRange, routingPoint(point.dedup.key, 8))).toBe(true);
@@ -84,7 +84,7 @@ describe('preparing a proposal', () => {
     if (prepared.kind === 'prepared') expect(shard.applyAll(...prepared.commands)[0]?.kind).toBe('link');
   });
 
-  it('never draws a code that is used by the proposal, a link or a tombstone', () => {
+  it('never generates a code that is used by the proposal, a link or a tombstone', () => {
     const shard = new TestShard();
     // 36 codes in the range: all but three are in use.
     const shardRange = { start: utf8('abc0'), end: utf8('abd0') };
@@ -96,7 +96,7 @@ describe('preparing a proposal', () => {
     expect(codesOf(prepared).sort()).toEqual(['abcx', 'abcy', 'abcz']);
   });
 
-  it('looks up codes only if a collision is likely enough', () => {
+  it("checks generated codes against stored rows only if the shard's rows could fill 1/1024 of the code space", () => {
     const shard = new TestShard();
     const readsOf = (codeLength: number): number => {
       shard.memory.pointReads = 0;
@@ -126,7 +126,7 @@ describe('preparing a proposal', () => {
     expect(prepare([createLink('abc1x'), create], shard, shardRange)).toEqual({ kind: 'codesExhausted', command: 1 });
   });
 
-  it('draws a code for each row of a batch create that lacks one', () => {
+  it('generates a code for each row of a batch create that has no code', () => {
     const command = createLinks([undefined, undefined, undefined], { codeLength: 4, codes: undefined });
     const some = createLinks(['zzzz', undefined], { codeLength: 4 });
     const codes = codesOf(prepare([command, createLinks([undefined, undefined], { codeLength: 10 }), some]));
@@ -140,7 +140,7 @@ describe('preparing a proposal', () => {
     expect(prepare([checked])).toEqual({ kind: 'prepared', commands: [checked] });
   });
 
-  it('leaves rows without a code only once the codes are exhausted', () => {
+  it('leaves rows of a batch create without a code only if the range has no free code left', () => {
     const shard = new TestShard();
     const shardRange = { start: utf8('abc0'), end: utf8('abc4') };
     shard.applyAll(createLink('abc0'), createLink('abc1'));
@@ -182,25 +182,31 @@ describe('preparing a proposal', () => {
     ['an empty code', deleteLink('')],
     ['an empty URL', createLink('a', { url: '' })],
     ['a URL of too many bytes', updateLink('a', { url: 'ä'.repeat(4097) })],
-    ['an expiry that is no integer', createLink('a', { expiresAtMs: 1.5 })],
+    ['an expiry that is not an integer', createLink('a', { expiresAtMs: 1.5 })],
     ['a negative expiry', updateLink('a', { expiresAtMs: -1 })],
     ['a code length below 4', createLink('', { code: undefined, generated: true, codeLength: 3 })],
     ['a code length above 64', createLink('', { code: undefined, generated: true, codeLength: 65 })],
     ['no code and none to draw', createLink('', { code: undefined })],
     ['together: an empty URL', createLinks(['aaaa1111'], { rows: newLinkRows([{ url: '' }]) })],
     [
-      'together: a URL of too many bytes',
+      'a batch create with a URL of too many bytes',
       createLinks(['aaaa1111'], { rows: newLinkRows([{ url: 'ä'.repeat(4097) }]) }),
     ],
-    ['together: an empty creator', createLinks(['aaaa1111'], { rows: newLinkRows([{ creatorId: '' }]) })],
-    ['together: a text that is not UTF-8', createLinks(['aaaa1111'], { rows: Uint8Array.of(0, 1, 0xff, 1, 0x61) })],
-    ['together: fewer rows than it says', createLinks(['aaaa1111', 'bbbb2222'], { rows: newLinkRows([{}]) })],
-    ['together: more rows than it says', createLinks(['aaaa1111'], { rows: newLinkRows([{}, {}]) })],
+    ['a batch create with an empty creator', createLinks(['aaaa1111'], { rows: newLinkRows([{ creatorId: '' }]) })],
+    [
+      'a batch create with text that is not UTF-8',
+      createLinks(['aaaa1111'], { rows: Uint8Array.of(0, 1, 0xff, 1, 0x61) }),
+    ],
+    [
+      'a batch create with fewer rows than its count',
+      createLinks(['aaaa1111', 'bbbb2222'], { rows: newLinkRows([{}]) }),
+    ],
+    ['a batch create with more rows than its count', createLinks(['aaaa1111'], { rows: newLinkRows([{}, {}]) })],
     ['together: no row', createLinks([])],
     ['together: 1,001 rows', createLinks(Array.from({ length: 1001 }, () => 'aaaa1111'))],
-    ['together: codes of another number', createLinks(['aaaa1111', 'bbbb2222'], { codes: new Uint8Array(8) })],
-    ['together: a code that is none', createLinks(['aaaa_111'])],
-    ['together: a code length of 65', createLinks(['aaaa1111'], { codeLength: 65, codes: undefined })],
+    ['a batch create with fewer codes than rows', createLinks(['aaaa1111', 'bbbb2222'], { codes: new Uint8Array(8) })],
+    ['a batch create with an invalid code', createLinks(['aaaa_111'])],
+    ['a batch create with a code length of 65', createLinks(['aaaa1111'], { codeLength: 65, codes: undefined })],
     ['a short idempotency key', createLink('a', { dedup: { ...dedup(), key: new Uint8Array(15) } })],
     ['a long fingerprint', kvPut('k', 'v', { dedup: { ...dedup(), fingerprint: new Uint8Array(9) } })],
     ['an empty key', kvPut('', 'v')],
@@ -216,7 +222,7 @@ describe('preparing a proposal', () => {
   });
 });
 
-/** A hash whose routing point of four digits is `code`. */
+/** Returns a hash whose four-character routing point is `code`. */
 function pointKey(code: string): Uint8Array {
   const middle = BigInt(Number.parseInt(code, 36)) * 2n + 1n;
   const value = (middle << 127n) / 36n ** 4n;

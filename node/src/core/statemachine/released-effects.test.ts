@@ -8,9 +8,12 @@ import { encodeResult } from './results/result-codec.ts';
 import { decodeShardState, encodeShardState } from './state/shard-state.ts';
 import { TestShard } from './testing/test-shard.ts';
 
-/** Log entries as a release applied them, written by compat/tools/make-effects.ts. All bytes are in hex. */
+/**
+ * Log entries with the effects that they had in a released version. Written by compat/tools/make-effects.ts. All bytes
+ * are in hex.
+ */
 interface History {
-  /** The state that the shard starts with, if it results from a split. */
+  /** The shard's initial state. Set only for a shard that results from a split. */
   readonly initial?: string;
   readonly entries: readonly {
     readonly data: readonly string[];
@@ -22,8 +25,8 @@ interface History {
   readonly state: string;
 }
 
-// During an upgrade, replicas of both releases apply the same entries. A change that fails here needs a feature level
-// (docs/adr/0034-feature-levels.md); never change the data.
+// During an upgrade, replicas of the old and the new release apply the same entries. A code change that fails this test
+// needs a feature level (docs/adr/0034-feature-levels.md). Never change the test data.
 it.each(['0.1', '0.2', '0.3'])('entries have the same effects and results as in release %s', (release) => {
   const file = join(import.meta.dirname, 'testdata', `effects-${release}.json.gz`);
   const histories = JSON.parse(gunzipSync(readFileSync(file)).toString()) as readonly History[];

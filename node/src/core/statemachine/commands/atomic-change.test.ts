@@ -69,7 +69,7 @@ describe.each([
   ['in the hot tier', false],
   ['in chunks', true],
 ])('a transaction on rows %s', (_where, isCold) => {
-  it('uses one revision and returns the result of each part', () => {
+  it('uses one revision for all parts and returns the result of each part', () => {
     const shard = filled(isCold);
     const producer = { id: 'p', epoch: 0, sequence: 1 };
     const command = change(
@@ -110,7 +110,7 @@ describe.each([
       { verdict: 'expected', next: 2 },
     ],
     ['the stream has another fence', appendStream(log, ['x'], { fence: 'other' }), { verdict: 'fence' }],
-    ['the producer has left out a batch', sent(3), { verdict: 'gap', sequence: 1 }],
+    ['the producer has skipped a batch', sent(3), { verdict: 'gap', sequence: 1 }],
     ['the producer has sent the batch before', sent(0), { verdict: 'repeated' }],
     ['stream not found', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
   ])('has no effect when %s', (_why, rejected, reason) => {
@@ -147,7 +147,7 @@ describe.each([
   });
 });
 
-it('keeps the streams of a deleted link unless the transaction deletes them too', () => {
+it("a transaction that deletes a link keeps the link's streams, unless it also deletes them", () => {
   const shard = filled(false);
   shard.apply(change(deleteLink('hello'), appendStream(log, ['gone'])));
   expect(seen(shard)).toMatchObject({ link: 'gone', streams: [{ texts: ['old', 'gone'] }, 'notFound'] });
@@ -155,7 +155,7 @@ it('keeps the streams of a deleted link unless the transaction deletes them too'
   expect(seen(shard)).toMatchObject({ value: undefined, streams: ['notFound', 'notFound'] });
 });
 
-it('requires a single routing key and an explicit link code', () => {
+it('a transaction requires the same routing key in all parts, and an explicit code for a new link', () => {
   const problemOf = (...parts: readonly ChangePart[]) => commandProblem(change(...parts));
   expect(problemOf(createLink('a/b'), kvPut('a/b', ''), appendStream('x{a/b}', []))).toBeUndefined();
   expect(problemOf(kvPut('a', ''), kvPut('b', ''))).toBe('part 1: it must have the same routing key as part 0');
@@ -165,7 +165,7 @@ it('requires a single routing key and an explicit link code', () => {
   expect(problemOf()).toBe('a transaction must have 1 to 100 parts, got 0');
 });
 
-it('reports changed links to redirect caches and to watches by creator', () => {
+it('a transaction reports its changed links to redirect caches and to watches by creator', () => {
   const shard = filled(false);
   const command = change(kvPut('hello', ''), deleteLink('hello'));
   expect(changedLinks(shard.entry(command).data)).toEqual(['hello']);
@@ -189,7 +189,7 @@ const part: fc.Arbitrary<ChangePart> = fc.oneof(
     .map(([name, action]) => changeStream(name, action, { number: 2 })),
 );
 
-it('is equivalent to applying its parts in order, or has no effect', { tags: ['slow'] }, () => {
+it('a transaction either equals applying its parts in order, or has no effect', { tags: ['slow'] }, () => {
   let done = 0;
   fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 5 }), fc.boolean(), (parts, isCold) => {

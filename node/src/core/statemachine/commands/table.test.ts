@@ -28,7 +28,7 @@ function rowsOf(shard: TestShard): Map<string, string> {
   return rows;
 }
 
-it('declares the row of every link and key that a command changes', () => {
+it('each command declares the row of every link and key that it changes', () => {
   fc.assert(
     fc.property(history, (steps) => {
       const shard = new TestShard();
@@ -58,7 +58,7 @@ it('declares the row of every link and key that a command changes', () => {
   );
 });
 
-it('keeps the actors of a command while the leader completes it', () => {
+it('a command keeps its actors when the leader adds generated codes and cold rows to it', () => {
   const actors = actorsOf(['ann', 'bo']);
   fc.assert(
     fc.property(anyCommand, (plain) => {
@@ -73,7 +73,7 @@ it('keeps the actors of a command while the leader completes it', () => {
   );
 });
 
-it('assigns a unique number to each command', () => {
+it('each command type has a unique number', () => {
   const commands: readonly Command[] = [createLink('a'), kvDelete('k'), { type: 'forget', objects: [] }];
   for (const command of commands) expect(specOfNumber(specOf(command).number)).toBe(specOf(command));
   expect(specOfNumber(0)).toBeUndefined();

@@ -25,7 +25,7 @@ function ownersIn(shard: TestShard, entry: readonly Command[], earlier: readonly
   return points.list(tierOf(shard), () => earlier)[0]?.owners;
 }
 
-it('finds the creator of a link that was cold or has become cold since the entry', () => {
+it('finds the creator of a link that was already in a chunk, or that moved to a chunk after the entry', () => {
   const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
   shard.apply(createLink('a'));
   const whileHot = noted(shard, updateLink('a'));
@@ -36,7 +36,7 @@ it('finds the creator of a link that was cold or has become cold since the entry
   expect(ownersIn(shard, [updateLink('a')], [])).toBeUndefined();
 });
 
-it('reports no owner for a link only if no in-flight entry created it', () => {
+it('reports that a link has no owner only if it is known that no in-flight entry created the link', () => {
   const shard = new TestShard();
   const entry = noted(shard, deleteLink('a'));
   expect(ownersIn(shard, entry, [])).toEqual([]);

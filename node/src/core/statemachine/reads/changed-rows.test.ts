@@ -32,7 +32,7 @@ function readWhile(meanwhile: (put: (key: string, value: string) => void, pass: 
   return values && { index: read.index, values };
 }
 
-it('rereads concurrently changed rows until all rows are from one index (W-I1)', () => {
+it('rereads concurrently changed rows until all rows reflect the same log index (W-I1)', () => {
   const read = readWhile((put, pass) => {
     if (pass > 2) return;
     put('counter', `count ${pass}`);
@@ -41,18 +41,18 @@ it('rereads concurrently changed rows until all rows are from one index (W-I1)',
   expect(read).toEqual({ index: 6, values: ['count 2', 'item 0', 'item 1', 'item 2'] });
 });
 
-it('gives up when rows change as fast as they are read', () => {
+it('returns no rows if they keep changing during every reread', () => {
   expect(readWhile((put) => put('counter', 'again'))).toBeUndefined();
 });
 
-it('gives up when the rows exceed the size of one response', () => {
+it('returns no rows if they exceed the size limit of one response', () => {
   const read = readWhile((put, pass) => {
     if (pass === 0) for (const key of ['a', 'b']) put(key, 'x'.repeat(600_000));
   });
   expect(read).toBeUndefined();
 });
 
-it('gives up when a row is written to a generation created after the read began', () => {
+it('returns no rows if one is written to a generation that was created after the read began', () => {
   const read = readWhile((put, pass, shard) => {
     if (pass === 0) put('counter', 'old');
     if (pass !== 1) return;

@@ -26,7 +26,7 @@ function list(shard: TestShard, afterRevision = 0, limit = 100): { codes: string
 }
 
 describe('reading a link', () => {
-  it('applies the expiry at the reader’s time, collected or not', () => {
+  it('reports a link as expired by the reader’s time, whether or not the link has been collected', () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     expect(shard.read({ type: 'link', code: 'a' }, 1499).kind).toBe('link');
@@ -36,13 +36,13 @@ describe('reading a link', () => {
     expect(shard.read({ type: 'link', code: 'a' })).toEqual({ kind: 'gone', reason: 'expired' });
   });
 
-  it('returns a disabled link as a link', () => {
+  it('returns a disabled link with its disabled flag set', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('a'), updateLink('a', { disabled: true }));
     expect(shard.read({ type: 'link', code: 'a' })).toMatchObject({ kind: 'link', link: { disabled: true } });
   });
 
-  it('does not match a prefix, an extension or another case of a code', () => {
+  it('does not match a code that is shorter, longer or in a different letter case', () => {
     const shard = new TestShard();
     shard.apply(createLink('abc'));
     for (const code of ['ab', 'abcd', 'ABC']) expect(shard.read({ type: 'link', code })).toEqual({ kind: 'notFound' });
@@ -202,7 +202,7 @@ describe('a range of keys', () => {
           seen.push(...keys);
           const last = keys.at(-1);
           if (!more) break;
-          if (last === undefined) throw new Error('a page without keys says that there are more');
+          if (last === undefined) throw new Error('an empty page reports that more keys follow');
           bounds = reverse ? { gte: utf8(''), lt: utf8(last) } : { gte: utf8(`${last}\0`), lt: undefined };
         }
         expect(seen).toEqual(reverse ? [...model].sort().reverse() : [...model].sort());
@@ -226,7 +226,7 @@ describe('finding expired links', () => {
     expect(shard.findExpired(1700, 2).map(({ code }) => code)).toEqual(['soonest', 'sooner']);
   });
 
-  it('skips the index tombstones that cover older generations', () => {
+  it('skips index tombstones that hide rows of older generations', () => {
     const shard = new TestShard();
     const codes = Array.from({ length: 30 }, (_, i) => `c${i}`);
     shard.applyAll(

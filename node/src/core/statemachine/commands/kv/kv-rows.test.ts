@@ -40,7 +40,7 @@ describe('a key', () => {
     expect(shard.apply(kvPut('k', 'w', { ifRevision: 0 })).kind).toBe('kv');
   });
 
-  it('leaves a tombstone only if an older generation or a chunk could contain it', () => {
+  it('leaves a tombstone when deleted only if an older generation or a chunk could contain the key', () => {
     const shard = new TestShard();
     shard.applyAll(kvPut('a', '1'), kvPut('b', '2'), kvDelete('a'));
     expect(kvRows(shard)).toBe(1);

@@ -29,7 +29,7 @@ function largestRead({ memory }: TestShard, work: () => unknown): number {
   return Math.max(...getMany.mock.results.map((result) => (result.type === 'return' ? bytesOf(result.value) : 0)));
 }
 
-it('apply reads the old values of a batch in small groups', () => {
+it('applying a batch reads the old values in small groups to limit memory use', () => {
   const shard = filled();
   expect(largestRead(shard, () => shard.apply(deleteAll))).toBeLessThan(33 * valueBytes);
   expect(shard.state.generations).toMatchObject([{ rows: 0, bytes: 0 }]);
@@ -43,7 +43,7 @@ it('the leader reads values in small groups to find out which keys are hot', () 
   expect(plan().needs).toEqual([{ kind: 'row', namespace: namespaces.kv, suffix: utf8('new') }]);
 });
 
-it('a transaction does not keep the old values that it has read', () => {
+it('a state transaction does not retain the full old values that it has read', () => {
   const shard = filled();
   const tx = new StateTx(shard.memory, shard.scope);
   const rejected = kvBatch(...names.map((name) => operation(name, undefined, 0)));

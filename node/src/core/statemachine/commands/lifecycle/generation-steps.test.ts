@@ -95,7 +95,7 @@ describe('CL-I1: SEAL', () => {
   });
 });
 
-describe('CL-I2: every step', () => {
+describe('CL-I2: every lifecycle step of a generation', () => {
   it('is a no-op if it is early, late, duplicated or for another object', () => {
     const shard = sealedShard();
     const steps = exportSteps(1, chunkObject('chunk-1'));
@@ -140,7 +140,7 @@ describe('CL-I3: a generation references at most one object', () => {
     }
   });
 
-  it('ignores a duplicate announcement of a discarded object', () => {
+  it('ignores a repeated EXPORTED command for a discarded object', () => {
     const shard = sealedShard();
     for (const step of exportSteps(1, chunkObject('chunk-1')).slice(0, 3)) shard.apply(step);
     shard.apply({ type: 'readback', generation: 1, object: 'chunk-1', digest: undefined });
@@ -159,7 +159,7 @@ describe('CL-I4: RETIRE', () => {
     return shard;
   };
 
-  it('waits for a quorum of matching digests, in both halves of a joint configuration', () => {
+  it('waits for matching digests from a quorum, and from both quorums of a joint configuration', () => {
     const oneVote = without((step) => step.type === 'digest' && step.replica === 2);
     expect(verdict(oneVote, retire(oneVote))).toBe('notAgreed');
     oneVote.apply({ type: 'digest', generation: 1, replica: 4, digest: digestA });
@@ -168,7 +168,7 @@ describe('CL-I4: RETIRE', () => {
     expect(verdict(oneVote, retire(oneVote)), 'another digest').toBe('notAgreed');
     oneVote.state.confState = { ...oneVote.state.confState, votersOutgoing: [4, 5, 6] };
     oneVote.apply({ type: 'digest', generation: 1, replica: 3, digest: digestA });
-    expect(verdict(oneVote, retire(oneVote)), 'one of three of the old half').toBe('notAgreed');
+    expect(verdict(oneVote, retire(oneVote)), 'only one of the three outgoing voters agrees').toBe('notAgreed');
     oneVote.apply({ type: 'digest', generation: 1, replica: 5, digest: digestA });
     expect(verdict(oneVote, retire(oneVote))).toBe('done');
   });
@@ -190,7 +190,7 @@ describe('CL-I4: RETIRE', () => {
     expect(verdict(oneHolder, retire(oneHolder)), 'the ring offers one node').toBe('done');
   });
 
-  it('is rejected for a stale chunk set, for another object, or ahead of an older generation', () => {
+  it('is rejected for a stale chunk set version, for another object, or while an older generation is still hot', () => {
     const shard = without(() => false);
     expect(verdict(shard, { ...retire(shard), chunkSetVersion: 7 } as Command)).toBe('stale');
     expect(verdict(shard, retire(shard, 'chunk-9'))).toBe('otherObject');
@@ -220,7 +220,7 @@ describe('CL-I5: after RETIRE', () => {
     expect(verdict(shard, retire(shard)), 'again').toBe('late');
   });
 
-  it('a holder may drop its copy only while enough others remain', () => {
+  it('a holder may drop its copy only if enough other holders remain', () => {
     const shard = sealedShard();
     retireOldest(shard);
     const drop = (node: string): Command => ({ type: 'holdings', node, holds: [], drops: ['chunk-1'], placement });
@@ -246,7 +246,7 @@ describe("CL-I7: the leader's cold check", () => {
     expect(shard.apply(createLink('y', { cold: cold(1) })).kind).toBe('link');
   });
 
-  it('does not reassign a code that was written and retired between the check and the entry', () => {
+  it('is rejected as stale if the code was created and retired to a chunk before the entry is applied', () => {
     const shard = sealedShard();
     retireOldest(shard);
     const seen = cold(shard.state.chunkSetVersion);

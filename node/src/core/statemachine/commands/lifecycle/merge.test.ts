@@ -8,7 +8,7 @@ import { beginMerge, mergeChunks, mergedBy, newestChunks, pendingMerge, replaceS
 import { TestShard } from '../../testing/test-shard.ts';
 import type { Command } from '../table.ts';
 
-/** Creates a shard with one generation, retired to a chunk, for each batch of commands. */
+/** Creates a shard with one chunk for each batch of commands, by sealing and retiring a generation after each batch. */
 function shardOf(...batches: readonly (readonly Command[])[]): TestShard {
   const shard = new TestShard();
   shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
@@ -119,7 +119,7 @@ describe('CL-I2: every step of a merge', () => {
     expect(shard.state.lifecycleVersion).toBe(version);
   });
 
-  it('is ignored after the merge is abandoned and its outputs have become garbage', async () => {
+  it("is ignored after the merge is abandoned, and the merge's outputs become garbage", async () => {
     const shard = threeLinks();
     beginMerge(shard, newestChunks(shard, 2));
     const merged = await mergedBy(shard, 10);
@@ -134,7 +134,7 @@ describe('CL-I2: every step of a merge', () => {
     expect(await mergeChunks(shard, newestChunks(shard, 2))).toEqual({ kind: 'lifecycle', verdict: 'done' });
   });
 
-  it('continues while generations are retired, whose chunks take precedence over the outputs', async () => {
+  it('still applies if a generation is retired during the merge, and the newer chunk takes precedence', async () => {
     const shard = threeLinks();
     beginMerge(shard, newestChunks(shard, 3));
     addChunk(shard, deleteLink('a'), createLink('d'));
@@ -146,7 +146,7 @@ describe('CL-I2: every step of a merge', () => {
 });
 
 describe('CL-I12: a merge', () => {
-  it('never drops the tombstone of a code, even at the bottom level', async () => {
+  it('never drops the tombstone of a link, even at the bottom level', async () => {
     const shard = shardOf([createLink('dead')], [deleteLink('dead')], [createLink('alive')]);
     await mergeChunks(shard, newestChunks(shard, 3));
     expect(shard.runs()).toHaveLength(1);

@@ -21,7 +21,7 @@ function rowsOf(shard: TestShard, ...of: readonly number[]): string[] {
   return rows.map(({ key, value }) => `${toHex(key)} ${toHex(value)}`);
 }
 
-describe('creating links in a batch with a key for each link', () => {
+describe('creating links in a batch with an idempotency key for each link', () => {
   const links = [
     { url: 'https://example.com/1', creatorId: 'ada' },
     { url: 'https://example.com/2', creatorId: 'böb', expiresAtMs: 5000 },
@@ -30,7 +30,7 @@ describe('creating links in a batch with a key for each link', () => {
   const batch = (codes: readonly (string | undefined)[], keys = ['k0', 'k1']) =>
     createLinks(codes, { rows: newLinkRows(links), linkDedups: keys.map((key) => dedup(key)) });
 
-  it('writes the idempotency rows of single creates, so that either command can retry the other', () => {
+  it('writes the same idempotency rows as single creates, so that a single create can retry a link of the batch', () => {
     const [together, apart] = [new TestShard(), new TestShard()];
     together.apply(batch(['aaaa1111', 'bbbb2222']));
     const results = apart.applyAll(single('aaaa1111', 0), single('bbbb2222', 1));
@@ -38,7 +38,7 @@ describe('creating links in a batch with a key for each link', () => {
     expect(together.applyAll(single('cccc3333', 0), single('dddd4444', 1))).toEqual(results);
   });
 
-  it('skips links whose keys are stored in either epoch, with any fingerprint', () => {
+  it('skips links whose idempotency keys are already stored, in either epoch and with any fingerprint', () => {
     const shard = new TestShard();
     shard.apply(single('aaaa1111', 0));
     shard.timeMs += testWindowMs;
@@ -48,25 +48,25 @@ describe('creating links in a batch with a key for each link', () => {
     expect(shard.state.revision).toBe(2);
   });
 
-  it('creates one link for a key that occurs twice', () => {
+  it('creates only one link if two links have the same idempotency key', () => {
     expect(new TestShard().apply(batch(['aaaa1111', 'bbbb2222'], ['k0', 'k0']))).toMatchObject({
       created: { notCreated: [{ row: 1, reason: 'keyUsed' }] },
     });
   });
 
-  it('leaves the key of a link that gets no code unused', () => {
+  it('does not record the idempotency key of a link that gets no code, so that a retry can create the link', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('aaaa1111'), batch(['aaaa1111', undefined]));
     expect(shard.apply(batch(['cccc3333', 'dddd4444']))).toMatchObject({ created: { notCreated: [] } });
   });
 
-  it('is routed by the key of every link', () => {
+  it('is routed by the idempotency key of every link', () => {
     expect(specOf(batch([])).routingKeys(batch([undefined, undefined], ['0', 'z']))).toEqual(
       ['0', 'z'].map((key) => routingPoint(dedup(key).key, 8)),
     );
   });
 
-  it('requires a valid key for every link', () => {
+  it('requires a valid idempotency key for every link', () => {
     const codes = ['aaaa1111', 'bbbb2222'];
     expect(commandProblem(batch(codes, ['k0']))).toBe('1 idempotency keys for 2 links');
     const linkDedups = [dedup(), { ...dedup(), key: new Uint8Array(15) }];
@@ -146,8 +146,8 @@ describe('creating links in a batch', () => {
   });
 });
 
-describe('a retry of a batch create', () => {
-  it('returns the original results despite newly drawn codes and later changes', () => {
+describe('idempotency of a batch create', () => {
+  it('a retry returns the original results despite newly generated codes and later changes', () => {
     const shard = new TestShard();
     shard.apply(createLink('taken111'));
     const first = createLinks(['aaaa1111', 'taken111', undefined, 'bbbb2222']);
@@ -166,7 +166,7 @@ describe('a retry of a batch create', () => {
       expect(shard.read({ type: 'link', code })).toEqual({ kind: 'notFound' });
   });
 
-  it('is rejected if the request differs', () => {
+  it('a different request with the same idempotency key is rejected', () => {
     const shard = new TestShard();
     shard.apply(createLinks(['aaaa1111'], { dedup: dedup('key', 'one') }));
     const others = [
@@ -177,7 +177,7 @@ describe('a retry of a batch create', () => {
     expect(shard.state.revision).toBe(1);
   });
 
-  it('costs one idempotency row, and one lookup plus one per link', () => {
+  it('a batch writes one idempotency row, and needs one lookup for the batch plus one per link', () => {
     const shard = new TestShard();
     shard.apply(createLinks(['aaaa1111']));
     shard.memory.pointReads = 0;

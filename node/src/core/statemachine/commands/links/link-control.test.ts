@@ -33,7 +33,7 @@ const visit = () => resolutionOf(shard.read({ type: 'link', code: 'a' }, shard.t
 const history = () => shard.read({ type: 'linkHistory', code: 'a' }, shard.timeMs);
 
 describe('transferLink', () => {
-  it('moves a link in a chunk between listings, and keeps its identity and history after a merge', async () => {
+  it("moves a cold link to the new owner's listing, and keeps its create revision and history after a merge", async () => {
     apply(createLink('a'));
     moveToChunk();
     const link = linkOf(transfer('bo'));
@@ -53,7 +53,7 @@ describe('transferLink', () => {
     expect(linkOf(restore('bo', 1))).toMatchObject({ creatorId: 'bo', disabled: false });
   });
 
-  it('changes nothing for the same owner, a foreign link or a deleted link', () => {
+  it('changes nothing if the owner stays the same, the expected owner does not match, or the link is deleted', () => {
     apply(createLink('a'));
     expect(linkOf(transfer('ada')).revision).toBe(1);
     expect(transfer('bo', 'bo')).toEqual({ kind: 'notFound' });
@@ -66,7 +66,7 @@ describe('blockLink', () => {
   const expiredUrl = 'https://example.com/after';
   const reuse = () => apply(createLink('a', { reuseDeadCodes: true }));
 
-  it('stops redirects and rejects every change, also from a chunk', () => {
+  it('stops redirects and rejects every change to the link, even after the link has moved to a chunk', () => {
     apply(createLink('a'));
     const { revision } = linkOf(block());
     moveToChunk();
@@ -80,12 +80,15 @@ describe('blockLink', () => {
     expect(linkOf(block()).revision).toBe(revision);
   });
 
-  it.each([false, true])('returns to disabled=%s when unblocked, and a restore does not block again', (disabled) => {
-    [createLink('a'), updateLink('a', { disabled })].forEach(apply);
-    block();
-    for (const link of [linkOf(block(false)), linkOf(restore())])
-      expect([link.disabled, link.block]).toEqual([disabled, undefined]);
-  });
+  it.each([false, true])(
+    'returns the link to disabled=%s when it is unblocked, and restoring a version does not block it again',
+    (disabled) => {
+      [createLink('a'), updateLink('a', { disabled })].forEach(apply);
+      block();
+      for (const link of [linkOf(block(false)), linkOf(restore())])
+        expect([link.disabled, link.block]).toEqual([disabled, undefined]);
+    },
+  );
 
   it.each([
     ['before it expires', 'hot'],
@@ -94,7 +97,7 @@ describe('blockLink', () => {
     ['before it is collected', 'in a chunk'],
     ['after it is collected', 'hot'],
     ['after it is collected', 'in a chunk'],
-  ])('takes down the expiredUrl of a link that is blocked %s (%s)', (when, where) => {
+  ])('stops redirecting to the expiredUrl of a link that is blocked %s (%s)', (when, where) => {
     apply(createLink('a', { expiresAtMs: 2000, attributes: { expiredUrl } }));
     if (when === 'before it expires') block();
     shard.timeMs = 3000;
@@ -114,7 +117,7 @@ describe('blockLink', () => {
     expect(linkOf(restore()).disabled).toBe(false);
   });
 
-  it('keeps a deleted link in the trash, and the code of a purged link blocked', () => {
+  it('keeps a blocked, deleted link in the trash without allowing a restore, and reserves its code after a purge', () => {
     [createLink('a'), deleteLink('a')].forEach(apply);
     block();
     expect(restore()).toEqual({ kind: 'blocked' });

@@ -9,7 +9,7 @@ function rowsOf(shard: TestShard, namespace: number): number {
 }
 
 describe('creating a link', () => {
-  it('gives the code to exactly one of a thousand creators', () => {
+  it('gives a code to exactly one of 1,000 creators that request it', () => {
     const shard = new TestShard();
     const creates = Array.from({ length: 1000 }, (_, i) => createLink('promo', { creatorId: `creator ${i}` }));
     const results = shard.applyAll(...creates.slice(0, 600)).concat(shard.applyAll(...creates.slice(600)));
@@ -19,7 +19,7 @@ describe('creating a link', () => {
     expect(shard.state.revision).toBe(1);
   });
 
-  it('stamps the shard’s time and revision', () => {
+  it('records the shard’s time and revision in the link', () => {
     const shard = new TestShard();
     shard.apply(createLink('a'));
     shard.timeMs = 2000;
@@ -52,7 +52,7 @@ describe('creating a link', () => {
     expect(results.map(({ kind }) => kind)).toEqual(['link', 'taken', 'link', 'taken']);
   });
 
-  it('requests a redraw if a generated code is taken, and stores no idempotency record', () => {
+  it('requests a new code if the generated code is taken, and stores no idempotency record', () => {
     const shard = new TestShard();
     shard.apply(createLink('aaaa1111'));
     const before = shard.memory.rows().length;
@@ -78,7 +78,7 @@ describe('creating a link', () => {
     }
   });
 
-  it('reuses a dead code if the policy allows it, and removes the index rows of the old link', () => {
+  it("reuses the code of a deleted or expired link if the policy allows it, and removes the old link's index rows", () => {
     const shard = new TestShard();
     shard.applyAll(createLink('deleted'), createLink('expired', { expiresAtMs: 1500 }), deleteLink('deleted'));
     shard.timeMs = 1500;
@@ -161,7 +161,7 @@ describe('collecting an expired link', () => {
     expect(shard.apply({ ...found, revision: 2, expiresAtMs: 5000 })).toEqual({ kind: 'nothing' });
   });
 
-  it('does nothing before the shard’s time reaches the expiry, even if the proposer is ahead', () => {
+  it("does nothing before the shard’s time reaches the expiry, even if the proposer's clock is ahead", () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     shard.timeMs = 1499;

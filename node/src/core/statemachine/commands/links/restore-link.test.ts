@@ -40,7 +40,7 @@ function actions(): readonly string[] {
   return result.kind === 'linkHistory' ? result.versions.map(({ action }) => action) : [];
 }
 
-it('keeps history, attributes and indexes when each change moves to a chunk, and after a merge', async () => {
+it('a link keeps its history, attributes and index rows when each change moves to a chunk, and after a merge', async () => {
   for (const command of [
     createLink('a', { attributes: { title: 'A' } }),
     updateLink('a', { disabled: true }),
@@ -83,7 +83,7 @@ it('cannot restore a link that was deleted while history was disabled', () => {
   expect(apply(restore())).toEqual({ kind: 'notFound' });
 });
 
-it('changes a hot link without the chunks, and checks again if it has moved there', () => {
+it('a change to a hot link needs no cold check, but must be proposed again if the link moves to a chunk first', () => {
   apply(createLink('other'));
   moveToChunk();
   apply(createLink('a'));
@@ -93,7 +93,7 @@ it('changes a hot link without the chunks, and checks again if it has moved ther
   expect(shard.apply(command)).toEqual({ kind: 'lookAgain' });
 });
 
-it('puts the cold rows of a link into a transaction only once', () => {
+it('includes the cold rows of a link only once in a transaction that changes the link many times', () => {
   [createLink('a'), updateLink('a', { attributes: { notes: 'n'.repeat(4000) } })].forEach(apply);
   moveToChunk();
   const parts = Array.from({ length: 100 }, () => updateLink('a', { disabled: true }));

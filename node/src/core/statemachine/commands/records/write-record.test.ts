@@ -25,7 +25,7 @@ const key = recordSuffix('apiKey', 'k');
 const write = (value: Uint8Array | undefined, expiresAtMs?: number, ifRevision?: number) =>
   shard.apply(shard.coldChecked({ type: 'writeRecord', dedup: dedup(), key, value, expiresAtMs, ifRevision }));
 
-it.each(['deleted', 'expired'])('an older chunk does not revive a record that was %s', async (how) => {
+it.each(['deleted', 'expired'])('a row in an older chunk does not resurrect a record that was %s', async (how) => {
   write(utf8('valid'));
   moveToChunk();
   expect(write(utf8('other'), undefined, 0)).toEqual({ kind: 'revisionMismatch', actual: 1 });
@@ -41,7 +41,7 @@ it.each(['deleted', 'expired'])('an older chunk does not revive a record that wa
   }
 });
 
-it('a late collection keeps a record that was renewed', () => {
+it('a delayed collectRecords command does not delete a record whose expiry was extended', () => {
   write(utf8('old'), 1);
   write(utf8('new'), 9000);
   shard.apply({ type: 'collectRecords', keys: [key] });

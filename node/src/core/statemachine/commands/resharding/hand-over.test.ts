@@ -25,8 +25,8 @@ function successor(): TestShard {
   return shard;
 }
 
-describe('a successor', () => {
-  it('applies only the next inherit of the sequence, and none after it has opened', () => {
+describe('a new shard created by a split or merge', () => {
+  it('applies inherit commands only in sequence order, and rejects them after it has opened', () => {
     const shard = successor();
     const kinds = [inherit(2, 'early'), inherit(1, 'a'), inherit(1, 'again')].map((one) => shard.apply(one).kind);
     expect(kinds).toEqual(['moved', 'nothing', 'moved']);
@@ -38,7 +38,7 @@ describe('a successor', () => {
     );
   });
 
-  it('rejects clients without remembering it, and keeps its time until it opens', () => {
+  it('rejects writes until it opens without recording them for deduplication, and keeps the inherited time', () => {
     const shard = successor();
     const put = kvPut('k', 'v');
     shard.apply(inherit(1, 'a'));
@@ -48,7 +48,7 @@ describe('a successor', () => {
     expect(shard.apply(put)).toEqual({ kind: 'kv', revision: 8, existed: false });
   });
 
-  it('encodes its commands and state', () => {
+  it('has commands and state that survive encoding and decoding', () => {
     const shard = successor();
     const commands: Command[] = [
       inherit(1, 'a'),
@@ -65,7 +65,7 @@ describe('a successor', () => {
 });
 
 describe('a closed shard', () => {
-  it('recalls earlier responses and rejects everything else', () => {
+  it('returns the original result for a retried command, and rejects new commands', () => {
     const shard = new TestShard();
     const create = createLink('a');
     const first = shard.apply(create);

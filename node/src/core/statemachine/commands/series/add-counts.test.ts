@@ -40,7 +40,7 @@ function moveToChunk(): void {
   expect(retireOldest(shard)).toMatchObject({ verdict: 'done' });
 }
 
-it('ignores repeated and delayed batches of a writer, also when its record is in a chunk', () => {
+it("ignores a writer's repeated and delayed batches, even if the writer's record is in a chunk", () => {
   for (const sequence of [1, 1, 3, 1, 2]) apply(batch(sequence, { n: sequence }));
   moveToChunk();
   apply(batch(3, { n: 3 }));
@@ -48,7 +48,7 @@ it('ignores repeated and delayed batches of a writer, also when its record is in
   expect([totals(), bucket()]).toEqual([{ n: -6 }, { n: -6 }]);
 });
 
-it('ignores a batch that a predecessor of the shard applied under an earlier ID', () => {
+it('ignores a batch that was applied under an earlier writer ID before a split or merge', () => {
   apply(batch(5, { n: 1 }));
   moveToChunk();
   for (const sequence of [5, 6, 6])
@@ -75,7 +75,7 @@ it('adds two deltas for the same cold rows in one batch', () => {
   expect([totals(), bucket()]).toEqual([{ n: 5 }, { n: 5 }]);
 });
 
-it('adds names beyond a cap to "other", and keeps counting the admitted ones', () => {
+it('counts names beyond the cap under "other", and keeps counting existing names separately', () => {
   const caps = [{ prefix: 'r:', max: 2 }];
   apply(batch(1, { 'r:other': 1, 'r:a': 1 }, { caps }));
   apply(batch(2, { 'r:b': 1, 'r:c': 2, 'r:d': 4, 'r:a': 8, free: 1 }, { caps }));
@@ -99,7 +99,7 @@ it('a merge drops expired buckets and keeps the totals', async () => {
   expect(shard.cold.suffixes(shard.runs(), namespaces.record)).not.toContainEqual(bucketKey('s', minute));
 });
 
-it('adds no changed points for watches', () => {
+it('an addCounts command reports no changed rows to watches', () => {
   const points = new ChangedPoints(true);
   points.add([batch(1, { n: 1 })]);
   expect([points.size, points.keyBytes]).toEqual([0, 0]);
