@@ -49,7 +49,7 @@ async function startEcho() {
   return serviceClient(Peer, client);
 }
 
-test('a unary call carries its bytes both ways', async () => {
+test('a unary call transmits a binary payload unchanged in both directions', async () => {
   const peer = await startEcho();
   const reply = await peer.formation(
     create(FormationRequestSchema, { kind: 'promise', payload: new Uint8Array([0, 255]) }),
@@ -85,7 +85,7 @@ test('a client stream gets one response after it ends', async () => {
   expect((await response).message).toBe('15');
 });
 
-test('paths and stream flags follow the contract', () => {
+test('the service definition takes its method paths and stream flags from the protobuf descriptor', () => {
   const definition = serviceDefinition(Peer);
   expect(definition['exchange']).toMatchObject({
     path: '/shortlink.peer.v1.Peer/Exchange',

@@ -37,24 +37,27 @@ function ensure(loader: string, { system = 'Linux', rejected = '*', env = {} } =
   return { status, stderr };
 }
 
-test('a binding that loads needs no compiler, unless a build is requested', () => {
+test('does not compile a binding that already loads, unless BINDING_BUILD is set to always', () => {
   expect(ensure('')).toEqual({ status: 0, stderr: '' });
   expect(ensure('', { env: { BINDING_BUILD: 'always' } }).stderr).toContain('packages are missing');
   expect(ensure('', { env: { BINDING_BUILD: '1' } }).stderr).toBe('BINDING_BUILD must be auto or always, not 1\n');
 });
 
-test.each([throws, dies])('a binding that does not load is compiled, and missing packages are named: %s', (loader) => {
-  const { status, stderr } = ensure(loader);
-  expect(status).toBe(1);
-  expect(stderr).toMatch(/^Cannot compile RocksDB: .* install (g\+\+ libzstd-dev|gcc-c\+\+ libzstd-devel)\n$/);
-});
+test.each([throws, dies])(
+  'tries to compile a binding that fails to load, and names the missing packages: %s',
+  (loader) => {
+    const { status, stderr } = ensure(loader);
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/^Cannot compile RocksDB: .* install (g\+\+ libzstd-dev|gcc-c\+\+ libzstd-devel)\n$/);
+  },
+);
 
 test('distinguishes a missing zstd from an outdated compiler', () => {
   expect(ensure(throws, { rejected: '*-lzstd' }).stderr).toMatch(/ install libzstd-dev(el)?\n$/);
   expect(ensure(throws, { rejected: '*-std=c++20*' }).stderr).toContain('g++ is too old');
 });
 
-test('on macOS, the cause and the required version are reported', () => {
+test('on macOS, reports the load error and the minimum macOS version', () => {
   const stderr = 'no native build\nThe RocksDB binding requires macOS 13.4 or later.\n';
   expect(ensure(throws, { system: 'Darwin' })).toEqual({ status: 1, stderr });
 });

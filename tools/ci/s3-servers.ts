@@ -22,7 +22,8 @@ export async function buildS3Server(kind: S3ServerKind): Promise<string> {
   const path = join(cache, `${kind}-${version}`);
   if (existsSync(path)) return path;
   mkdirSync(cache, { recursive: true });
-  // The rename keeps an interrupted or concurrent build from leaving a partial file.
+  // Build in a temporary directory and rename the result, so that an interrupted or concurrent build leaves no partial
+  // file.
   const unfinished = mkdtempSync(`${path}.`);
   try {
     const env = { ...process.env, CGO_ENABLED: '0', GOBIN: unfinished, GOFLAGS: '' };

@@ -20,7 +20,7 @@ export interface Stage {
 export interface StageResult {
   /** A failed stage always counts at least one failed test. */
   readonly counts: Counts;
-  /** Undefined after a success. */
+  /** Why the stage failed, or undefined if it succeeded. */
   readonly failure: string | undefined;
   /** The failed tests, or the last lines of the output if no test is named. */
   readonly details: readonly string[];

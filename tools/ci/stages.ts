@@ -16,7 +16,7 @@ const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
 const fast = '--tagsFilter=!slow';
 const slow = '--tagsFilter=slow';
 
-/** Files of the `processes` project that have a stage of their own. */
+/** Test files of the `processes` project that run in separate stages. */
 const files = {
   releasedData: 'compat/released-data.e2e.ts',
   threeNodes: 'e2e/scenarios/main-job.e2e.ts',
@@ -113,7 +113,7 @@ function smokeFiles(): string[] {
   return globSync('e2e/**/*.e2e.ts', { exclude: ['**/node_modules/**'] }).filter(isTagged);
 }
 
-/** The timeout only stops a stage that hangs. It is not a budget. */
+/** Creates a stage. Its timeout is not a time budget; it exists to stop a stage that hangs. */
 function stage(name: string, command: readonly string[], report: Stage['report'] = 'check'): Stage {
   return { name, command, report, timeoutMs: 2 * hourMs };
 }

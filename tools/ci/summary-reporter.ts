@@ -17,7 +17,10 @@ export default class SummaryReporter implements Reporter {
   }
 }
 
-/** Vitest reports the tests that a tag filter excludes as skipped, although another tier runs them. */
+/**
+ * Returns whether a test belongs to the running tier. Vitest reports tests that a tag filter excludes as skipped, even
+ * though another tier runs them.
+ */
 function isInThisTier({ project, tags }: TestCase): boolean {
   const filters = project.globalConfig.tagsFilter ?? [];
   return !filters.includes(tags.includes('slow') ? '!slow' : 'slow');

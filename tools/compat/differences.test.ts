@@ -30,16 +30,21 @@ describe('a value that clients send', () => {
     ],
     ['has a bound now', {}, { limits: { max: 8 } }, 'max was none, and is 8'],
     ['takes a value less', { values: ['a', 'b'] }, { values: ['b', 'c'] }, 'has no value "a" any more'],
-    ['takes only some values now', text, { ...text, values: ['a', null] }, 'takes only "a", null, and took more'],
+    [
+      'is now restricted to a list of values',
+      text,
+      { ...text, values: ['a', null] },
+      'takes only "a", null, and took more',
+    ],
     ['must match now', text, { ...text, pattern: 'a' }, 'pattern was none, and is "a"'],
-    ['must match something else', { pattern: 'a' }, { pattern: 'b' }, 'pattern was "a", and is "b"'],
-    ['is given by the other side now', {}, { use: 'read' }, 'was sent by programs, and is not'],
+    ['must match a different pattern', { pattern: 'a' }, { pattern: 'b' }, 'pattern was "a", and is "b"'],
+    ['changes direction between client and server', {}, { use: 'read' }, 'was sent by programs, and is not'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
     expect(changes(sent, released, today)).toEqual([`x > ${change}`]);
   });
 
   test.each<[string, Entry, Entry]>([
-    ['need not be given any more', { required: true }, {}],
+    ['is no longer required', { required: true }, {}],
     ['takes more types', text, { types: ['string', 'null'] }],
     ['takes any type', text, {}],
     ['has wider bounds', { limits: { min: 2, max: 3 } }, { limits: { min: 1, max: 4 } }],
@@ -47,13 +52,13 @@ describe('a value that clients send', () => {
     ['takes more values', { values: ['a'] }, { values: ['b', 'a'] }],
     ['takes any value', { values: ['a'] }, {}],
     ['need not match any more', { pattern: 'a' }, {}],
-    ['has a new part that need not be sent', {}, { parts: { y: text } }],
-    ['has a new part with parts that are required in it', {}, { parts: { y: { parts: { z: { required: true } } } } }],
+    ['gains an optional part', {}, { parts: { y: text } }],
+    ['gains an optional part that has required fields', {}, { parts: { y: { parts: { z: { required: true } } } } }],
   ])('stays compatible when it %s', (_, released, today) => {
     expect(changes(sent, released, today)).toEqual([]);
   });
 
-  test('is reported when it gains a required part, even inside a new alternative', () => {
+  test('is reported as incompatible when it gains a required part, even if that part is nested in a value that clients read', () => {
     const today = { parts: { y: { required: true } } } as const;
     expect(changes(sent, {}, today)).toEqual(['x > y > is new, and required']);
     expect(changes(read, {}, today)).toEqual([]);
@@ -78,7 +83,7 @@ describe('a value that clients read', () => {
     ],
     ['has a value less', { values: ['a', 'b'] }, { values: ['b'] }, 'has no value "a" any more'],
     ['has free text for values', { values: ['a'] }, {}, 'has no closed list of values any more'],
-    ['is given by the other side now', {}, { use: 'sent' }, 'was read by programs, and is not'],
+    ['changes direction between client and server', {}, { use: 'sent' }, 'was read by programs, and is not'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
     expect(changes(read, released, today)).toEqual([`x > ${change}`]);
   });

@@ -149,7 +149,7 @@ test('detects changes to the names, spec and status of the custom resource', () 
   ]);
 });
 
-test('detects a stricter rule that rejects a resource that a release accepted', async () => {
+test('detects a stricter validation rule that rejects a resource accepted by an earlier release', async () => {
   const schema = altered(readCrd(root), ["duration(self) <= duration('10m')", "duration(self) <= duration('5m')"]);
   expect(await rejectedResources(schema, join(root, 'compat/0.1'))).toEqual([
     'ring: {"spec":{"ring":{"suspectAfter":"10m","downAfter":"11m","outAfter":"12m"}}} > is rejected: must be between 100ms and 10m',

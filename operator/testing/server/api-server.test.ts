@@ -73,14 +73,14 @@ describe('watches', () => {
     expect(await watch(api, { resourceVersion: from }).ended).toMatchObject({ status: 410, reason: 'Expired' });
   });
 
-  test('from an invalid version are rejected', async () => {
+  test('are rejected if the resource version is invalid', async () => {
     const api = new KubeDouble().connect();
     expect(await watch(api, { resourceVersion: 'abc' }).ended).toMatchObject({ status: 400 });
   });
 });
 
 describe('a lagging cache', () => {
-  test('shows an older state in lists and watches, and the newest one in gets', async () => {
+  test('returns stale state from lists and watches, while gets return the current state', async () => {
     const double = new KubeDouble();
     const api = double.connect();
     const seen = watch(api, { resourceVersion: await newest(api) });
@@ -106,7 +106,7 @@ describe('a lagging cache', () => {
   });
 });
 
-describe('pages', () => {
+describe('paginated lists', () => {
   test('fail with 410 when the required history is compacted', async () => {
     const double = new KubeDouble({ maxHistory: 50 });
     const api = double.connect();
@@ -117,13 +117,13 @@ describe('pages', () => {
     await expect(next).rejects.toMatchObject({ status: 410 });
   });
 
-  test('are rejected with an invalid token', async () => {
+  test('are rejected if the continue token is invalid', async () => {
     const api = new KubeDouble().connect();
     await expect(api.list(configMaps, { continue: 'x' }, signal)).rejects.toMatchObject({ status: 400 });
   });
 });
 
-test('resource versions do not sort correctly as strings', async () => {
+test("the double's resource versions do not sort as strings, which exposes clients that compare them as strings", async () => {
   const api = new KubeDouble().connect();
   const versions: string[] = [await newest(api)];
   for (let i = 0; i < 20; i++)
@@ -137,7 +137,7 @@ test('an unknown resource is not found', async () => {
   await expect(api.list(unknown, {}, signal)).rejects.toMatchObject({ status: 404 });
 });
 
-test('names and kinds are checked', async () => {
+test('rejects an object with an invalid name, a missing namespace or the wrong kind', async () => {
   const api = new KubeDouble().connect();
   await expect(api.create(configMaps, object('Not_A_Name'), signal)).rejects.toMatchObject({ status: 422 });
   await expect(api.create(configMaps, configMap('a'), signal)).rejects.toMatchObject({ status: 400 });

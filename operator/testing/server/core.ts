@@ -21,7 +21,7 @@ export interface WriteOptions {
 export interface CoreOptions {
   readonly clock: Clock;
   readonly kinds: readonly Kind[];
-  /** Number of events that are kept for watches and pages. */
+  /** The number of events that are kept for watches and paginated lists. */
   readonly maxHistory: number;
 }
 

@@ -27,7 +27,10 @@ function finalizersAfter(object: KubeObject, propagation: DeleteOptions['propaga
   return propagation === 'Foreground' ? [...others, foregroundFinalizer] : others;
 }
 
-/** Returns whether no finalizer or grace period holds the object any more. */
+/**
+ * Returns whether an object that is marked for deletion can be removed, because it has no finalizers or grace period
+ * left.
+ */
 export function isReleased(object: KubeObject): boolean {
   const specFinalizers = mapIn(fieldsOf(object), 'spec')['finalizers'];
   const held = (object.metadata.finalizers ?? []).length > 0 || (isList(specFinalizers) && specFinalizers.length > 0);

@@ -32,7 +32,7 @@ test('returns every state that is still in the history', () => {
   for (const [revision, text] of states) expect(textAt(store, revision)).toBe(text);
 });
 
-test('has an event for every revision, and drops the oldest ones', () => {
+test('records an event for every revision, and compacts the oldest events when the history is full', () => {
   const store = new EtcdDouble(10);
   const first = put(store, 'a', '0');
   expect(store.eventAfter(first - 1)).toMatchObject({ revision: first, before: undefined });

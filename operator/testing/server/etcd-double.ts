@@ -10,7 +10,7 @@ export interface StoredEvent {
   readonly after: KubeObject | undefined;
 }
 
-/** Starts just below a power of ten, to expose clients that compare versions as strings. */
+/** The first revision is just below a power of ten, to expose clients that compare resource versions as strings. */
 const firstRevision = 980;
 
 function groupOf(resource: Resource): string {
@@ -99,7 +99,7 @@ export class EtcdDouble {
     return this.#history.slice(Math.max(0, revision - this.#forgotten));
   }
 
-  /** Returns the next event of any resource. Every revision has one. */
+  /** Returns the event that follows `revision`, for any resource. Every revision has exactly one event. */
   eventAfter(revision: number): StoredEvent | undefined {
     return this.#history[Math.max(0, revision - this.#forgotten)];
   }

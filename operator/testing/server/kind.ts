@@ -4,7 +4,7 @@ import { fields, mapList, setList } from '../apply/schema.ts';
 import type { Schema } from '../apply/schema.ts';
 import type { JsonMap } from '../objects/json.ts';
 
-/** A resource whose objects have a type of their own. */
+/** A resource whose objects have the TypeScript type `T`. */
 export interface ResourceOf<T extends KubeObject> extends Resource {
   /** Never set: it only carries the type. */
   readonly sample?: T;

@@ -22,7 +22,7 @@ test('an invalid selector is rejected', () => {
   expect(() => matchesSelector({}, { matchExpressions: [{ key: 'a', operator: 'Is' }] })).toThrow('operator');
 });
 
-test('a workload selector matches only when all its parts do', () => {
+test('a workload selector matches only if all of its labels and expressions match', () => {
   const selector = { matchLabels: { a: '1' }, matchExpressions: [{ key: 'b', operator: 'In', values: ['2', '3'] }] };
   expect(matchesSelector({ a: '1', b: '3' }, selector)).toBe(true);
   expect(matchesSelector({ a: '1', b: '4' }, selector)).toBe(false);

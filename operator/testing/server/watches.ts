@@ -25,7 +25,8 @@ function eventOf(event: StoredEvent, isWanted: (object: KubeObject) => boolean):
   const is = event.after !== undefined && isWanted(event.after);
   if (is && event.after !== undefined) return { type: was ? 'MODIFIED' : 'ADDED', object: event.after };
   if (!was || event.before === undefined) return undefined;
-  // The last state gets the version of the deletion, so that a watch can continue after it.
+  // A DELETED event carries the object's last state with the resource version of the deletion, so that a watch can
+  // resume from it.
   const last = fieldsOf(event.after ?? event.before);
   const metadata = { ...mapIn(last, 'metadata'), resourceVersion: String(event.revision) };
   return { type: 'DELETED', object: objectOf({ ...last, metadata }) };
@@ -36,7 +37,7 @@ function positionOf(options: WatchOptions): number {
   return Number(options.resourceVersion);
 }
 
-/** Sleeps until there may be new events for a watch. */
+/** Lets a watch sleep until new events may be available. */
 class Alarm {
   #isSignalled = false;
   #wake: (() => void) | undefined;

@@ -43,7 +43,7 @@ export function checkNamespace(kind: Kind, object: JsonMap, scope: Scope): void 
   }
 }
 
-/** Returns a new object as it is stored. */
+/** Defaults, admits and validates a new object, and returns the form in which it is stored. */
 export function admitted(kind: Kind, object: JsonMap, how: { readonly scope: Scope; readonly uid: string }): JsonMap {
   const given = mapIn(object, 'metadata');
   const metadata = {
@@ -65,7 +65,7 @@ function known(kind: Kind, object: JsonMap): JsonMap {
 
 const keptMetadata = ['uid', 'creationTimestamp', 'generation', 'deletionTimestamp', 'deletionGracePeriodSeconds'];
 
-/** Returns an object after a change. Fields that clients cannot change stay as they were. */
+/** Returns the object to store after an update. Fields that clients cannot change keep their previous values. */
 export function replaced(
   kind: Kind,
   before: JsonMap,

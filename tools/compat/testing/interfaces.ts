@@ -86,8 +86,7 @@ function chartFiles(): Readonly<Record<string, { readonly schema: JsonSchema; re
 }
 
 /**
- * Returns the Kubernetes objects in the golden files of the chart tests, which keep those files in sync with the
- * charts.
+ * Returns the Kubernetes objects in the charts' golden files. The chart tests keep these files in sync with the charts.
  */
 function renderedCharts(): Readonly<Record<string, readonly NamedObject[]>> {
   const files = globSync('e2e/charts/testdata/*.yaml', { cwd: root }).toSorted();
