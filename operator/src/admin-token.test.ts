@@ -9,7 +9,7 @@ import { CachedReads } from './reconcile/kube/cached-reads.ts';
 
 const { signal } = new AbortController();
 
-it('reads the token of a cluster, and notices a new one 45 seconds later', async () => {
+it("reads a cluster's admin token, and picks up a changed token after 45 seconds", async () => {
   const double = new KubeDouble();
   const api = double.connect();
   const metadata = { name: 'links', namespace: 'default' };

@@ -200,7 +200,7 @@ describe("the operator's admin service client", () => {
     expect(await clusterApi.uploads(address, signal)).toEqual([
       { shard: 1, waiting: 2, oldestStartMs: 7005, chunkCount: 3, chunkBytes: 300 },
       { shard: 2, waiting: 0, oldestStartMs: undefined, chunkCount: 0, chunkBytes: 0 },
-      // One generation reports no start time, so it may be the oldest.
+      // One generation reports no start time. It could be the oldest, so the oldest start time is unknown.
       { shard: 3, waiting: 2, oldestStartMs: undefined, chunkCount: 0, chunkBytes: 0 },
     ]);
   });
@@ -264,7 +264,7 @@ describe("the operator's admin service client", () => {
     routed.close();
   });
 
-  it('keeps the most recently used connections', async () => {
+  it('evicts the least recently used connection when the connection cache is full', async () => {
     const { requests, routed } = newRouted();
     const pod = (i: number): string => `10.0.0.${i}:8082`;
     for (let i = 0; i < 128; i++) await routed.report(pod(i), signal);

@@ -84,7 +84,7 @@ describe('certificates', () => {
   });
 
   it.each(['', 'no certificate', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'])(
-    'are not found in %j',
+    'cannot be read from the invalid PEM text %j',
     (text) => {
       expect(nodePki.read(text)).toBeUndefined();
       expect(nodePki.keyMatches({ certificate: text, key: text })).toBe(false);
@@ -112,7 +112,7 @@ describe('mutual TLS', () => {
   it('keeps working at every step of a CA rotation', async () => {
     const both = `${theirs.certificate}${ours.certificate}`;
     const steps = [side(ours), side(ours, both), side(theirs, both), side(theirs)];
-    // At any moment, some nodes have done the next step and others have not.
+    // At any moment, some nodes have completed the next step and others have not.
     for (const [i, step] of steps.entries()) {
       const next = steps[i + 1] ?? step;
       for (const server of [step, next])

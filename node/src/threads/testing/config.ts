@@ -3,7 +3,10 @@ import { formatProblem } from '@shortlink/common/options.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { Config, FlatConfig } from '../../config/options.ts';
 
-/** Returns the configuration of a node with these options. @throws Error that names every problem */
+/**
+ * Returns a node configuration with these options.
+ * @throws Error that lists every configuration problem
+ */
 export function configWith(options: Partial<Record<keyof FlatConfig, string | number>>): Config {
   const needed = { 'node.name': 'a', 'data.dir': '/data', 'cluster.initialNodes': 'a=127.0.0.1:8083' };
   const argv = Object.entries({ ...needed, ...options }).map(([name, value]) => `--${name}=${value}`);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Uses the services that take numeric options, for the tests of the options' extremes.
+// Exercises click counting and sign-in with a given configuration, for the tests of minimum and maximum option values.
 import { expect } from 'vitest';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { Config } from '../../config/options.ts';

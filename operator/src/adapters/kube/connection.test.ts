@@ -63,7 +63,7 @@ test('changed credentials let in-flight requests finish and close idle connectio
   await server.close();
 });
 
-test('watches have connections of their own', async () => {
+test('watches use separate connections from other requests', async () => {
   const target = await connect({}, { token: 't' }).target();
   expect(target.watchAgent).not.toBe(target.callAgent);
 });

@@ -13,7 +13,7 @@ describe('the proxy from environment variables', () => {
     ['HTTPS_PROXY', 'https://127.0.0.1:6443', undefined],
     ['HTTPS_PROXY', 'https://[::1]:6443', undefined],
     ['HTTPS_PROXY', 'https://localhost:6443', undefined],
-  ])('%s for %s is %s', (name, server, expected) => {
+  ])('with %s set, the proxy for %s is %s', (name, server, expected) => {
     expect(environmentProxy(server, { [name]: proxy })).toBe(expected);
   });
 

@@ -50,7 +50,7 @@ describe('several files', () => {
     expect(loadKubeconfig().getCurrentContext()).toBe('prod');
   });
 
-  test('a context from the second file uses the same-named cluster from the first', () => {
+  test("a context from the second file uses the first file's cluster if both files define that cluster name", () => {
     write('staging', configOf('staging'));
     write('prod', configOf('prod'));
     listed('staging', 'prod');
@@ -99,7 +99,7 @@ test('defaults to ~/.kube/config without KUBECONFIG', () => {
   expect(loadKubeconfig().getCurrentContext()).toBe('home');
 });
 
-test('ignores an invalid entry that is not used', () => {
+test('ignores an invalid cluster entry that the current context does not use', () => {
   const config = {
     ...configOf('here'),
     clusters: [
@@ -146,14 +146,14 @@ describe('rejects with an actionable message', () => {
     expect(load).toThrow(why);
   });
 
-  test('broken YAML, without an excerpt, which may hold credentials', () => {
+  test('invalid YAML, without quoting the file, which may contain credentials', () => {
     const file = write('broken', 'users: [{name: u, user: {token: secret-token');
     expect(() => loadKubeconfig({ file })).toThrow(
       expect.objectContaining({ message: expect.not.stringMatching(/secret|\n/) }),
     );
   });
 
-  test('no file at all', () => {
+  test('a KUBECONFIG that lists only missing files', () => {
     listed('missing', 'gone');
     expect(() => loadKubeconfig()).toThrow(`file ${at('missing')} or ${at('gone')} not found; set KUBECONFIG`);
   });
@@ -200,7 +200,7 @@ describe('a user', () => {
       '/api/v1/namespaces/a/pods/b/portforward',
     ]);
     for (const one of server.received) expect(one.headersDistinct).toMatchObject(headers);
-    // Like kubectl, it sends no credentials without TLS.
+    // Like kubectl, the client sends no credentials without TLS.
     for (const one of server.received) expect(one.headers.authorization).toBeUndefined();
   });
 });

@@ -116,7 +116,7 @@ describe('requests', () => {
 });
 
 describe('lists', () => {
-  test('are paginated, and their items get a kind', async () => {
+  test('are paginated, and apiVersion and kind are added to their items', async () => {
     const item = { metadata: { name: 'a', namespace: 'ns' } };
     const api = await serve(({ url }, response) => {
       const isLast = url.searchParams.get('continue') === 'more';
@@ -189,7 +189,7 @@ describe('failures', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('429 with a long delay in its header or details fails with retryAfterMs', async () => {
+  test('a 429 with a long delay in its header or Status details is not retried, and the error has retryAfterMs', async () => {
     const details = { retryAfterSeconds: 70 };
     const headers = [{ 'retry-after': '30' }, {}];
     const api = await serve((_request, response) => {
@@ -243,7 +243,7 @@ describe('failures', () => {
     server = await startServer((_request, response) => void response.end());
   });
 
-  test('missing headers and an unfinished body time out', async () => {
+  test('a request times out if the response headers never arrive or the body never finishes', async () => {
     const clock = new ManualClock();
     let arrived = Promise.withResolvers<void>();
     server = await startServer(({ url }, response) => {
@@ -336,7 +336,7 @@ describe('discovery', () => {
     expect(await api.serves({ ...clusters, plural: 'others' }, never)).toBe(false);
   });
 
-  test('treats only 404 as an absent group', async () => {
+  test('treats an API group as absent on 404, and throws on other errors', async () => {
     let result = status(404, 'NotFound');
     const api = await serve((_request, response) => json(response, result.code, result));
     expect(await api.serves(clusters, never)).toBe(false);

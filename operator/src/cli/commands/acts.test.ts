@@ -22,7 +22,7 @@ beforeEach(async () => {
   await scene.settle();
 });
 
-/** Changes the object right before the first replace, as another client would. */
+/** Runs `race` just before the first `replace` call, to simulate a concurrent change by another client. */
 function withRace(kube: KubeApi, race: () => Promise<unknown>): KubeApi {
   let isFirst = true;
   return kubeApiWith(kube, {
@@ -63,18 +63,22 @@ describe('fence and drain', () => {
     expect((await scene.cluster()).spec.fencedNodes).toEqual(['links-0', 'links-2']);
   });
 
-  it('make the operator remove a node and later add it with an empty volume', { tags: ['slow'] }, async () => {
-    const before = (await scene.cluster()).status?.nodes ?? [];
-    await rig.run('drain links-1');
-    const drained = await scene.settle();
-    expect(drained.status?.nodes?.map(({ pod }) => pod).toSorted()).toEqual(['links-0', 'links-2', 'links-3']);
-    expect((await rig.run('status')).out).toMatch(/^links-1 .*NO MEMBER/m);
-    await rig.run('undrain 1');
-    const whole = await scene.settle();
-    expect(whole.status?.nodes).toHaveLength(4);
-    const idOf = (nodes: typeof before) => nodes.find(({ pod }) => pod === 'links-1')?.id;
-    expect(idOf(whole.status?.nodes ?? [])).not.toBe(idOf(before));
-  });
+  it(
+    'drain makes the operator remove a node, and undrain adds it back with an empty volume',
+    { tags: ['slow'] },
+    async () => {
+      const before = (await scene.cluster()).status?.nodes ?? [];
+      await rig.run('drain links-1');
+      const drained = await scene.settle();
+      expect(drained.status?.nodes?.map(({ pod }) => pod).toSorted()).toEqual(['links-0', 'links-2', 'links-3']);
+      expect((await rig.run('status')).out).toMatch(/^links-1 .*NO MEMBER/m);
+      await rig.run('undrain 1');
+      const whole = await scene.settle();
+      expect(whole.status?.nodes).toHaveLength(4);
+      const idOf = (nodes: typeof before) => nodes.find(({ pod }) => pod === 'links-1')?.id;
+      expect(idOf(whole.status?.nodes ?? [])).not.toBe(idOf(before));
+    },
+  );
 
   it('can be undone for a node that no longer exists', async () => {
     await rig.run('fence links-3');
@@ -91,7 +95,7 @@ describe('upload', () => {
     expect((await scene.cluster()).metadata.annotations?.[uploadAnnotation]).toMatch(/^\d{4}-.*Z$/);
     await scene.settle();
     expect(scene.nodes.model.uploads).toBe(ordered + 1);
-    // Two requests within one second are two uploads.
+    // A second request within the same second causes a second upload.
     await rig.run('upload');
     await scene.settle();
     expect(scene.nodes.model.uploads).toBe(ordered + 2);
@@ -140,23 +144,27 @@ describe('restart', { tags: ['slow'] }, () => {
     expect(after.filter((uid) => before.includes(uid))).toEqual([]);
   });
 
-  it('waits until all pods are replaced, and does not wait for a paused operator', { tags: ['slow'] }, async () => {
-    let hasEnded = false;
-    const waiting = rig.run('restart --wait').finally(() => {
-      hasEnded = true;
-    });
-    while (!hasEnded) await scene.round();
-    expect(await waiting).toMatchObject({ exitCode: 0, out: 'the nodes of links have restarted' });
-    const { status } = await scene.cluster();
-    expect(status).toMatchObject({ readyReplicas: 4 });
-    expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Upgrading', status: 'False' }));
-    expect(await rig.run('restart --wait --wait-timeout 50ms')).toMatchObject({
-      exitCode: 5,
-      err: expect.stringContaining('not replaced within 50 ms'),
-    });
-    await scene.want({ paused: true });
-    expect(await rig.run('restart --wait')).toMatchObject({ exitCode: 4, err: expect.stringContaining('is paused') });
-  });
+  it(
+    'with --wait, returns once all pods are replaced, and fails on a timeout or if the operator is paused',
+    { tags: ['slow'] },
+    async () => {
+      let hasEnded = false;
+      const waiting = rig.run('restart --wait').finally(() => {
+        hasEnded = true;
+      });
+      while (!hasEnded) await scene.round();
+      expect(await waiting).toMatchObject({ exitCode: 0, out: 'the nodes of links have restarted' });
+      const { status } = await scene.cluster();
+      expect(status).toMatchObject({ readyReplicas: 4 });
+      expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Upgrading', status: 'False' }));
+      expect(await rig.run('restart --wait --wait-timeout 50ms')).toMatchObject({
+        exitCode: 5,
+        err: expect.stringContaining('not replaced within 50 ms'),
+      });
+      await scene.want({ paused: true });
+      expect(await rig.run('restart --wait')).toMatchObject({ exitCode: 4, err: expect.stringContaining('is paused') });
+    },
+  );
 });
 
 describe('transfer and promote', () => {
@@ -243,20 +251,23 @@ describe('logs', { tags: ['slow'] }, () => {
   };
   const response = (status: number) => () => Promise.resolve(new KubeError('no log', { status, reason: 'NoLog' }));
 
-  describe.each(['logs', 'logs -f'])('of %s', (line) => {
-    it.each([0, 400, 404, 500])('come from the other pods when one fails with status %d', async (status) => {
-      failLogs(/links-1/, response(status));
-      const result = await rig.run(line);
-      expect(result).toMatchObject({ exitCode: 0, err: 'links-1: no log' });
-      expect(result.out.split('\n')).toEqual(expect.arrayContaining(['links-0 hello', 'links-2 hello']));
-    });
+  describe.each(['logs', 'logs -f'])('printed by "%s"', (line) => {
+    it.each([0, 400, 404, 500])(
+      "include the other pods when one pod's log request fails with status %d",
+      async (status) => {
+        failLogs(/links-1/, response(status));
+        const result = await rig.run(line);
+        expect(result).toMatchObject({ exitCode: 0, err: 'links-1: no log' });
+        expect(result.out.split('\n')).toEqual(expect.arrayContaining(['links-0 hello', 'links-2 hello']));
+      },
+    );
 
-    it.each([401, 403])('fail when the user is rejected with status %d', async (status) => {
+    it.each([401, 403])('are aborted with an error if the API server denies access with status %d', async (status) => {
       failLogs(/links-1/, response(status));
       expect(await rig.run(line)).toMatchObject({ exitCode: 1 });
     });
 
-    it('fail when no pod can be read', async () => {
+    it("fail with exit code 5 if no pod's log can be read", async () => {
       failLogs(/links/, response(500));
       expect(await rig.run(line)).toMatchObject({ exitCode: 5, err: expect.stringContaining('links-2: no log') });
     });
@@ -267,7 +278,7 @@ describe('logs', { tags: ['slow'] }, () => {
     expect(await rig.run('logs --previous')).toMatchObject({ exitCode: 0, out: '' });
   });
 
-  it('come from the other pods when one times out', { tags: ['slow'] }, async () => {
+  it("include the other pods when one pod's log request times out", { tags: ['slow'] }, async () => {
     failLogs(/links-1/, async (signal) => once(signal, 'abort').then((): unknown => signal.reason));
     expect(await rig.run('logs --timeout 1s')).toMatchObject({
       exitCode: 0,
@@ -277,7 +288,7 @@ describe('logs', { tags: ['slow'] }, () => {
   });
 });
 
-describe('failures', { tags: ['slow'] }, () => {
+describe('Kubernetes API errors', { tags: ['slow'] }, () => {
   const failing = (status: number, reason: string): void => {
     const fail = () => Promise.reject(new KubeError(reason, { status, reason }));
     rig.kube = { ...rig.kube, get: fail, list: fail };

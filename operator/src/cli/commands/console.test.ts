@@ -35,16 +35,20 @@ it('uses the TLS port if TLS is required, and forwards redirects if there is no 
   expect(result).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
 });
 
-it('continues if the redirect port is taken, and fails if the requested port is', { tags: ['slow'] }, async () => {
-  expect(await run('console', {}, 8080)).toMatchObject({
-    out: expect.stringContaining('Forwarding'),
-    err: expect.stringContaining('will not open'),
-  });
-  expect(await run('console --port 9000', {}, 9000)).toMatchObject({
-    out: '',
-    err: expect.stringMatching(/port 9000 is in use$/),
-  });
-});
+it(
+  'warns if the local redirect port is in use, and fails if the port given with --port is in use',
+  { tags: ['slow'] },
+  async () => {
+    expect(await run('console', {}, 8080)).toMatchObject({
+      out: expect.stringContaining('Forwarding'),
+      err: expect.stringContaining('will not open'),
+    });
+    expect(await run('console --port 9000', {}, 9000)).toMatchObject({
+      out: '',
+      err: expect.stringMatching(/port 9000 is in use$/),
+    });
+  },
+);
 
 it('fails if no pod is running', async () => {
   expect((await run('console', { suspend: true })).err).toContain('links has no running pod');

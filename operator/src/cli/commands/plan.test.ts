@@ -57,7 +57,7 @@ describe('shortlink plan -f', () => {
     expect(plan.steps.every(({ reason, precondition }) => reason !== '' && precondition !== '')).toBe(true);
   });
 
-  it('finds the cluster among other objects and reports its errors', async () => {
+  it('finds the cluster among other objects in a file, and reports an invalid spec or a missing file', async () => {
     const mixed = join(directory, 'mixed.yaml');
     writeFileSync(
       mixed,

@@ -19,7 +19,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
 }
 
 describe('kubectl shortlink backup', () => {
-  it('waits for the job, and reports its failure', async () => {
+  it('with --wait, waits for the backup job and reports whether it succeeded or failed', async () => {
     const { scene, rig } = await running(withBackups);
     const job = { id: 7, backupName: 'nightly', state: 'queued', bytes: 0, bytesDone: 0, message: '' };
     rig.recovery.queueBackupJob = async (_address, kind, name) => {
@@ -32,14 +32,14 @@ describe('kubectl shortlink backup', () => {
     expect((await rig.run('backup delete ../x')).err).toContain('is not a backup name');
   });
 
-  it('says which field is missing', async () => {
+  it('asks for spec.backup.url if backups are not configured', async () => {
     const { rig } = await running();
     expect((await rig.run('backup list')).err).toContain('set spec.backup.url first');
   });
 });
 
 describe('the status of backups', () => {
-  it('follows the nodes, and keeps the times while they do not respond', async () => {
+  it("reflects the nodes' reports, and keeps the last known backup times while the nodes do not respond", async () => {
     const { scene, rig } = await running(withBackups);
     const after = async (change: Partial<typeof scene.nodes.backupReport>) => {
       scene.nodes.backupReport = { ...scene.nodes.backupReport, ...change };
@@ -61,7 +61,7 @@ describe('the status of backups', () => {
 describe('kubectl shortlink salvage', () => {
   const fieldsIn = (out: string): unknown => parse(/in spec:\n(.*?)\n\n/s.exec(out)?.[1] ?? '');
 
-  /** Only links-2 has its data. */
+  /** Creates a cluster in which every node except links-2 has lost its data. */
   async function afterLoss(spec: Parameters<Scene['want']>[0] = {}, isDefaultSource = false) {
     const { scene, rig } = await running(spec);
     const report = scene.nodes.report.bind(scene.nodes);
@@ -89,7 +89,7 @@ describe('kubectl shortlink salvage', () => {
     return { scene, rig, calls };
   }
 
-  it('sends a supplied bucket to the survivor, and prints the fields of the new cluster', async () => {
+  it('sends the --to bucket to the surviving node, and prints the spec fields for the new cluster', async () => {
     const { scene, rig, calls } = await afterLoss();
     const data = { AWS_ACCESS_KEY_ID: btoa('id'), AWS_SECRET_ACCESS_KEY: btoa('hidden\n') };
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3', namespace: 'default' }, data };
@@ -106,7 +106,7 @@ describe('kubectl shortlink salvage', () => {
     });
   });
 
-  it('prints the Helm steps for a release, and no cluster ID unless the bucket needs one', async () => {
+  it('prints Helm steps for a cluster installed with Helm, and omits the cluster ID if the bucket does not need it', async () => {
     const { scene, rig } = await afterLoss(withBackups, true);
     await scene.want({}, { 'meta.helm.sh/release-name': 'prod' });
     const { out } = await rig.run('salvage --lost links-0,links-1');
@@ -114,7 +114,7 @@ describe('kubectl shortlink salvage', () => {
     expect(out).toMatch(/delete slc\/links --namespace default\n {2}helm upgrade prod .* --namespace default$/);
   });
 
-  it('starts nothing if a lost pod is not named, or if deleting the cluster would delete the survivor', async () => {
+  it('does not salvage if --lost omits a lost pod, or if deleting the cluster would delete the surviving volume', async () => {
     const { scene, rig, calls } = await afterLoss(withBackups);
     expect((await rig.run('salvage --lost links-0')).err).toMatch(/links-1 .* add it to --lost/s);
     await scene.want({ deletionPolicy: 'DeleteVolumes' });

@@ -125,7 +125,7 @@ describe('report', () => {
     expect(names).toContain('objects/statefulset-links.yaml');
     const text = execFileSync('tar', ['-xzOf', file], { encoding: 'utf8' });
     expectNoSeed(`${text}${result.out}${result.err}`);
-    // Proves that the report contains the places where the secrets were.
+    // The report must include the objects that held the secrets, or the check above would prove nothing.
     expect(text).toContain('reason: Seeded');
     expect(text).toContain('HARMLESS');
     // Scripts depend on this released field name.
@@ -133,7 +133,7 @@ describe('report', () => {
     expect(text.match(/\[removed\]/g)?.length).toBeGreaterThan(50);
   });
 
-  it('writes a directory for a non-archive name and never overwrites', async () => {
+  it('writes a directory if the path has no archive extension, and never overwrites an existing path', async () => {
     const path = join(directory, 'plain');
     expect((await rig.run(`report -f ${path}`)).exitCode).toBe(0);
     const secrets = readFileSync(join(path, 'secrets.yaml'), 'utf8');
@@ -143,7 +143,7 @@ describe('report', () => {
     expect(await rig.run(`report -f ${path}`)).toMatchObject({ exitCode: 4, err: expect.stringContaining('EEXIST') });
   });
 
-  it('lists what the user cannot read and redacts by pattern without access to Secrets', async () => {
+  it('lists the resources that the user cannot read, and redacts by pattern if Secrets are not readable', async () => {
     const eve = new PluginRig(scene);
     eve.pods.lines.set('links-0', [`password=${seeds.flag} Bearer ${seeds.bearer}`]);
     eve.kube = withoutPermissions(scene.kubectl, ['secrets', 'nodes'], (plural) => {

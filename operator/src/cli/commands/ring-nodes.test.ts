@@ -21,7 +21,7 @@ const member = (name: string) =>
     name,
   );
 
-it('holds, releases and hastens a node that is down, without replacing the operator', async () => {
+it('ring hold, release and hasten act on a node that is down, without changing the operator epoch', async () => {
   const { operatorEpoch } = JSON.parse((await rig.run('ring -o json')).out) as { operatorEpoch: number };
   const node = member('links-3');
   node.liveness = 'down';
@@ -47,7 +47,7 @@ it.each([
   expect(member('links-1')).toMatchObject({ isHeld: false, liveness: 'alive' });
 });
 
-it('says how each command selects one of several clusters', async () => {
+it("if there are several clusters, each command's error explains how to select one", async () => {
   const { apiVersion, kind, spec } = await scene.cluster();
   const drill = { apiVersion, kind, metadata: { name: 'drill', namespace: 'default' }, spec };
   await scene.kubectl.create(clusters, drill, new AbortController().signal);

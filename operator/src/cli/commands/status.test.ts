@@ -62,7 +62,7 @@ describe('status', () => {
   });
 
   describe('without a running operator', () => {
-    it('shows when it last reported, if the pods have changed since', async () => {
+    it('shows when the operator last reported, if the pods have changed since then', async () => {
       const left = new Scene();
       await left.want({});
       await left.settle();
@@ -76,7 +76,7 @@ describe('status', () => {
     });
 
     // The chart names the Lease after its release.
-    it.each(['shortlink-operator', 'prod'])('shows when its Lease %s was last renewed', async (name) => {
+    it.each(['shortlink-operator', 'prod'])("shows when the operator's Lease %s was last renewed", async (name) => {
       const left = new Scene();
       await left.want({});
       await left.settle();
@@ -117,7 +117,7 @@ describe('status', () => {
     expect((await otherRig.run('status links')).out).toMatch(/^certificates +Valid until 2030-04-01T00:00:00Z;/m);
   });
 
-  it('leaves out what the user has no permission to read, and reports it', async () => {
+  it('omits resources that the user has no permission to read, and reports the missing permission', async () => {
     const eve = new PluginRig(scene);
     eve.kube = withoutPermissions(scene.kubectl, ['pods'], forbidden);
     const { out, err, exitCode } = await eve.run('status links');
@@ -134,7 +134,7 @@ describe('status', () => {
     });
   });
 
-  it('lists several clusters, of one namespace or of all', async () => {
+  it('lists the clusters of one namespace, or of all namespaces with -A', async () => {
     const many = new Scene();
     await many.want({});
     await many.settle();

@@ -33,7 +33,7 @@ describe('a known secret', () => {
     expect(new Redactor(['half and half']).text('password=half and half')).toBe(`password=${removed}`);
   });
 
-  it('that is a prefix of another leaves no remainder of the longer one', () => {
+  it('is redacted completely even if another known secret is a prefix of it', () => {
     expect(new Redactor(['abcd', 'abcd-efgh']).text('x abcd-efgh y')).toBe(`x ${removed} y`);
   });
 });
