@@ -53,7 +53,7 @@ function start(createMany: CreateMany) {
   return { calls, batcher };
 }
 
-test('the creates of a turn are submitted together, with the longest of their timeouts', async () => {
+test('creates from one event loop turn are submitted as one batch, with the longest of their timeouts', async () => {
   const failure = new ServiceError('conflict', 'taken');
   const { calls, batcher } = start(async (_rows, _options, settle) => {
     settle(1, { ok: false, error: failure });
@@ -67,7 +67,7 @@ test('the creates of a turn are submitted together, with the longest of their ti
   expect(exchanges.map(({ ends }) => ends)).toEqual([['abc'], [failure]]);
 });
 
-test('the creates of an actor are grouped, in their original order', async () => {
+test('creates in a batch are grouped by actor, and keep their order within each group', async () => {
   const { calls, batcher } = start(async (rows, _options, settle) => {
     for (const index of rows.keys()) settle(index, { ok: true, link });
   });
@@ -95,7 +95,7 @@ test('a cancelled create is not started', async () => {
   expect(calls).toHaveLength(1);
 });
 
-test('a bug fails every create of the turn, and the next turn works', async () => {
+test('an unexpected exception fails the creates of one batch, but not those of the next batch', async () => {
   const defect = new TypeError('oops');
   let isBroken = true;
   const { batcher } = start(async (_rows, _options, settle) => {

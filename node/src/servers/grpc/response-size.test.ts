@@ -43,7 +43,7 @@ test('a client can read the largest pages of keys', async () => {
 });
 
 test(
-  'a batch with an oversized response succeeds, and a higher client limit retrieves it',
+  'a batch is applied even if its response is too large, and a retry with a higher client limit gets the response',
   { tags: ['slow'] },
   async () => {
     // Percent-encoding makes the stored URL three times as long.
@@ -74,7 +74,7 @@ const times = <T>(length: number, one: T): T[] => Array.from({ length }, () => o
 test.each([
   ['a batch of many small messages', [times(250_000, bytesOf(2))]],
   ['messages with many small headers', [times(60, manyHeaders), times(130, manyHeaders)]],
-  ['the most bytes in the most messages', [[bytesOf(1_048_000)], times(26_000, bytesOf(77))]],
+  ['a very large message followed by many small messages', [[bytesOf(1_048_000)], times(26_000, bytesOf(77))]],
 ])('a client can read and follow %s', { tags: ['slow'] }, async (_, batches) => {
   const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
   for (const messages of batches) await grpc.streams.append('s', { messages, create: settings }, { timeoutMs: 5000 });

@@ -56,7 +56,7 @@ it('requires a grant for every room and pattern', async () => {
   expect(await subscribe({ rooms: ['chat.a'], patterns: ['*'] }).ended).toMatchObject(denied);
 });
 
-it('removes the member whose token is revoked', { tags: ['slow'] }, async () => {
+it('removes a member from the room when its token loses the grant for that room', { tags: ['slow'] }, async () => {
   const { fixture, setGrants, subscribe } = await start();
   const { events, ended } = subscribe({ rooms: ['chat.a'], member: 'ann' });
   await expect.poll(() => events).toHaveLength(1);

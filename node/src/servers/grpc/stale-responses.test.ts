@@ -36,7 +36,7 @@ test('a stale notFound response includes its age', async () => {
   expect((await failureOf(LINEARIZABLE)).metadata.get(ageTrailer)).toEqual([]);
 });
 
-test('an error on a stream has the age in its message', async () => {
+test('a stale notFound error on a read stream includes its age', async () => {
   const stream = serviceClient(LinksService, grpc.client).read(asApp);
   const response = new Promise<ReadResponse>((resolve) => stream.on('data', resolve));
   const ended = new Promise((resolve) => stream.on('end', resolve));

@@ -58,7 +58,7 @@ async function start() {
   return { client, append, read, follow, server: fixture.server, shards: fixture.shards };
 }
 
-describe('a subject that several clients follow', () => {
+describe('a stream that several clients follow', () => {
   it('delivers appends, message deletions and trims to every consumer', async () => {
     const { client, append, read, follow } = await start();
     await append('a');
@@ -66,17 +66,17 @@ describe('a subject that several clients follow', () => {
     const allReceive = async (line: string) =>
       expect.poll(() => others.map(({ got }) => got.at(-1))).toEqual([line, line, line]);
     await expect.poll(() => others.map(({ positions }) => positions.length)).toEqual([1, 1, 1]);
-    // set(subject, seq, message) succeeds only if no other writer has taken the number.
+    // An append with an expected number succeeds only if no other writer has taken that number.
     expect(await append('b', { expectedNumber: 2n })).toMatchObject({ firstNumber: 2n, nextNumber: 3n });
     await expect(append('c', { expectedNumber: 2n })).rejects.toMatchObject({
       details: 'expected number mismatch: the next message number is 3',
     });
     await append('c');
     await allReceive('3 c');
-    // get(subject, seq) and getAll(subject, start_seq?)
+    // Reads from a given message number, and then from the beginning.
     expect((await read(2n))[0]).toBe('2 b');
     expect(await read()).toEqual(['1 a', '2 b', '3 c']);
-    // delete(subject, seq) and deleteAll(subject, end_seq?)
+    // Deletes one message, and then trims all messages before a given number.
     await client.deleteMessage(create(DeleteMessageRequestSchema, { stream, number: 2n }), asApp);
     expect(await read()).toEqual(['1 a', '3 c']);
     await allReceive('deleted 2');
@@ -103,7 +103,7 @@ describe('a subject that several clients follow', () => {
     await expect.poll(() => got).toEqual(['deleted before 3', '3 c']);
   });
 
-  it('ends with a reason when the node shuts down', async () => {
+  it('closes the Follow call with a reason when the node shuts down', async () => {
     const { append, follow, server } = await start();
     await append('a');
     const { got, ended } = follow();
@@ -190,7 +190,7 @@ it('pipelined appends apply once each, and none applies after another writer tak
   expect(await read()).toEqual(['1 first', '2 m0', '3 m1']);
 });
 
-it('a batch whose numbers were evicted is reported as repeated, with 0 for both numbers', async () => {
+it('a retried batch whose message numbers are no longer stored is reported as repeated, with both numbers 0', async () => {
   const { append } = await start();
   const send = async (sequence: bigint) => append('a', { producer: { id: 'p', sequence } });
   for (let sequence = 0n; sequence < 9n; sequence++) await send(sequence);
@@ -198,7 +198,7 @@ it('a batch whose numbers were evicted is reported as repeated, with 0 for both 
   expect(await send(1n)).toMatchObject({ repeated: true, firstNumber: 2n, nextNumber: 3n });
 });
 
-it('after a restore, an append may expect the next number that GetStream returns', async () => {
+it('after a restore, an append succeeds if it expects the next number that GetStream returned', async () => {
   const { client, append, shards } = await start();
   await append('a');
   shards.clusterId = 'rebuilt';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { TaskQueue } from './task-queue.ts';
 
-/** Work that ends when the test says so. */
+/** Creates a task that the test completes or fails manually. */
 function newWork() {
   const result = Promise.withResolvers<number>();
   const work = { hasBegun: false, end: result.resolve, fail: result.reject };

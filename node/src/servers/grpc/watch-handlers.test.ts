@@ -97,7 +97,7 @@ describe('a stream of watches', () => {
     call.cancel();
   });
 
-  test('resumes from a token, and starts with a reset if the token does not apply', async () => {
+  test('resumes from a token, and starts with a reset if the token was issued for different keys', async () => {
     const { open, put } = await start();
     await put('a', '1');
     await put('b', '1');
@@ -137,7 +137,7 @@ describe('a stream of watches', () => {
     await expect.poll(() => watches.count).toBe(0);
   });
 
-  test('needs a token', async () => {
+  test('requires authentication', async () => {
     const { client } = await start();
     const { ended } = collectResponses(serviceClient(WatchService, client).watch());
     expect((await ended)?.code).toBe(status.UNAUTHENTICATED);
@@ -163,7 +163,7 @@ describe('an error', () => {
     call.cancel();
   });
 
-  test('closes both watches that share an ID, whose events would be ambiguous', async () => {
+  test('closes both watches if they have the same ID, because their events would be ambiguous', async () => {
     const { open, watches } = await start();
     const call = open();
     const { replies, ended } = collectResponses(call);
@@ -261,34 +261,38 @@ test('a watch that cannot be confirmed for 15 s fails as unavailable, and others
 describe('a client that stops reading', () => {
   const value = (i: number): Uint8Array => new Uint8Array(200_000).fill(i);
 
-  test('causes no reads, and gets the newest state of every key when it resumes', { tags: ['slow'] }, async () => {
-    const { open, put, shards } = await start();
-    const call = open();
-    const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
-    for (const [i, key] of keys.entries()) add(call, i, { keys: [key] });
-    for (const key of keys) await put(key, value(1));
-    const reads = (): number => shards.calls.filter(({ type }) => type === 'read').length;
-    const counts: number[] = [];
-    const isStill = (): boolean => counts.push(reads()) > 5 && reads() > 0 && counts.at(-6) === reads();
-    await expect.poll(isStill, { interval: 200 }).toBe(true);
-    const before = reads();
-    for (let i = 2; i <= 6; i++) for (const key of keys) await put(key, value(i));
-    expect(reads()).toBe(before);
-    const newest = new Map<string, number | undefined>();
-    let received = 0;
-    call.on('data', ({ event }: WatchResponse) => {
-      if (event.case !== 'changes') return;
-      for (const { change } of event.value.changes) {
-        received++;
-        if (change.case === 'row') newest.set(fromUtf8(change.value.key), change.value.value[0]);
-      }
-    });
-    call.on('error', () => undefined);
-    await expect.poll(() => keys.filter((key) => newest.get(key) === 6).length).toBe(keys.length);
-    // Fewer than the 6 states that each key had.
-    expect(received).toBeLessThan(4 * keys.length);
-    call.cancel();
-  });
+  test(
+    'causes no further shard reads, and gets the newest state of every key when it resumes',
+    { tags: ['slow'] },
+    async () => {
+      const { open, put, shards } = await start();
+      const call = open();
+      const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
+      for (const [i, key] of keys.entries()) add(call, i, { keys: [key] });
+      for (const key of keys) await put(key, value(1));
+      const reads = (): number => shards.calls.filter(({ type }) => type === 'read').length;
+      const counts: number[] = [];
+      const isStill = (): boolean => counts.push(reads()) > 5 && reads() > 0 && counts.at(-6) === reads();
+      await expect.poll(isStill, { interval: 200 }).toBe(true);
+      const before = reads();
+      for (let i = 2; i <= 6; i++) for (const key of keys) await put(key, value(i));
+      expect(reads()).toBe(before);
+      const newest = new Map<string, number | undefined>();
+      let received = 0;
+      call.on('data', ({ event }: WatchResponse) => {
+        if (event.case !== 'changes') return;
+        for (const { change } of event.value.changes) {
+          received++;
+          if (change.case === 'row') newest.set(fromUtf8(change.value.key), change.value.value[0]);
+        }
+      });
+      call.on('error', () => undefined);
+      await expect.poll(() => keys.filter((key) => newest.get(key) === 6).length).toBe(keys.length);
+      // Each key had 6 states, but the client must have skipped some of them.
+      expect(received).toBeLessThan(4 * keys.length);
+      call.cancel();
+    },
+  );
 
   test('is disconnected, unlike an idle client', async () => {
     const { open, put, watches } = await start();
@@ -333,7 +337,7 @@ describe('a client that stops reading', () => {
   });
 });
 
-test('large values fit the default client limit, and the last message has the token', async () => {
+test('large values are split into messages within the default client limit, and the last one has the resume token', async () => {
   const { open, put } = await start();
   for (let i = 0; i < 6; i++) await put(`k${i}`, new Uint8Array(1024 * 1024));
   const call = open();

@@ -32,7 +32,7 @@ async function newKey(fields: object, headers = {}): Promise<CreatedApiKey> {
 }
 
 describe('an API key', () => {
-  test('is rate limited together with its signed tokens, until the limit is changed', async () => {
+  test('shares its rate limit with the tokens signed for it, and the limit can be removed', async () => {
     const { id, token } = await newKey({ role: 'editor', requestsPerMinute: 3 });
     const other = await newKey({ role: 'editor', requestsPerMinute: 3 });
     const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
@@ -54,7 +54,7 @@ describe('an API key', () => {
     expect(await status(token, 'GET /session')).toBe(200);
   });
 
-  test('reveals its token once, and stores only a hash', async () => {
+  test('returns its token only on creation, and stores only a hash of the token', async () => {
     const { token, ...key } = await newKey({ role: 'editor' });
     expect(key).toMatchObject({ name: 'ann', creatorId: 'ann', createdBy: 'root', status: 'active' });
     expect((await call(adminToken, 'GET /api-keys')).body).toEqual({ apiKeys: [key] });
@@ -73,7 +73,7 @@ describe('an API key', () => {
     });
   });
 
-  test('expires, can be extended, and stays revoked', async () => {
+  test('expires and can be extended, but cannot be extended once it is revoked', async () => {
     const { id, token } = await newKey({ role: 'viewer', expiresAt: new Date(api.shards.nowMs + 500).toISOString() });
     api.shards.nowMs += 500;
     expect(await status(token, 'GET /session')).toBe(401);
@@ -111,7 +111,7 @@ describe('an API key', () => {
     expect([await status(signed.token, 'GET /links/a'), await status(token, 'GET /links/a')]).toEqual([401, 401]);
   });
 
-  test('outlasts a short outage of its shard, then gets 503 while static tokens still work', async () => {
+  test('keeps working during a short outage of its shard, then gets 503 while static tokens still work', async () => {
     const { token } = await newKey({ role: 'viewer' });
     for (const shard of [1, 2]) api.shards.failures.set(shard, new ServiceError('unavailable', 'no quorum'));
     api.shards.nowMs += graceMs - freshMs;
@@ -201,7 +201,7 @@ describe('a member', () => {
     ['POST /links:restore', { code: 'CODE' }],
     ['POST /changes', [{ updateLink: { code: 'CODE', disabled: true, ifRevision: 99 } }]],
     ['POST /changes', [{ deleteLink: { code: 'CODE' } }]],
-  ])("cannot tell another creator's link from a missing one: %s", async (request, body?: unknown) => {
+  ])("cannot distinguish another creator's link from a missing link: %s", async (request, body?: unknown) => {
     const seen = new Set<string>();
     for (const code of ['bob-live', 'bob-gone', 'bob-none']) {
       const response = await call(
@@ -232,7 +232,7 @@ describe('a member', () => {
     expect((await call(token, 'GET /links:trash')).body).toEqual({ links: [] });
   });
 
-  test('passes its restriction on to signed tokens', async () => {
+  test("can issue signed tokens, which are also restricted to the member's own links", async () => {
     await call(token, 'POST /links', { url, code: 'a' });
     const signed = ((await call(token, 'POST /tokens', { grants: ['read owner=ann'] })).body as { token: string })
       .token;

@@ -57,7 +57,7 @@ describe('links', () => {
     });
   });
 
-  test('a thousand parallel creators of one code: one success', { tags: ['slow'] }, async () => {
+  test('exactly one of 1,000 concurrent creates of the same code succeeds', { tags: ['slow'] }, async () => {
     const responses = await Promise.all(
       Array.from({ length: 1000 }, (_, i) =>
         api.request('POST', '/api/v1/links', { body: { url: `${url}/${i}`, code: 'one' } }),
@@ -98,7 +98,7 @@ describe('links', () => {
     expect(codes.sort()).toEqual(links.map((link) => link.code).sort());
   });
 
-  test('If-Match guards a change and a delete', async () => {
+  test('If-Match makes an update or a delete conditional on the revision', async () => {
     await api.request('POST', '/api/v1/links', { body: { url, code: 'c' } });
     const change = (etag: string) =>
       api.request('PATCH', '/api/v1/links/c', { body: { disabled: true }, headers: { 'if-match': etag } });
@@ -123,7 +123,7 @@ describe('links', () => {
     expect(other).toMatchObject({ status: 422, body: problem('idempotency-mismatch', 422) });
   });
 
-  test('X-Shortlink-Consistency chooses the read', async () => {
+  test('X-Shortlink-Consistency selects the consistency level of a read', async () => {
     await api.request('POST', '/api/v1/links', { body: { url, code: 'c' } });
     const read = async (path: string, consistency?: string) => {
       const headers = consistency === undefined ? {} : { 'x-shortlink-consistency': consistency };
@@ -147,7 +147,7 @@ describe('links', () => {
   });
 });
 
-/** Sends the whole request before it reads anything, as the clients of Python and Java do. */
+/** Sends the whole request before it reads any of the response, as Python and Java HTTP clients do. */
 async function sendThenRead(text: string): Promise<string> {
   const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
   socket.pause();
@@ -186,7 +186,7 @@ describe('HTTP details', () => {
     ['POST /api/v1/links:batch', 'application/json', 413],
     ['POST /api/v1/links:batch', 'text/plain', 415],
     ['POST /openapi.json', 'application/json', 405],
-  ])('a client that sends 20 MB with %s as %s reads the %i', async (line, type, status) => {
+  ])('a client that sends a 20 MB body with %s as %s can still read the %i response', async (line, type, status) => {
     const fields = `Host: a\r\nAuthorization: Bearer ${apiToken}\r\nContent-Type: ${type}\r\nContent-Length: 20000000`;
     const response = await sendThenRead(`${line} HTTP/1.1\r\n${fields}\r\n\r\n${' '.repeat(20_000_000)}`);
     expect(response).toMatch(new RegExp(`^HTTP/1\\.1 ${status} [^]*"status":${status}`));
@@ -205,7 +205,7 @@ describe('bad input', () => {
     [{ url, expiresAt: '2020-01-01T00:00:00Z' }, 'expiresAt'],
     [{ url: 'https://go.example.com/' }, 'url'],
     [[], undefined],
-  ])('%j is 422 and names the field', async (body, field) => {
+  ])('the body %j returns 422, and the error names the invalid field', async (body, field) => {
     const response = await api.request('POST', '/api/v1/links', { body });
     expect(response).toMatchObject({
       status: 422,
@@ -214,12 +214,12 @@ describe('bad input', () => {
     expect(response.headers.get('content-type')).toBe('application/problem+json');
   });
 
-  test('__proto__ is an unknown field like any other', async () => {
+  test('__proto__ is rejected like any other unknown field', async () => {
     const response = await api.request('POST', '/api/v1/links', { body: `{"url":"${url}","__proto__":{"code":"x"}}` });
     expect(response).toMatchObject({ status: 422, body: { field: '__proto__' } });
   });
 
-  test('invalid JSON is 400, another type is 415, a large body is 413', async () => {
+  test('invalid JSON returns 400, an unsupported content type 415, and an oversized body 413', async () => {
     expect((await api.request('POST', '/api/v1/links', { body: '{"url":' })).body).toMatchObject(
       problem('malformed', 400),
     );
@@ -232,7 +232,7 @@ describe('bad input', () => {
     expect(large).toMatchObject({ status: 413, body: problem('too-large', 413) });
   });
 
-  test('unknown paths, methods and parameters', async () => {
+  test('unknown paths, unsupported methods and invalid parameters are rejected', async () => {
     expect((await api.request('GET', '/api/v2/links')).body).toMatchObject(problem('no-such-resource', 404));
     const wrong = await api.request('DELETE', '/api/v1/links');
     expect(wrong).toMatchObject({ status: 405, body: problem('method-not-allowed', 405) });
@@ -257,7 +257,7 @@ describe('bad input', () => {
 });
 
 describe('failures', () => {
-  test('no leader is 503 with Retry-After', async () => {
+  test('a shard without a leader causes 503 with Retry-After', async () => {
     api.shards.failures.set(1, new ServiceError('unavailable', 'the shard has no leader'));
     const response = await api.request('GET', '/api/v1/links/a');
     expect(response).toMatchObject({ status: 503, body: { ...problem('unavailable', 503), retryable: true } });
@@ -271,7 +271,7 @@ describe('failures', () => {
     await shortTimeout.server.close();
   });
 
-  test('an internal error is 500 without details, and is reported', async () => {
+  test('an internal error returns 500 without details, and is reported to onError', async () => {
     api.shards.read = async () => Promise.reject(new TypeError('secret'));
     const response = await api.request('GET', '/api/v1/links/a');
     expect(response.body).toMatchObject(problem('internal', 500));
@@ -362,7 +362,7 @@ describe('drain', () => {
     await Promise.all([api.server.drain(), ended]);
   });
 
-  test('connections are kept between requests', async () => {
+  test('connections are kept alive between requests', async () => {
     const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
     let seen = '';
     socket.on('data', (chunk: Buffer) => (seen += chunk.toString()));

@@ -30,7 +30,7 @@ test.each([
   [200, 'POST', '/changes', [{ appendStream: { stream: 'news.a', messages: [1], create: true } }]],
   [403, 'POST', '/changes', [{ appendStream: { stream: 'news.a', messages: [1], close: true } }]],
   [204, 'DELETE', '/links/hello'],
-])('returns %d to a token with grants for %s %s', async (status, method, path, body?: unknown) => {
+])('a token with limited grants gets %d for %s %s', async (status, method, path, body?: unknown) => {
   const init = body === undefined ? {} : { body };
   expect((await api.request(method, `/api/v1${path}`, { token: pageToken, ...init })).status).toBe(status);
 });

@@ -24,7 +24,7 @@ async function change(body: unknown, headers: Readonly<Record<string, string>> =
   return response;
 }
 
-/** The messages of a stream, as texts. */
+/** Returns the messages of a stream as strings. */
 async function messagesOf(stream: string): Promise<readonly string[] | undefined> {
   const page = await api.streams.read(stream, 0, { timeoutMs: 1000, consistency: 'linearizable' });
   return page?.messages.map(({ value }) => Buffer.from(value).toString());
@@ -32,7 +32,7 @@ async function messagesOf(stream: string): Promise<readonly string[] | undefined
 
 const url = 'https://example.org/';
 
-it('changes a link, a key and streams, all or none of them', async () => {
+it('a transaction changes a link, a key and streams atomically', async () => {
   const made = await change([
     { createLink: { code: 'team', url, creatorId: 'ann' } },
     { putKey: { key: 'team', value: '1', ifRevision: 0 } },
@@ -81,10 +81,10 @@ it('changes a link, a key and streams, all or none of them', async () => {
 
 it.each<[string, number, string, unknown]>([
   ['a taken code', 409, 'parts[1].code', { createLink: { code: 'old', url } }],
-  ['a stream that is not there', 404, 'parts[1]', { deleteStream: { stream: '{old}.no' } }],
+  ['a stream that does not exist', 404, 'parts[1]', { deleteStream: { stream: '{old}.no' } }],
   ['a fence of another writer', 412, 'parts[1]', { appendStream: { stream: '{old}', messages: [], fence: 'x' } }],
   [
-    'a type that the stream does not have',
+    'a content type that differs from that of the stream',
     409,
     'parts[1]',
     { appendStream: { stream: '{old}', messages: ['x'], contentType: 'text/plain' } },
@@ -97,7 +97,7 @@ it.each<[string, number, string, unknown]>([
   ],
   ['another name in the same shard', 422, 'parts[1]', { putKey: { key: 'old2', value: '' } }],
   ['a stream with its own routing key', 422, 'parts[1]', { appendStream: { stream: 'old', messages: [1] } }],
-  ['a URL that no link may have', 422, 'parts[1].url', { updateLink: { code: 'old', url: 'javascript:alert(1)' } }],
+  ['a URL with a forbidden scheme', 422, 'parts[1].url', { updateLink: { code: 'old', url: 'javascript:alert(1)' } }],
   ['a link without a code', 422, 'parts[1].code', { createLink: { url } }],
   ['an unknown field', 422, 'parts[1].updateLink.uri', { updateLink: { code: 'old', uri: url } }],
   [
@@ -107,7 +107,7 @@ it.each<[string, number, string, unknown]>([
     { appendStream: { stream: '{old}', messages: [], expectedNumber: -1 } },
   ],
   ['two requests in one part', 422, 'parts[1]', { deleteLink: { code: 'old' }, deleteKey: { key: 'old' } }],
-  ['a request that is no part', 422, 'parts[1]', { toString: {} }],
+  ['a part of an unknown type', 422, 'parts[1]', { toString: {} }],
 ])('names the rejected part: %s', async (_what, status, field, part) => {
   const producer = { id: 'p', epoch: 0, sequence: 0 };
   await api.request('POST', '/api/v1/links', { body: { code: 'old', url } });

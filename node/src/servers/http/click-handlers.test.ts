@@ -78,7 +78,7 @@ test('returns all-time totals, and the series and breakdowns of a period', async
   ]);
 });
 
-test('regroups clicks into the days of a time zone, and says when breakdowns exceed them', async () => {
+test('groups clicks by the days of a time zone, and adds a caveat if the UTC breakdowns cover more than the period', async () => {
   await add('hello', { at: '2030-03-09T07:59:00Z', count: 5, country: 'US' }, { at: '2030-03-09T08:00:00Z', count: 2 });
   const query = 'clicks?code=hello&timeZone=America/Los_Angeles&to=2030-03-09&includePrevious=true';
   expect(await get(`${query}&from=2030-03-09`)).toMatchObject({
@@ -123,7 +123,7 @@ test('a tag keeps the clicks of its expired links, but not of its deleted ones',
   expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0 });
 });
 
-test('keeps 50 referrers per day and returns 100, without losing a click', async () => {
+test('keeps 50 referrers per day, returns at most 100 per period, and counts the rest as "other"', async () => {
   const visits = Array.from({ length: 300 }, (_, i) => ({
     at: `2030-03-0${1 + (i % 3)}`,
     referrer: `https://h${i}.example/`,
@@ -150,7 +150,7 @@ test.each([
   );
 });
 
-test('a CSV cell is never a formula', async () => {
+test('escapes CSV cells that a spreadsheet would evaluate as formulas', async () => {
   const csv = clickCsv({ ...(await get('clicks')), referrers: [{ name: '=A1,"x"', clicks: 1 }] });
   expect(csv).toContain(`\r\nreferrer,"'=A1,""x""",1\r\n`);
 });
@@ -204,7 +204,7 @@ test('callers see only the clicks of links that they may read, and only administ
   );
 });
 
-test('search pages through clicked links in order, then through the rest, and ranks tags', async () => {
+test('search sorted by clicks pages through clicked links before unclicked links, and tags can be ranked by clicks', async () => {
   for (const code of ['zero', 'top', 'tie', 'none', 'gone']) await create(code, 'bob', ['a', 'ab']);
   for (const [code, count] of Object.entries({ hello: 2, tie: 2, top: 9, gone: 50 })) await add(code, { count });
   await get('links:search?sort=clicks');

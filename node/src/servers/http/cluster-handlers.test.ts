@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { pageToken, startApi } from '../testing/api-fixture.ts';
 
-test('reports the availability to any authenticated caller, also before the cluster has formed', async () => {
+test('reports availability to any authenticated caller, even before the cluster has formed', async () => {
   const api = await startApi();
   onTestFinished(async () => api.server.close());
   const request = async (token: string | undefined) => api.request('GET', '/api/v1/availability', { token });

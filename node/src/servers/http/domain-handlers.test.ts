@@ -19,7 +19,7 @@ async function start() {
   return { ...api, put, create, get };
 }
 
-test('each domain has its own codes, which survive its removal', async () => {
+test('each domain has its own codes, and its links remain after the domain is removed', async () => {
   const { request, put, create, get } = await start();
   await put('Bücher.Example.');
   const domain = 'xn--bcher-kva.example';
@@ -35,7 +35,7 @@ test('each domain has its own codes, which survive its removal', async () => {
   expect((await get('hello@bücher.example')).body).toEqual(created.body);
 });
 
-test('a code is generated in a domain once per idempotency key', async () => {
+test('a retry with the same idempotency key returns the same generated code, and fails for a different domain', async () => {
   const { put, create } = await start();
   await put('a.example');
   await put('b.example');
@@ -74,7 +74,7 @@ test('links and transactions need the name of a configured domain', async () => 
   expect(JSON.stringify((await request('POST', '/api/v1/changes', { body })).body)).toContain('not configured');
 });
 
-test('only administrators change domains, and a grant on a code covers one domain', async () => {
+test('only administrators can change domains, and a grant for a code applies to only one domain', async () => {
   const { request, put, create } = await start();
   expect((await request('PUT', '/api/v1/domains/a.example', { body: {} })).status).toBe(403);
   await put('a.example');
@@ -87,7 +87,7 @@ test('only administrators change domains, and a grant on a code covers one domai
   expect((await create({ code: 'café', domain: 'a.example' }, { token })).status).toBe(201);
 });
 
-test('codes have letters of any script, in NFC and at most 255 bytes', async () => {
+test('codes may contain letters of any script, are normalized to NFC, and are limited to 255 bytes', async () => {
   const { request, create, get } = await start();
   expect((await create({ code: 'cafe\u0301' })).body).toMatchObject({ code: 'café' });
   expect((await create({ code: 'café' })).status).toBe(409);
@@ -100,7 +100,7 @@ test('codes have letters of any script, in NFC and at most 255 bytes', async () 
   expect((await request('GET', '/api/v1/links:search?q=caf%C3%A9')).body).toMatchObject({ links: [{ code: 'café' }] });
 });
 
-test('below feature level 4, no command with a new kind of code reaches a shard', async () => {
+test('below feature level 4, no write with a domain or a non-ASCII code reaches a shard', async () => {
   const { request, put, create, shards } = await start();
   shards.level = 3;
   const responses = [await put('a.example'), await create({ code: 'é' }), await create({ domain: 'a.example' })];
@@ -110,7 +110,7 @@ test('below feature level 4, no command with a new kind of code reaches a shard'
   expect(shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
 });
 
-test('the CLI adds a domain once, and updates only the settings that it is given', async () => {
+test('the CLI rejects adding a domain twice, and updates only the settings that are specified', async () => {
   const { origin } = await start();
   const cli = async (...args: string[]) =>
     runCli(['domain', ...args], { SHORTLINK_API: origin, SHORTLINK_TOKEN: adminToken });

@@ -7,7 +7,7 @@ import type { Backups } from '../../ports/backups.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import { problemResponse } from './error-body.ts';
 
-it('keeps the released title of an unavailable shard', () => {
+it('the error title for an unavailable shard is unchanged from released versions', () => {
   expect(problemResponse(new ServiceError('unavailable', 'no quorum')).body.title).toBe('Shard unavailable');
 });
 

@@ -77,7 +77,7 @@ it('never skips an event of a shard whose clock is behind', async () => {
   expect(await list(`cursor=${second.cursor}`)).toEqual({ ...second, events: [] });
 });
 
-it('reports a cursor that has fallen behind retention once, but not one that is polled while idle', async () => {
+it('reports missed events once for a cursor older than the retention period, but never for a regularly polled one', async () => {
   await create('a');
   const { cursor } = await list();
   let polled = cursor;
@@ -109,7 +109,7 @@ it('erases the URLs of a purged link, even from a change that races with the pur
   expect((await list('code=ab')).events).toMatchObject([{ url }]);
 });
 
-it('accepts writes below level 5 without recording them', async () => {
+it('below feature level 5, writes succeed but record no events', async () => {
   api.shards.level = 4;
   expect((await create('a')).status).toBe(201);
   expect(await list()).toMatchObject({ status: 412, detail: expect.stringContaining('feature level 5') });
@@ -117,7 +117,7 @@ it('accepts writes below level 5 without recording them', async () => {
   expect((await list()).events).toEqual([]);
 });
 
-it('rejects other callers and invalid queries', async () => {
+it('rejects callers without the admin scope, and invalid queries', async () => {
   expect((await api.request('GET', '/api/v1/events')).status).toBe(403);
   const { cursor } = await list();
   const queries = ['cursor=x', 'cursor=', `order=newest&cursor=${cursor}`, 'limit=0', 'type=link', 'since=1h', 'code='];

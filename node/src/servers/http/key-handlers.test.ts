@@ -9,7 +9,7 @@ afterAll(async () => api.server.close());
 
 const path = '/api/v1/keys/teams/a%20b';
 
-it('sets, reads, lists and deletes a key, each under its condition', async () => {
+it('sets, reads, lists and deletes a key, and honors If-Match and If-None-Match', async () => {
   expect(await api.request('GET', path)).toMatchObject({
     status: 404,
     body: { detail: 'key "teams/a b" does not exist' },

@@ -49,14 +49,17 @@ it.each([
   ['POST', 'links', (password: string) => ({ url, password, code: 'retried' })],
   ['PATCH', 'links/retried', (password: string) => ({ password })],
   ['POST', 'changes', (password: string) => [{ updateLink: { code: 'retried', password } }]],
-])('%s %s with a password is idempotent, and notices another password', async (method, path, bodyOf) => {
-  const request = async (password: string) =>
-    api.request(method, `/api/v1/${path}`, { body: bodyOf(password), headers: { 'idempotency-key': path } });
-  const first = await request('one');
-  expect(first.status).toBeLessThan(300);
-  expect((await request('one')).body).toEqual(first.body);
-  expect((await request('two')).body).toMatchObject({ type: expect.stringContaining('idempotency') });
-});
+])(
+  '%s %s with a password is idempotent, and rejects a retry with a different password',
+  async (method, path, bodyOf) => {
+    const request = async (password: string) =>
+      api.request(method, `/api/v1/${path}`, { body: bodyOf(password), headers: { 'idempotency-key': path } });
+    const first = await request('one');
+    expect(first.status).toBeLessThan(300);
+    expect((await request('one')).body).toEqual(first.body);
+    expect((await request('two')).body).toMatchObject({ type: expect.stringContaining('idempotency') });
+  },
+);
 
 it.each([
   [{ password: ' ' }, 'password'],
@@ -78,7 +81,7 @@ it.each([
   expect(response).toMatchObject({ status: 422, body: { field } });
 });
 
-it('limits the passwords in a batch, and salts each differently', async () => {
+it('limits the number of passwords in a batch, and uses a different salt for each password', async () => {
   const request = async (count: number) =>
     api.request('POST', '/api/v1/links:batch', {
       body: { links: [{ url }, ...Array.from({ length: count }, () => ({ url, password: 'p', creatorId: 'batch' }))] },
@@ -93,7 +96,7 @@ it('limits the passwords in a batch, and salts each differently', async () => {
   expect(new Set(page.links.map(({ passwordHash }) => passwordHash)).size).toBe(20);
 });
 
-it("carries the password hash and used visits through an administrator's export, and otherwise disables the link", async () => {
+it('only an admin export includes the password hash, imports without it disable the link, and both keep used visits', async () => {
   const link = await api.links.create({ url, code: 'moved', password: 'p', maxVisits: 2 }, { timeoutMs: 1000 });
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   const exported = async (code: string, token?: string) => {
@@ -113,7 +116,7 @@ it("carries the password hash and used visits through an administrator's export,
   expect(await exported('without-hash')).toMatchObject({ usedVisits: 1, disabled: true });
 });
 
-it('returns the used visits with a limited link, except in a stale read', async () => {
+it('returns usedVisits for a link with a visit limit, except in a stale read', async () => {
   const link = await api.links.create({ url, code: 'limited', maxVisits: 5 }, { timeoutMs: 1000 });
   const get = async (headers = {}) => (await api.request('GET', '/api/v1/links/limited', { headers })).body;
   expect(await get()).not.toHaveProperty('usedVisits');

@@ -29,7 +29,7 @@ describe('the document', () => {
     expect(Object.keys(components()).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  test('declares every parameter of a path, required, and no other one', () => {
+  test('declares exactly the parameters that appear in each path, and marks them as required', () => {
     for (const { path, operation } of operations()) {
       const inPath = [...path.matchAll(/\{(\w+)\}/g)].map((match) => match[1]);
       const declared = asArray(operation['parameters'])

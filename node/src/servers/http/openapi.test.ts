@@ -85,7 +85,7 @@ describe('responses match the OpenAPI document', () => {
   const link = '/api/v1/links/c';
   const large = { url: 'a'.repeat(5_000_000) };
 
-  test('a request for a routing hint', async () => {
+  test('routing hint requests', async () => {
     const offer = vi.spyOn(api.links, 'routingHint').mockReturnValue('80000000');
     for (const [id, body] of Object.entries({ createLink: { url }, createLinks: { links: [{ url }] } }))
       await expectResponse(id, 412, { body, headers: { 'x-shortlink-near': 'ask' } });
@@ -324,7 +324,7 @@ describe('responses match the OpenAPI document', () => {
     }
   });
 
-  test('every scoped operation requires a token, and fails as documented when the shards do', async () => {
+  test('every scoped operation requires a token, and returns its documented errors when the shards fail', async () => {
     const bodies: Readonly<Record<string, unknown>> = {
       createLink: { url, code: 'e' },
       collectChunks: {},

@@ -50,7 +50,7 @@ test('an oversized body gets 413 instead of 100 Continue', async () => {
   expect(first.statusCode).toBe(413);
 });
 
-test('behind a proxy, Location has the prefix and stream names may contain decoded slashes', async () => {
+test('behind a proxy, Location includes X-Forwarded-Prefix, and stream names may contain unescaped slashes', async () => {
   const api = await start();
   const created = await api.request('POST', '/api/v1/links', {
     body: { url, code: 'b' },

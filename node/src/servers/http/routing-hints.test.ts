@@ -38,20 +38,23 @@ afterAll(async () => {
   await Promise.all([...apis.values()].map(async ({ server }) => server.close()));
 });
 
-it.each(['eu', 'us'])('a create in %s gets a code of that home', async (region) => {
-  for (let i = 0; i < 5; i++) {
-    const hinted = { 'idempotency-key': `${region}${i}`, 'x-shortlink-near': (await hintOf(region)) ?? '' };
-    const client = connect({ nodes: [apiIn(region).origin], token: apiToken });
-    const links = [
-      (await create(region, {})).body,
-      (await create(region, {}, { title: 'with an attribute' })).body,
-      (await create(region, hinted)).body,
-      await client.links.create(body),
-      await client.links.create(body),
-    ];
-    expect(links.map(homeOf)).toEqual(links.map(() => region));
-  }
-});
+it.each(['eu', 'us'])(
+  'a link created in region %s gets a code from a shard whose home is that region',
+  async (region) => {
+    for (let i = 0; i < 5; i++) {
+      const hinted = { 'idempotency-key': `${region}${i}`, 'x-shortlink-near': (await hintOf(region)) ?? '' };
+      const client = connect({ nodes: [apiIn(region).origin], token: apiToken });
+      const links = [
+        (await create(region, {})).body,
+        (await create(region, {}, { title: 'with an attribute' })).body,
+        (await create(region, hinted)).body,
+        await client.links.create(body),
+        await client.links.create(body),
+      ];
+      expect(links.map(homeOf)).toEqual(links.map(() => region));
+    }
+  },
+);
 
 it('a retry through another region returns the first result (RG-I4)', async () => {
   const near = (await hintOf('us')) ?? '';
@@ -67,7 +70,7 @@ it('a retry through another region returns the first result (RG-I4)', async () =
   expect(retry).toEqual(first);
 });
 
-it('a request for a hint creates nothing, unless the node has none', async () => {
+it('a create with "X-Shortlink-Near: ask" returns a hint instead of a link if the node has a hint to offer', async () => {
   const response = await create('eu', { 'x-shortlink-near': 'ask' }, { code: 'asked' });
   expect([response.status, response.headers.get('x-shortlink-near')]).toEqual([
     412,

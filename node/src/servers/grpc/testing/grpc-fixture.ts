@@ -12,7 +12,7 @@ export interface GrpcFixture extends ReturnType<typeof fakeServices> {
   readonly client: Client;
   readonly port: number;
   readonly errors: unknown[];
-  /** Difference between the clocks of the server and those of the machine. */
+  /** How far the server's clocks are ahead of the machine's clocks. */
   readonly clock: { aheadMs: number };
   close(): Promise<void>;
 }
