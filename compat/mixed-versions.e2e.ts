@@ -135,7 +135,7 @@ it(
 );
 
 it(
-  'changes succeed unaudited in a cluster with 0.3 nodes, and the status reports it',
+  'with 0.3 nodes in the cluster, changes succeed without audit events and the audit state is belowLevel',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.3.0', 1);
@@ -157,7 +157,7 @@ it(
 );
 
 it(
-  'no write sends confirmVisit to release 0.3, which cannot decode it',
+  'no write sends the confirmVisit field to a release 0.3 node, which cannot decode it',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.3.0', 1);

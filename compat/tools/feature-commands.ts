@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the commands of feature level 4 for make-effects.ts. They use few names, so that they affect each other's rows.
+// Builds the commands of feature level 4 for make-effects.ts. The commands reuse a few codes and names, so that they
+// operate on the same rows.
 import type { Command, Release, Shard } from './released-machine.ts';
 
 const linkChanges = ['createLink', 'updateLink', 'deleteLink', 'collectExpired'];
@@ -40,7 +41,7 @@ export function featureCommands(release: Release, shard: Shard, n: number): Comm
   ];
 }
 
-/** Returns two visits to a link, followed by a command that creates, updates, deletes, restores or purges it. */
+/** Returns two visits to a link, followed by a command that creates, updates, deletes, restores or purges the link. */
 function linkCommands({ dedup, createLink, updateLink, deleteLink }: Release, shard: Shard, n: number): Command[] {
   const code = pick(['f', 'g'], n);
   const { link } = shard.read({ type: 'link', code });

@@ -76,7 +76,7 @@ export async function killWhileMerging(location: ClusterLocation): Promise<reado
   }
 }
 
-/** Splits the upper shard between the codes that begin with `n` and with `z`. */
+/** Splits the upper shard at `u`, which separates the codes that begin with `n` from those that begin with `z`. */
 async function splitShard(node: TestNode): Promise<void> {
   await post(node, 'shards/2:split', { atHex: Buffer.from('u').toString('hex'), force: true });
   const isSplit = async (): Promise<boolean> => (await clusterOf(node)).shards.map(({ id }) => id).join() === '1,3,4';
@@ -117,21 +117,21 @@ async function writeUntilMerging(node: TestNode, writer: Writer): Promise<void> 
 }
 
 /**
- * Restarts the nodes and kills them while Raft groups are in a joint configuration, replacing their replicas on the
- * leaving node. The object store is disabled so that no other work progresses.
+ * Restarts the nodes, starts to replace the replicas on the leaving node, and kills all nodes while Raft groups are in
+ * a joint configuration. The object store is disabled so that no other work progresses.
  *
  * Two nodes are paused once the new replicas are learners. The old configuration still has a quorum and enters the
  * joint configuration, which then lacks the quorum to complete the change.
  *
  * These nodes require authentication, so this function also issues the signed tokens. It returns the queries that use
- * them.
+ * those tokens.
  */
 export async function killWhileJoint(location: ClusterLocation): Promise<readonly Query[]> {
   const configs = Array.from({ length: nodeCount }, (_, i) => join(location.data, `node${i}`, 'config.yaml'));
   const texts = configs.map((config) => readFileSync(config, 'utf8'));
   for (const [i, config] of configs.entries()) {
     const text = texts[i]?.replace(/^objectStore:\n(?: .*\n)+/m, '') ?? '';
-    // A long election timeout keeps the leader from stepping down while few nodes respond.
+    // A long election timeout keeps the leader from stepping down while the other nodes are paused.
     writeFileSync(config, `${text}raft:\n  electionTicks: 40\n`);
   }
   const cluster = await openVolumes({ ...location, nodes: nodeCount }, Date.now());

@@ -16,7 +16,7 @@ export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
     );
   };
   // The command is rejected until all nodes have reported their supported levels to the meta group leader.
-  await eventually('the order to raise the level', raise);
+  await eventually('the level:raise command to be accepted', raise);
   await waitForNewestLevel(nodes);
 }
 

@@ -55,8 +55,8 @@ try {
 }
 
 /**
- * Repeats `attempt` until the volumes contain every wanted state. Only the volumes show whether a kill came at the
- * right moment.
+ * Repeats `attempt` until the volumes contain every wanted state. Whether the kill happened at the right moment can be
+ * determined only afterwards, by reading the volumes.
  */
 async function untilCaught<T>(data: string, wanted: readonly string[], attempt: () => Promise<T>): Promise<T> {
   for (let i = 1; i <= attempts; i++) {
@@ -67,7 +67,7 @@ async function untilCaught<T>(data: string, wanted: readonly string[], attempt: 
     if (missing.length === 0) return result;
     rmSync(data, { recursive: true });
   }
-  throw new Error(`not everything was caught in ${attempts} attempts`);
+  throw new Error(`the volumes did not contain all wanted states after ${attempts} attempts`);
 }
 
 async function factsOf(data: string): Promise<readonly (readonly ReplicaFacts[])[]> {
@@ -108,7 +108,9 @@ function listOf(responses: readonly QueryResult[], replacer?: typeof withoutPosi
   return `[\n${responses.map((one) => JSON.stringify(one, replacer)).join(',\n')}\n]`;
 }
 
-/** Each restore gives streams a random lineage, which is part of their positions. */
+/**
+ * A JSON replacer that omits stream positions. They contain the stream's lineage, which is random after each restore.
+ */
 function withoutPositions(name: string, value: unknown): unknown {
   return name === 'position' ? undefined : value;
 }

@@ -10,7 +10,9 @@ import { commitOf, isReleased } from './releases.ts';
 
 const plainHistories = 48;
 const splitHistories = 16;
-/** Two idempotency windows: one in which keys expire quickly, and one in which they never expire during a history. */
+/**
+ * Two idempotency windows: a short window in which keys expire quickly, and a long window that outlasts every history.
+ */
 const windowsMs = [60, 1_000_000];
 
 /** A replica that records each entry with its results and the resulting state hash. */

@@ -42,7 +42,7 @@ export interface RecordedResponses {
   readonly clockMs: number;
   readonly nodes: number;
   readonly answers: readonly QueryResult[];
-  /** Since 0.3: the responses of a cluster that the release restored from the recorded backup. */
+  /** The responses of a cluster that the release restored from the recorded backup. Absent for releases before 0.3. */
   readonly restored?: readonly QueryResult[];
 }
 
@@ -147,7 +147,10 @@ async function runCommand(program: string, { api }: TestNode, command: readonly 
   });
 }
 
-/** Replaces long strings with digests, and omits volatile fields and the titles and details of problems, which may be reworded. */
+/**
+ * Replaces long strings with digests and omits volatile fields. Also omits the `title` and `detail` of error responses,
+ * because their wording may change.
+ */
 function shorten(value: unknown): unknown {
   if (typeof value === 'string' && value.length > longText)
     return `sha256:${createHash('sha256').update(value).digest('hex')}`;

@@ -56,7 +56,7 @@ describe('released scenarios', () => {
     ]);
   });
 
-  test('receive a ring status with consistent counts', async () => {
+  test('see a ring status only after its chunk counts have become consistent', async () => {
     const ring = '{"nodes":[{"chunksHeld":%s}],"chunks":{"total":2,"underReplicated":0}}';
     // Each call reports one more copy.
     write('tree/node/bin/shortlink', `#!/bin/sh\necho >> "$0.calls"\nprintf '${ring}' $(wc -l < "$0.calls")\n`);

@@ -50,8 +50,8 @@ export async function runReleasedScenarios(run: ScenariosToRun): Promise<readonl
 }
 
 /**
- * Copies the released tests into a project whose `node/bin/shortlink` is the launcher, because the harness locates the
- * program relative to its own file. The released tree must stay unchanged, so Vitest gets a separate directory for its
+ * Copies the released tests into a project whose `node/bin/shortlink` is the launcher, because the test harness locates
+ * the program by a relative path. The released tree must stay unchanged, so Vitest gets a separate directory for its
  * caches.
  */
 function layOut(tree: string, directory: string): void {

@@ -62,7 +62,7 @@ describe('a released tree', () => {
     expect(readdirSync(locations.cache)).toEqual([commit]);
   });
 
-  test('reports a missing commit, and throws for it in CI', async () => {
+  test('is reported as missing if its commit is not in the history, which is an error in CI', async () => {
     release('1.0.0');
     vi.stubEnv('CI', undefined);
     expect(await releasedTree('27d88bf', locations)).toEqual({

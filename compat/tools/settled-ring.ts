@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Repeats `PROGRAM ring status --output json` until its counts are consistent, and prints that output. This is needed
-// because the scenario of release 0.1 runs the command only once. After a timeout or a failure, the last output is
-// printed for the scenario to check.
+// Repeats `PROGRAM ring status --output json` until the reported chunk counts are consistent, and prints that output.
+// This is needed because the scenario of release 0.1 runs the command only once. After a timeout or a failure, the last
+// output is printed for the scenario to check.
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasTwoCopies } from '../../e2e/harness/ring.ts';

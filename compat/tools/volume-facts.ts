@@ -28,8 +28,8 @@ export interface ReplicaFacts {
 }
 
 /**
- * Reads a copy of a node's RocksDB with the code that wrote it. The paths of the modules are those of release 0.2; a
- * later release may need others.
+ * Reads a copy of a node's RocksDB with the code of the release that wrote it. The module paths are those of release
+ * 0.2, and may differ in later releases.
  */
 export async function readVolume(tree: string, folder: string): Promise<readonly ReplicaFacts[]> {
   // The modules of a released tree have no types here.

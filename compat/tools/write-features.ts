@@ -8,7 +8,10 @@ const url = 'https://example.com/';
 const iphone = { 'user-agent': 'Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X) Version/17.0 Safari/604.1' };
 const dayMs = 86_400_000;
 
-/** Returns the requests that read what was written. Each round, counted from 1, uses its own names. */
+/**
+ * Writes one round of data, and returns the requests that read it back. Rounds are numbered from 1, and each uses its
+ * own names.
+ */
 export async function writeFeatures(node: TestNode, round: number): Promise<Query[]> {
   const queries: Query[] = [];
   for (const write of [writeOptions, writeDomain, writeHistory, writeCounts, writeTopic, writeCache])
@@ -75,7 +78,9 @@ async function writeHistory(node: TestNode, round: number): Promise<Query[]> {
   ];
 }
 
-/** No query visits the clicked link, so its counts stay constant. */
+/**
+ * Imports clicks and adds to a series. No query visits the link with the imported clicks, so its counts stay constant.
+ */
 async function writeCounts(node: TestNode, round: number): Promise<Query[]> {
   const code = `v${round}-clicked`;
   const creatorId = `marketer-${round}`;
@@ -107,7 +112,7 @@ async function writeTopic(node: TestNode, round: number): Promise<Query[]> {
   return [get(topic), get(group), ...[0, 1].map((partition) => get(`streams/orders-${round}.${partition}/messages`))];
 }
 
-/** Only the definition of a cache is stored. */
+/** Creates a cache. Only its definition is persistent, so no entries are written. */
 async function writeCache(node: TestNode): Promise<Query[]> {
   await send(node, { method: 'PUT', path: '/api/v1/caches/sessions', body: { sizeBytes: 2 ** 21, database: 1 } });
   return [get('caches')];

@@ -9,7 +9,7 @@ import { writeFeatures } from './write-features.ts';
 import { writeStreams } from './write-streams.ts';
 
 const run = promisify(execFile);
-/** First characters of codes and keys, chosen so that every shard has some. */
+/** The first characters of codes and keys, chosen so that every shard receives data. */
 const starts = ['0', 'b', 'n', 'z'];
 const hourMs = 3_600_000;
 const shortLifeMs = { first: 1500, most: 24_000 } as const;
@@ -35,8 +35,8 @@ export class Writer {
   }
 
   /**
-   * Returns reads whose responses must not change, and writes with an idempotency key, which must return their original
-   * response when retried.
+   * Returns two kinds of queries: reads whose responses must not change, and retries of writes with an idempotency key,
+   * which must return the original response.
    */
   get questions(): readonly Query[] {
     const codes = [...this.#codes, 'never-given', 'docs/never/given'];
@@ -49,7 +49,7 @@ export class Writer {
         return { method: 'GET', path: `/api/v1/links?limit=1000&creatorId=${encodeURIComponent(creator)}` };
       }),
       ...this.#repeated,
-      // The code of a deleted link stays taken.
+      // The code of a deleted link cannot be reused.
       ...starts.map((start) => {
         return {
           method: 'POST',

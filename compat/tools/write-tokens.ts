@@ -8,7 +8,10 @@ interface Credential {
   readonly token: string;
 }
 
-/** Creates two API keys and revokes one. Returns requests that authenticate with each, inside and outside their role. */
+/**
+ * Creates two API keys and revokes one of them. For each key, returns one request that its role allows and one that its
+ * role forbids.
+ */
 export async function writeApiKeys(node: TestNode): Promise<Query[]> {
   const create = async (name: string): Promise<Credential> =>
     (await send(node, { method: 'POST', path: '/api/v1/api-keys', body: { name, role: 'viewer' } })) as Credential;
@@ -22,7 +25,10 @@ export async function writeApiKeys(node: TestNode): Promise<Query[]> {
   return [...uses, { method: 'GET', path: revokedKey }];
 }
 
-/** Issues two signed tokens and revokes one. Returns requests with each token, inside and outside its grant. */
+/**
+ * Issues two signed tokens and revokes one of them. For each token, returns one request that its grant allows and one
+ * that its grant forbids.
+ */
 export async function writeTokens(node: TestNode): Promise<Query[]> {
   const issue = {
     method: 'POST',

@@ -28,7 +28,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     expect(cluster?.['spec']).toEqual(spec);
   });
 
-  it('omits replicas if null, so that kubectl scale can manage it', async () => {
+  it('omits spec.replicas if the value is null, so that kubectl scale can manage the replica count', async () => {
     const [cluster] = (await chart.render({ spec: { replicas: null } })).filter(
       ({ kind }) => kind === 'ShortLinkCluster',
     );
@@ -70,7 +70,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     }
   });
 
-  it('uses TLS in the test pod and notes if required, mounting the CA but not the key', async () => {
+  it('uses TLS in the test pod and the notes when tls.api is Required, and mounts only the CA certificate', async () => {
     const spec = { tls: { api: 'Required' } };
     const of = async (values: Json) => {
       const [pod] = (await chart.render(values)).filter(({ kind }) => kind === 'Pod');
@@ -102,7 +102,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     expect(await labels({ image: 'given' })).toEqual([expect.not.objectContaining(byOperator)]);
   });
 
-  it('schedules the test pod next to the nodes if their image is never pulled', async () => {
+  it("schedules the test pod on the same host as a node pod if the node image's pull policy is Never", async () => {
     const nodes = { 'shortlink.dev/cluster': 'links', 'app.kubernetes.io/component': 'node' };
     const tolerations = [{ key: 'storage', operator: 'Exists' }];
     const placed = async (values: Json) => {

@@ -27,7 +27,10 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const helmPath = 'path' in helm ? helm.path : '';
 const operator = new Chart(helmPath, 'shortlink-operator', 'shortlink-operator');
 const cluster = new Chart(helmPath, 'shortlink-cluster', 'links');
-/** Returns the schema of a ShortLinkCluster, with the spec from the chart's schema, which is generated from the CRD. */
+/**
+ * Returns the schema of a ShortLinkCluster. Its `spec` comes from the chart's values schema, which is generated from
+ * the CRD.
+ */
 function ownSchema(): Json {
   const { spec } = cluster.schema()['properties'] as { readonly spec: Json };
   const kind = { const: 'ShortLinkCluster' };

@@ -62,10 +62,10 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
   });
 
   it.each<[string, Json, string, string[]]>([
-    ['never pulls the names that no registry has', {}, 'Never', []],
+    ['never pulls the default images, which are not in any registry', {}, 'Never', []],
     ['pulls from a registry', { repository: 'registry.example.com/shortlink/operator' }, 'IfNotPresent', []],
     ['does as the values say', { pullPolicy: 'IfNotPresent' }, 'IfNotPresent', ['--node.imagePullPolicy=IfNotPresent']],
-  ])('%s', async (_, image, policy, flags) => {
+  ])('image pull policy: %s', async (_, image, policy, flags) => {
     const nodeImage = 'pullPolicy' in image ? image : {};
     const pods = (await chart.render({ image, nodeImage })).flatMap((one) => podSpecOf(one)?.containers ?? []);
     expect(pods.map(({ imagePullPolicy }) => imagePullPolicy)).toEqual([policy, policy]);
@@ -127,24 +127,27 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     for (const role of roles) expect([...rulesOf(role), ...clusterRoles.flatMap(rulesOf)]).toEqual(all?.['rules']);
   });
 
-  it.each(namesWithRoles)('verifies every granted permission in helm test with the %s values', async (name) => {
-    const manifests = await chart.render(operatorCases[name]);
-    const pod = manifests.find(({ kind }) => kind === 'Pod');
-    const env = ((pod === undefined ? undefined : podSpecOf(pod))?.containers[0]?.['env'] ?? []) as readonly Env[];
-    const permissions = JSON.parse(env.find((one) => one.name === 'RIGHTS')?.value ?? '[]') as readonly {
-      readonly namespace: string;
-      readonly rules: readonly Rule[];
-    }[];
-    const granted = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')]
-      .filter((role) => !isUserRole(role))
-      .flatMap((role) => rulesOf(role).map((rule) => ruleText(role.metadata.namespace ?? '', rule)));
-    const checked = permissions.flatMap(({ namespace, rules }) => rules.map((rule) => ruleText(namespace, rule)));
-    expect(checked.length).toBeGreaterThan(10);
-    expect(checked.toSorted()).toEqual(granted.toSorted());
-  });
+  it.each(namesWithRoles)(
+    'includes every granted permission in the helm test check, with the %s values',
+    async (name) => {
+      const manifests = await chart.render(operatorCases[name]);
+      const pod = manifests.find(({ kind }) => kind === 'Pod');
+      const env = ((pod === undefined ? undefined : podSpecOf(pod))?.containers[0]?.['env'] ?? []) as readonly Env[];
+      const permissions = JSON.parse(env.find((one) => one.name === 'RIGHTS')?.value ?? '[]') as readonly {
+        readonly namespace: string;
+        readonly rules: readonly Rule[];
+      }[];
+      const granted = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')]
+        .filter((role) => !isUserRole(role))
+        .flatMap((role) => rulesOf(role).map((rule) => ruleText(role.metadata.namespace ?? '', rule)));
+      const checked = permissions.flatMap(({ namespace, rules }) => rules.map((rule) => ruleText(namespace, rule)));
+      expect(checked.length).toBeGreaterThan(10);
+      expect(checked.toSorted()).toEqual(granted.toSorted());
+    },
+  );
 
   it.each(Object.entries(operatorCases))(
-    'grants no wildcard, escalate or bind with the %s values',
+    'grants no wildcards and neither the escalate nor the bind verb, with the %s values',
     async (_name, values) => {
       const manifests = await chart.render(values);
       const rules = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')].flatMap(rulesOf);

@@ -21,7 +21,7 @@ function backend(path: string, name: string, number: number): Json {
 }
 
 describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
-  it('expose only the hosts that are set, also with the values of an older release', async () => {
+  it('expose only the configured hosts, and tolerate values from an older release that lack these sections', async () => {
     expect(await routes({})).toEqual([]);
     expect(await routes({ ingress: null, httpRoute: null })).toEqual([]);
     expect(await routes({ keep: true, ingress: { redirect: { host } } })).toMatchObject([
@@ -46,7 +46,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it('route extra hosts to redirects, each with its own certificate', async () => {
+  it('route extra hosts to the redirect Service, each with its own certificate', async () => {
     const extraHosts = [{ host: 'b.example.com', tlsSecretName: 'b' }, { host: '*.example.org' }];
     const rules = [host, 'b.example.com', '*.example.org'].map((one) => ({
       host: one,

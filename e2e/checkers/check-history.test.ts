@@ -55,10 +55,10 @@ describe('a link history', () => {
     ['a deleted link is still read', sequence([create('u'), ok], [remove, ok], [get, { result: 'ok', value: 'u' }])],
     ['an acknowledged link is lost', sequence([create('u'), ok], [get, { result: 'absent' }])],
     [
-      'a read is older than an acknowledged change',
+      'a read returns the value from before an acknowledged update',
       sequence([create('u'), ok], [update, ok], [get, { result: 'ok', value: 'u' }]),
     ],
-    ['a creator of a free code is rejected', sequence([create('u'), { result: 'conflict' }])],
+    ['a create of an unused code is rejected', sequence([create('u'), { result: 'conflict' }])],
     ['a code that never existed is gone', sequence([get, { result: 'gone' }])],
   ])('is not linearizable when %s', (_, events) => {
     expect(checkHistory(events, linkModel).verdict).toBe('not linearizable');
@@ -143,7 +143,7 @@ describe('an operation with an unknown outcome', () => {
     expect(checkHistory([...events, ...read(4, 5)], registerModel).verdict).toBe('not linearizable');
   });
 
-  it('may take effect twice if invoked twice, but not three times', () => {
+  it('may take effect twice if it was invoked twice, but may not take effect a third time', () => {
     const lost = [...unknownWrite(1, 5), ...unknownWrite(2, 5), ...unknownWrite(3, 6), ...unknownWrite(4, 7)];
     const events = [...lost, ...read(9, 5), ...read(9, 6), ...read(9, 5)];
     expect(checkHistory(events, registerModel).verdict).toBe('linearizable');
@@ -159,7 +159,7 @@ describe('an operation with an unknown outcome', () => {
     expect(checkHistory([...failed, ...read(2, null)], registerModel).verdict).toBe('linearizable');
   });
 
-  it('keeps the search small, even with 150 of them in a non-linearizable history', () => {
+  it('does not blow up the search, even if a non-linearizable history contains 150 such operations', () => {
     const lost = Array.from({ length: 150 }, (_, index) => unknownWrite(index, index)).flat();
     const reads = Array.from({ length: 10 }, (_, index) => read(1_000, index * 10)).flat();
     const limits = { maxSteps: 5_000_000, maxBytes: 16 * 1024 * 1024 };
@@ -172,7 +172,7 @@ describe('an operation with an unknown outcome', () => {
 
 /**
  * Returns a history that is expensive to refute: every order of its concurrent appends yields a different state, and
- * none matches the final read.
+ * none of those states matches the final read.
  */
 function hardAppends(key: string, count: number): KvEvent[] {
   const calls = Array.from({ length: count }, (_, process): KvEvent => ({
@@ -216,7 +216,7 @@ describe('search limits', () => {
 });
 
 describe('a malformed history', () => {
-  it('throws, because it indicates a bug in the recorder', () => {
+  it('makes the checker throw, because it indicates a bug in the recorder', () => {
     const answer: RegisterEvent = { process: 1, type: 'ok', output: { result: 'ok' } };
     const call: RegisterEvent = { process: 1, type: 'invoke', input: { f: 'read' } };
     expect(() => checkHistory([answer], registerModel)).toThrow('process 1 ends a call that it has not made');

@@ -9,15 +9,15 @@ const days = (counts: readonly number[]) => ({
   series: counts.map((clicks, i) => ({ start: new Date(i * dayMs).toISOString(), clicks })),
 });
 
-test('the chart ends at the present', () => {
+test('the chart omits data points in the future', () => {
   expect(chartPoints(days([1, 0, 0, 0]), dayMs).points).toHaveLength(2);
 });
 
-test('a long period is grouped into weeks, of which the latest is whole', () => {
+test('a long period is grouped into weeks, aligned so that the most recent week is complete', () => {
   const { unit, points } = chartPoints(days(Array.from({ length: 143 }, () => 1)), 200 * dayMs);
   expect([unit, points.length, points[0]?.clicks, points.at(-1)?.clicks]).toEqual(['week', 21, 3, 7]);
 });
 
-test('the quarters of the axis are whole numbers', () => {
+test('the axis maximum is rounded up so that each quarter of the axis is a whole number', () => {
   expect([0, 5, 9, 13, 99, 2401].map(axisMax)).toEqual([4, 8, 12, 16, 100, 3200]);
 });

@@ -9,18 +9,18 @@ test('splits tags at commas and drops empty ones', () => {
   expect(parseTags(' a, b c,,d，e, ')).toEqual(['a', 'b c', 'd', 'e']);
 });
 
-test('sends edited fields only', () => {
+test('sends only the fields that were edited', () => {
   expect(changesOf(withEdit(edits, saved, 'expiresAt', ''))).toEqual({ title: 'Mine', expiresAt: null });
   expect(changesOf(withEdit(edits, saved, 'title', 'Old'))).toEqual({});
 });
 
-test('only a different value in an edited field is a conflict', () => {
+test('reports a conflict only if someone else changed an edited field to a different value', () => {
   expect(conflictingFields(edits, { ...saved, notes: 'Theirs' })).toEqual([]);
   expect(conflictingFields(edits, { ...saved, title: 'Mine' })).toEqual([]);
   expect(conflictingFields(edits, { ...saved, title: 'Theirs' })).toEqual(['title']);
 });
 
-test('typing after a refresh does not hide a conflict', () => {
+test('a conflict remains if the user keeps editing the field after the link is refreshed', () => {
   const latest = { ...saved, title: 'Theirs' };
   expect(conflictingFields(withEdit(edits, latest, 'title', 'Mine!'), latest)).toEqual(['title']);
 });
@@ -28,7 +28,9 @@ test('typing after a refresh does not hide a conflict', () => {
 test.each([
   ['https://example.com/%D7%A9?q=%C3%A9%20x', 'https://example.com/ש?q=é%20x'],
   ['https://example.com/?signed=%d7%a9', 'https://example.com/?signed=%d7%a9'],
-])('decodes %s for editing only if that loses nothing', (url, shown) => expect(draftOf({ url }).url).toBe(shown));
+])('percent-decodes %s for editing only if the decoding is lossless', (url, shown) =>
+  expect(draftOf({ url }).url).toBe(shown),
+);
 
 test('names the restrictions that a change removes', () => {
   const locked = { ...saved, ...draftOf({ hasPassword: true, maxVisits: 1 }), expiresAt: saved.expiresAt };

@@ -10,6 +10,9 @@ test.each([
   ['example.com', 'https://{1}.example.com', 'a', { problem: expect.stringContaining('after the host') as string }],
   ['example.com', 'http', 'a', { problem: expect.stringContaining('not a URL') as string }],
   ['example.com', '', '../a', { problem: expect.stringContaining('not redirected') as string }],
-])('destination %j with template %j and path %j', (url, urlTemplate, path, expected) => {
-  expect(pathExample({ url, urlTemplate }, path)).toEqual(expected);
-});
+])(
+  'previews the redirect, or reports the problem, for destination %j, template %j and path %j',
+  (url, urlTemplate, path, expected) => {
+    expect(pathExample({ url, urlTemplate }, path)).toEqual(expected);
+  },
+);

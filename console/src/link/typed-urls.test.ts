@@ -9,7 +9,7 @@ test.each([
   ['mailto:team@example.com', 'mailto:team@example.com'],
   ['team@example.com', 'team@example.com'],
   ['not a URL.', 'not a URL.'],
-])('completes %j to %s', (typed, url) => expect(completeUrl(typed)).toBe(url));
+])('completes the typed text %j to %s', (typed, url) => expect(completeUrl(typed)).toBe(url));
 
 test.each([
   ['\uFEFFhttps://a.example/c\r\n\r\nb.example\n', ['https://a.example/c', 'b.example']],
@@ -24,7 +24,7 @@ test.each([
     ['https://a.example/w_9,https://b.example/?to=https://c.example,'],
   ],
   [' \n', []],
-])('splits %j', (text, urls) => expect(splitUrls(text)).toEqual(urls));
+])('splits the pasted text %j into URLs', (text, urls) => expect(splitUrls(text)).toEqual(urls));
 
 test('rejects several URLs where one is expected', () => {
   expect(() => completeUrl('https://a.example/ https://b.example/')).toThrow('enter one URL, not 2');

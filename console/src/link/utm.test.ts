@@ -13,12 +13,12 @@ test.each([
     'a.example/?utm_source_platform=x&utm_source=R%26D%20100%25%20%2Bé%20',
   ],
   ['a.example/?', '{{site.name}}', 'a.example/?utm_source={{site.name}}'],
-])('changes the source of %s to %j', (url, value, changed) => {
+])('in %s, sets utm_source to %j and preserves the rest of the URL', (url, value, changed) => {
   expect(withParameter(url, 'utm_source', value)).toBe(changed);
   expect(parameterOf(changed, 'utm_source')).toBe(value);
 });
 
-test('reads form encoding and malformed escapes', () => {
+test('decodes a plus sign as a space, and leaves a malformed percent escape unchanged', () => {
   expect(parameterOf('a.example/?utm_term=red+shoes', 'utm_term')).toBe('red shoes');
   expect(parameterOf('a.example/?utm_term=50%', 'utm_term')).toBe('50%');
 });

@@ -24,7 +24,7 @@ export function violations({ securityContext = {}, containers, volumes = [], ...
     ...(runAsNonRoot === true ? [] : ['may run as root']),
     ...(seccompProfile?.['type'] === 'RuntimeDefault' ? [] : ['has no seccomp profile']),
     ...['hostNetwork', 'hostPID', 'hostIPC'].filter((field) => rest[field] === true),
-    ...(volumes.every((one) => 'secret' in one) ? [] : ['has volumes that are no Secrets']),
+    ...(volumes.every((one) => 'secret' in one) ? [] : ['has volumes other than Secrets']),
   ];
   const ofContainers = containers.flatMap(({ name, securityContext: own = {} }) => {
     const { allowPrivilegeEscalation, readOnlyRootFilesystem, capabilities } = own as {

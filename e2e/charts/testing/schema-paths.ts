@@ -3,7 +3,7 @@ import { isMap, parseDocument } from 'yaml';
 import type { YAMLMap } from 'yaml';
 import type { Json } from './chart.ts';
 
-/** Returns the paths of all values in values.yaml, such as `image.tag`, including those of maps. */
+/** Returns the paths of all values in values.yaml, such as `image.tag`, including parent paths such as `image`. */
 export function valuePaths(text: string): string[] {
   const { contents } = parseDocument(text);
   return isMap(contents) ? pathsOf(contents, '') : [];
