@@ -56,7 +56,7 @@ async function expectOptions(cluster: TestCluster): Promise<void> {
   }
 }
 
-it('options, visit counts and purges survive chunks, a split, kill -9 and a restore', async () => {
+it('link options, visit counts and purges survive an upload to chunks, a shard split, kill -9 and a restore', async () => {
   await using store = directoryStore();
   using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-options-'));
   const set = [
@@ -102,7 +102,7 @@ it('options, visit counts and purges survive chunks, a split, kill -9 and a rest
   await expectOptions(cluster);
 }, 240_000);
 
-it('options, visit counts and purges survive a snapshot, a salvage and a backup', async () => {
+it('link options, visit counts and purges survive a Raft snapshot, a salvage and a restore from a backup', async () => {
   await using store = directoryStore();
   await using backups = directoryStore();
   const buckets = [`objectStore.url=${store.url}`, `backup.url=${backups.url}`, 'backup.intervalMs=0'];
@@ -154,7 +154,7 @@ it('options, visit counts and purges survive a snapshot, a salvage and a backup'
 }, 240_000);
 
 it(
-  'enforces visit limits across a leader crash, and protects links without a quorum',
+  'enforces visit limits across a leader crash, and still enforces limits and passwords without a quorum',
   { tags: ['smoke'] },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 1 });
@@ -181,7 +181,7 @@ it(
   },
 );
 
-it('serves passwords, country rules and the miss limit behind nginx', async ({ skip }) => {
+it('link passwords, country rules and the rate limit on unknown codes work behind nginx', async ({ skip }) => {
   const nginx = await findNginx();
   if ('why' in nginx || !hasOpenssl()) return skip('nginx and openssl are required');
   using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-options-'));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows "Versioned and locked buckets" in docs/operations/backup.md with a real node and MinIO.
+// Tests the steps of "Versioned and locked buckets" in docs/operations/backup.md with a real node and MinIO.
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -69,7 +69,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
   });
   afterAll(async () => server?.stop());
 
-  it('keep shared objects locked as long as the newest manifest, or report why not', async () => {
+  it('a backup extends the lock of shared objects to match its manifest, and warns if it lacks the permission', async () => {
     await using live = directoryStore();
     const store = [`backup.url=${url}`, `backup.endpoint=${server.place('').endpoint}`];
     const credentials = `backup.credentialsFile=${await credentialsWith('GetObjectRetention')}`;
@@ -79,7 +79,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
     await eventually('the link', async () => (await createLink(cluster.node(0), { url: 'https://example.com/' })).ok);
     expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
 
-    // A longer retention period has the same effect as a day between the backups.
+    // Lengthening the retention period simulates a day passing between the two backups.
     await retainFor(1);
     const warning = expect.stringContaining('could not be locked, which requires s3:PutObjectRetention');
     expect(await backup('create', 'first', '--wait')).toMatchObject({ exitCode: 0 });
@@ -98,40 +98,43 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
     expect(await backup('status')).toMatchObject({ exitCode: 0, out: expect.stringMatching(/locked until:? +2/) });
   });
 
-  it('report which option to correct if the bucket does not exist', async () => {
+  it('a restore names the option to correct if the backup bucket does not exist', async () => {
     const { endpoint, credentialsFile } = server.place('');
     const source = ['--from', 's3://missing', '--backup', 'latest', '--data', join(dirname(server.folder), 'missing')];
     const set = ['--set', `backup.endpoint=${endpoint}`, '--set', `backup.credentialsFile=${credentialsFile}`];
     expect((await cli({ nodes: [] }, 'cluster', 'rebuild', ...source, ...set)).err).toContain('correct backup.url');
   });
 
-  it.skipIf(!hasAwsCli)('can be restored after deletion with the documented commands', async () => {
-    const { endpoint, credentialsFile } = server.place('');
-    const restore = async () => {
-      const data = mkdtempSync(join(dirname(server.folder), 'restored-'));
-      const set = ['--set', `backup.endpoint=${endpoint}`, '--set', `backup.credentialsFile=${credentialsFile}`];
-      return cli(
-        { nodes: [] },
-        'cluster',
-        'rebuild',
-        '--from',
-        url,
-        '--backup',
-        'latest',
-        '--data',
-        data,
-        '--nodes',
-        '1',
-        ...set,
-      );
-    };
-    await runBlock('put-bucket-lifecycle-configuration');
-    const { Rules } = await s3.getBucketLifecycleConfiguration({ Bucket });
-    expect(Rules).toMatchObject([{ NoncurrentVersionExpiration: { NoncurrentDays: 7 } }]);
-    for (const Key of await keys()) await s3.deleteObject({ Bucket, Key });
-    expect(await restore()).toMatchObject({ exitCode: 1, err: expect.stringContaining('delete markers') });
-    // The second run finds no markers.
-    for (let run = 0; run < 2; run++) await runBlock('list-object-versions');
-    expect(await restore()).toMatchObject({ exitCode: 0, out: expect.stringContaining('backup third of cluster') });
-  });
+  it.skipIf(!hasAwsCli)(
+    'the documented commands recover deleted backup objects, so that a restore succeeds',
+    async () => {
+      const { endpoint, credentialsFile } = server.place('');
+      const restore = async () => {
+        const data = mkdtempSync(join(dirname(server.folder), 'restored-'));
+        const set = ['--set', `backup.endpoint=${endpoint}`, '--set', `backup.credentialsFile=${credentialsFile}`];
+        return cli(
+          { nodes: [] },
+          'cluster',
+          'rebuild',
+          '--from',
+          url,
+          '--backup',
+          'latest',
+          '--data',
+          data,
+          '--nodes',
+          '1',
+          ...set,
+        );
+      };
+      await runBlock('put-bucket-lifecycle-configuration');
+      const { Rules } = await s3.getBucketLifecycleConfiguration({ Bucket });
+      expect(Rules).toMatchObject([{ NoncurrentVersionExpiration: { NoncurrentDays: 7 } }]);
+      for (const Key of await keys()) await s3.deleteObject({ Bucket, Key });
+      expect(await restore()).toMatchObject({ exitCode: 1, err: expect.stringContaining('delete markers') });
+      // Run the block twice, to check that it also succeeds when there are no delete markers.
+      for (let run = 0; run < 2; run++) await runBlock('list-object-versions');
+      expect(await restore()).toMatchObject({ exitCode: 0, out: expect.stringContaining('backup third of cluster') });
+    },
+  );
 });

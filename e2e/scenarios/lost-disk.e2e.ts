@@ -41,7 +41,7 @@ async function idOf(cluster: TestCluster, node: TestNode): Promise<string> {
   return id;
 }
 
-it('replaces a node that lost its disk with a new one of the same name, losing no write', async () => {
+it('replaces a node that lost its disk with a new node of the same name, and loses no write', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   await using workload = new Workload(cluster.nodes);
   await workload.awaitWrites(100);
@@ -56,7 +56,7 @@ it('replaces a node that lost its disk with a new one of the same name, losing n
   for (const node of cluster.nodes) expect(await workload.problems(node)).toEqual([]);
 });
 
-it('exits with an error on a corrupt write-ahead log, and rejoins with an empty disk', async () => {
+it('a node with a corrupt write-ahead log exits with an error, and rejoins after its disk is wiped', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   for (let i = 0; i < 300; i++) {
     const response = await createLink(cluster.node(0), { url: `https://example.com/${i}`, code: `k${i}` });
@@ -87,7 +87,7 @@ it('exits with an error on a corrupt write-ahead log, and rejoins with an empty 
   expect(response.headers.get('location')).toBe('https://example.com/299');
 });
 
-it('fails to start when the database of a node that had data is missing', async () => {
+it('a node that had data fails to start if its database is missing', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   const victim = cluster.node(1);
   await victim.kill();

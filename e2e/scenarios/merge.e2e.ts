@@ -41,7 +41,7 @@ async function settled(cluster: TestCluster, candidates: number): Promise<number
   const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait');
   expect(uploaded).toMatchObject({ exitCode: 0 });
   await eventually(
-    'merges to end, and garbage to be deleted',
+    'merges to finish and garbage to be deleted',
     async () => {
       for (const node of cluster.nodes) {
         chunks = await metric(node, 'shortlink_node_chunks{state="retired"}');

@@ -7,7 +7,7 @@ import { metric } from '../harness/metric.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-it('rejects stream writes immediately on nearly full disks, but still creates links', async () => {
+it('with nearly full disks, stream writes are rejected immediately but links can still be created', async () => {
   // No disk has this much free space, so every disk counts as nearly full.
   await using cluster = await TestCluster.start({ nodes: 3, set: ['streams.minFreeBytes=1024TiB'] });
   const creation = async () => fetch(`${cluster.node(0).live}/streams/log`, { method: 'PUT' });

@@ -43,7 +43,7 @@ async function expectHealthy(cluster: TestCluster, code: string): Promise<void> 
   }
 }
 
-it('serves its links after restarting with new ports on all nodes, or on two of three', async () => {
+it('a cluster serves its links after all three nodes, or two of them, restart with new ports', async () => {
   await using cluster = await clusterWithLink();
   const all = [0, 1, 2];
   for (const [round, moved] of [all, [0, 1]].entries()) {

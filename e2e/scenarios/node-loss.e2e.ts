@@ -26,93 +26,105 @@ async function isFullyReplicated(survivors: readonly TestNode[]): Promise<boolea
   );
 }
 
-it('automatically re-replicates after losing two of five nodes in turn, losing no write', limit, async () => {
-  await using cluster = await TestCluster.start({ nodes: 5, shards: 3, set: shortTimes });
-  await using workload = new Workload(cluster.nodes);
-  await workload.awaitWrites(50);
-  const lost: TestNode[] = [];
-  for (let round = 0; round < 2; round++) {
-    // The first victim is a leader, so that its loss causes an election as well.
-    const victim = round === 0 ? await cluster.leader() : cluster.nodes.find((node) => !lost.includes(node));
-    if (victim === undefined) return;
-    await victim.kill();
-    lost.push(victim);
+it(
+  're-replicates automatically after two of five nodes are lost one after the other, and loses no write',
+  limit,
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 5, shards: 3, set: shortTimes });
+    await using workload = new Workload(cluster.nodes);
+    await workload.awaitWrites(50);
+    const lost: TestNode[] = [];
+    for (let round = 0; round < 2; round++) {
+      // The first victim is a leader, so that its loss causes an election as well.
+      const victim = round === 0 ? await cluster.leader() : cluster.nodes.find((node) => !lost.includes(node));
+      if (victim === undefined) return;
+      await victim.kill();
+      lost.push(victim);
+      const survivors = cluster.nodes.filter((node) => !lost.includes(node));
+      await eventually('three living voters in every group', async () => isFullyReplicated(survivors), waitTimeoutMs);
+      await workload.awaitWrites(20);
+      // Rebalancing may have moved the node's replicas before it became OUT.
+      await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
+    }
     const survivors = cluster.nodes.filter((node) => !lost.includes(node));
-    await eventually('three living voters in every group', async () => isFullyReplicated(survivors), waitTimeoutMs);
-    await workload.awaitWrites(20);
-    // Rebalancing may have moved the node's replicas before it became OUT.
+    const [through, back] = [survivors[0], lost[0]];
+    if (through === undefined || back === undefined) return;
+    const known = (await ringStatus(cluster))?.nodes.map(({ id }) => id);
+    back.start();
+    await eventually(
+      'the first lost node to be ALIVE',
+      async () => (await stateOf(cluster, back)) === 'ALIVE',
+      waitTimeoutMs,
+    );
+    await cluster.ready([...survivors, back]);
+    await workload.stop();
+    for (const node of [...survivors, back]) expect(await workload.problems(node)).toEqual([]);
+    const status = await ringStatus(cluster);
+    expect(status?.nodes.map(({ id }) => id)).toEqual(known);
+    expect(status?.events.map(({ kind }) => kind)).toEqual(
+      expect.arrayContaining(['nodeOut', 'replicaAdded', 'replicaPromoted', 'replicaRemoved', 'nodeBack']),
+    );
+    expect(status?.lastChange?.movedShare).toBeLessThanOrEqual(status?.lastChange?.bound ?? 0);
+  },
+);
+
+it(
+  'changes the ring when one of three nodes is lost, but not if the node returns before it is marked OUT',
+  limit,
+  async () => {
+    await using cluster = await TestCluster.start({
+      nodes: 3,
+      set: ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=20000'],
+    });
+    const [through, paused, victim] = cluster.nodes;
+    if (through === undefined || paused === undefined || victim === undefined) return;
+    paused.signal('SIGSTOP');
+    await eventually('the node to be DOWN', async () => (await stateOf(cluster, paused)) === 'DOWN', waitTimeoutMs);
+    paused.signal('SIGCONT');
+    await eventually('the node to be ALIVE', async () => (await stateOf(cluster, paused)) === 'ALIVE', waitTimeoutMs);
+    const before = await ringStatus(cluster);
+    expect(before).toMatchObject({ epoch: 1, brake: null });
+    // A new cluster also raises its feature level at some point in its first minute.
+    const kinds = before?.events.map(({ kind }) => kind).filter((kind) => kind !== 'levelRaised');
+    expect(kinds).toEqual(['formed']);
+    await victim.kill();
     await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
-  }
-  const survivors = cluster.nodes.filter((node) => !lost.includes(node));
-  const [through, back] = [survivors[0], lost[0]];
-  if (through === undefined || back === undefined) return;
-  const known = (await ringStatus(cluster))?.nodes.map(({ id }) => id);
-  back.start();
-  await eventually(
-    'the first lost node to be ALIVE',
-    async () => (await stateOf(cluster, back)) === 'ALIVE',
-    waitTimeoutMs,
-  );
-  await cluster.ready([...survivors, back]);
-  await workload.stop();
-  for (const node of [...survivors, back]) expect(await workload.problems(node)).toEqual([]);
-  const status = await ringStatus(cluster);
-  expect(status?.nodes.map(({ id }) => id)).toEqual(known);
-  expect(status?.events.map(({ kind }) => kind)).toEqual(
-    expect.arrayContaining(['nodeOut', 'replicaAdded', 'replicaPromoted', 'replicaRemoved', 'nodeBack']),
-  );
-  expect(status?.lastChange?.movedShare).toBeLessThanOrEqual(status?.lastChange?.bound ?? 0);
-});
+    expect(await ringStatus(cluster)).toMatchObject({ epoch: 2, brake: null });
+    const response = await createLink(through, { url: 'https://example.com/', code: 'two-of-three' });
+    expect(response.status).toBe(201);
+    await response.arrayBuffer();
+  },
+);
 
-it('changes the ring when one of three nodes is lost, but not if it returns in time', limit, async () => {
-  await using cluster = await TestCluster.start({
-    nodes: 3,
-    set: ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=20000'],
-  });
-  const [through, paused, victim] = cluster.nodes;
-  if (through === undefined || paused === undefined || victim === undefined) return;
-  paused.signal('SIGSTOP');
-  await eventually('the node to be DOWN', async () => (await stateOf(cluster, paused)) === 'DOWN', waitTimeoutMs);
-  paused.signal('SIGCONT');
-  await eventually('the node to be ALIVE', async () => (await stateOf(cluster, paused)) === 'ALIVE', waitTimeoutMs);
-  const before = await ringStatus(cluster);
-  expect(before).toMatchObject({ epoch: 1, brake: null });
-  // A new cluster also raises its feature level at some point in its first minute.
-  const kinds = before?.events.map(({ kind }) => kind).filter((kind) => kind !== 'levelRaised');
-  expect(kinds).toEqual(['formed']);
-  await victim.kill();
-  await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
-  expect(await ringStatus(cluster)).toMatchObject({ epoch: 2, brake: null });
-  const response = await createLink(through, { url: 'https://example.com/', code: 'two-of-three' });
-  expect(response.status).toBe(201);
-  await response.arrayBuffer();
-});
-
-it('applies and reports the brake with two of five nodes DOWN, until one is hastened', limit, async () => {
-  // With one shard, two nodes hold no replica, so killing them costs no group its quorum.
-  await using cluster = await TestCluster.start({ nodes: 5, shards: 1, set: shortTimes });
-  const status = await clusterStatus(cluster.node(0));
-  const busy = new Set([...(status?.meta ?? []), ...(status?.shards[0]?.replicas ?? [])].map(({ nodeId }) => nodeId));
-  const isBusy = (node: TestNode): boolean =>
-    status?.nodes.some(({ id, name }) => name === `node${node.index}` && busy.has(id)) === true;
-  const through = cluster.nodes.find(isBusy);
-  const idle = cluster.nodes.filter((node) => !isBusy(node));
-  const [first, second] = idle;
-  if (through === undefined || first === undefined || second === undefined)
-    throw new Error('no two nodes without replicas');
-  expect((await cli(cluster, 'ring', 'hasten', `node${first.index}`)).err).toMatch(/is ALIVE/);
-  await Promise.all([first.kill(), second.kill()]);
-  await eventually(
-    'the ring to report why it moves nothing',
-    async () => (await ringStatus(cluster))?.brake?.startsWith('2 of 5 nodes are DOWN') === true,
-    waitTimeoutMs,
-  );
-  await staysTrueFor(12_000, 'the ring does not change', async () => {
-    const ring = await ringStatus(cluster);
-    return ring === undefined || ring.epoch === 1;
-  });
-  expect((await ringStatus(cluster))?.epoch).toBe(1);
-  expect(await hasten(cluster, first)).toMatchObject({ exitCode: 0 });
-  await eventually('the other node to be OUT', async () => (await stateOf(cluster, second)) === 'OUT', waitTimeoutMs);
-  expect(await ringStatus(cluster)).toMatchObject({ epoch: 3, brake: null });
-});
+it(
+  'stops ring changes and reports why while two of five nodes are DOWN, until ring hasten marks one OUT',
+  limit,
+  async () => {
+    // With one shard, two nodes have no replicas, so every group keeps its quorum when they are killed.
+    await using cluster = await TestCluster.start({ nodes: 5, shards: 1, set: shortTimes });
+    const status = await clusterStatus(cluster.node(0));
+    const busy = new Set([...(status?.meta ?? []), ...(status?.shards[0]?.replicas ?? [])].map(({ nodeId }) => nodeId));
+    const isBusy = (node: TestNode): boolean =>
+      status?.nodes.some(({ id, name }) => name === `node${node.index}` && busy.has(id)) === true;
+    const through = cluster.nodes.find(isBusy);
+    const idle = cluster.nodes.filter((node) => !isBusy(node));
+    const [first, second] = idle;
+    if (through === undefined || first === undefined || second === undefined)
+      throw new Error('expected two nodes without replicas');
+    expect((await cli(cluster, 'ring', 'hasten', `node${first.index}`)).err).toMatch(/is ALIVE/);
+    await Promise.all([first.kill(), second.kill()]);
+    await eventually(
+      'the ring to report why it moves nothing',
+      async () => (await ringStatus(cluster))?.brake?.startsWith('2 of 5 nodes are DOWN') === true,
+      waitTimeoutMs,
+    );
+    await staysTrueFor(12_000, 'the ring does not change', async () => {
+      const ring = await ringStatus(cluster);
+      return ring === undefined || ring.epoch === 1;
+    });
+    expect((await ringStatus(cluster))?.epoch).toBe(1);
+    expect(await hasten(cluster, first)).toMatchObject({ exitCode: 0 });
+    await eventually('the other node to be OUT', async () => (await stateOf(cluster, second)) === 'OUT', waitTimeoutMs);
+    expect(await ringStatus(cluster)).toMatchObject({ epoch: 3, brake: null });
+  },
+);

@@ -15,7 +15,7 @@ const settings = [
   `chunks.maxHotBytes=${maxHotBytes}`,
   'request.timeoutMs=1000',
 ];
-/** Far more links than the limit allows. */
+/** Far more links than the hot data limit allows. */
 const linksMax = 20_000;
 
 /**
@@ -49,7 +49,7 @@ async function expectAllThere(cluster: TestCluster, count: number): Promise<void
   }
 }
 
-it('rejects writes but serves reads in a long object store outage, then recovers', async () => {
+it('during a long object store outage, the cluster rejects writes but serves reads, and it recovers afterwards', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
   const directory = join(cluster.data, 'objects');
   renameSync(directory, `${directory}.away`);
@@ -71,7 +71,7 @@ it('rejects writes but serves reads in a long object store outage, then recovers
   await expectAllThere(cluster, created);
 
   renameSync(`${directory}.away`, directory);
-  await eventually('the cluster to take writes', async () => {
+  await eventually('the cluster to accept writes', async () => {
     const response = await createLink(cluster.node(0), { url: 'https://example.com/b', code: 'b' });
     await response.arrayBuffer();
     // A 409 means that an earlier attempt succeeded but timed out.

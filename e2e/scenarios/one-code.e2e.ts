@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createLink } from '../harness/links-api.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 
-it('gives a code to exactly one of 1,000 concurrent clients on three nodes', async () => {
+it('exactly one of 1,000 concurrent clients on three nodes succeeds in creating the same code', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   const statuses = await Promise.all(
     Array.from({ length: 1000 }, async (_, i) => {

@@ -59,7 +59,7 @@ async function startup(): Promise<number> {
   return (await fetch(`${node.ops}/startupz`)).status;
 }
 
-it('reports that it is waiting for its zone, and exits immediately on SIGTERM', async () => {
+it('a node reports that it is waiting for its zone file, and exits immediately on SIGTERM while waiting', async () => {
   node.start();
   await eventually(
     'the node to wait',
@@ -71,7 +71,7 @@ it('reports that it is waiting for its zone, and exits immediately on SIGTERM', 
   expect(await node.exitCode()).toBe(0);
 });
 
-it('picks up a new zone and new tokens without a restart', async () => {
+it('a node loads a changed zone and changed tokens without a restart', async () => {
   node.start();
   await eventually(
     'the node to wait',
@@ -96,7 +96,7 @@ it('picks up a new zone and new tokens without a restart', async () => {
   expect(node.pid()).toBe(pid);
 });
 
-it('becomes unready when fenced, exits after a notice period, and waits until unfenced', async () => {
+it('a fenced node becomes unready and exits after a notice period, and on restart waits until it is unfenced', async () => {
   replace('zone', 'east');
   node.start();
   await eventually('readiness', async () => node.isWritable());
@@ -114,7 +114,7 @@ it('becomes unready when fenced, exits after a notice period, and waits until un
   await eventually('readiness', async () => node.isWritable());
 });
 
-it('remembers its zone when it restarts without the file', async () => {
+it('a node keeps its zone when it restarts without the zone file', async () => {
   replace('zone', 'east');
   node.start();
   await eventually('readiness', async () => node.isWritable());

@@ -18,7 +18,7 @@ async function readiness({ ops, redirect, api, live }: TestNode): Promise<string
   return [...statuses].join(' ');
 }
 
-it('no redirect of a known link fails when two of three nodes freeze or are killed', async ({ annotate }) => {
+it('every redirect of a known link succeeds when two of three nodes are frozen or killed', async ({ annotate }) => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   expect((await createLink(cluster.node(0), { url, code: 'known' })).status).toBe(201);
   expect(await cli(cluster, 'domain', 'add', 'brand.example')).toMatchObject({ exitCode: 0 });
@@ -43,7 +43,7 @@ it('no redirect of a known link fails when two of three nodes freeze or are kill
       statuses.add(response.status);
       return response.isStale;
     };
-    // A lookup that no lease covers must not block the others.
+    // The lookup of an unknown code, which no read lease covers, must not block the lookups of known codes.
     const [unknown] = await Promise.all([visit('unknown'), eventually('a stale redirect', isStale)]);
     await staysTrueFor(2000, 'redirects are stale', isStale);
     expect([unknown.status, ...statuses]).toEqual([503, 302]);

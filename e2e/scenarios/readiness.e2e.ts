@@ -31,7 +31,7 @@ async function verdicts(node: TestNode): Promise<readonly boolean[]> {
   }
 }
 
-it('reports not ready on every probe as soon as it receives SIGTERM', async () => {
+it('a node reports not ready on every probe as soon as it receives SIGTERM', async () => {
   await using cluster = await TestCluster.start({ nodes: 1, set: ['shutdown.lameDuckMs=5m'] });
   const node = cluster.node(0);
   expect(await verdicts(node)).toEqual([true]);
@@ -40,7 +40,7 @@ it('reports not ready on every probe as soon as it receives SIGTERM', async () =
   expect(await verdicts(node)).toEqual([false]);
 });
 
-it('returns 503 and reports not ready while its engine hangs, then recovers', async () => {
+it('a node returns 503 and reports not ready while its storage engine hangs, and then recovers', async () => {
   const set = ['node.zone=z', 'node.zoneFile=zone', 'request.timeoutMs=1s'];
   await using cluster = await TestCluster.start({ nodes: 1, set });
   const node = cluster.node(0);

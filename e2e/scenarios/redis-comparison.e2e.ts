@@ -13,7 +13,10 @@ type Args = readonly string[];
 
 const commandCount = 100_000;
 const pipelineLength = 100;
-/** All TTLs are multiples of this many seconds and are compared in this unit, so no key expires during the test. */
+/**
+ * All TTLs are multiples of this number of seconds, so no key expires during the test. Remaining TTLs are compared in
+ * this unit.
+ */
 const ttlUnit = 10_000;
 const startS = Math.floor(Date.now() / 1000);
 
@@ -30,7 +33,10 @@ const pattern = fc.array(oneOf('*', '*', '?', 'a', 'b', 'c:', '[a-c]', '[^a]', '
   maxLength: 3,
 });
 
-/** Each use gets a different TTL, so that GT and LT do not depend on the time between two commands. */
+/**
+ * Generates expiry times. They are drawn from a wide range, so that the results of GT and LT do not depend on the time
+ * between two commands.
+ */
 function times(perSecond: number, originS: number): fc.Arbitrary<string> {
   const valid = fc
     .noBias(fc.integer({ min: 1, max: 1e7 }))

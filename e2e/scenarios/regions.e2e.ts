@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows docs/operations/regions.md on real nodes. REGION_PARTITION_S sets the length of the partition.
+// Tests the procedures in docs/operations/regions.md on real nodes. REGION_PARTITION_S sets the duration of the network
+// partition.
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -59,7 +60,7 @@ async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promi
 }
 
 it(
-  'serves reads from a reader region, and salvages it after the home is lost',
+  'a read-only region serves reads, and the cluster is salvaged from it after the home region is lost',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 4, regions: 'eu:3,us:1', regionDelayMs: 80 });
@@ -126,124 +127,132 @@ it(
   },
 );
 
-it('adds and removes a home online, and creates links in the caller’s region', { timeout: 400_000 }, async () => {
-  await using cluster = await TestCluster.start({
-    nodes: 6,
-    regions: 'eu:3,us:3',
-    regionDelayMs: 80,
-    set: auditSettings,
-  });
-  const [eu, us] = [cluster.node(0), cluster.node(3)];
-  using audited = await AuditedData.write(apiOf(eu), async () => cli(cluster, 'shard', 'upload', '--all', '--wait'));
-  const created: string[] = [];
-  const stop = new AbortController();
-  const writer = (async () => {
-    for (const api = apiOf(eu); !stop.signal.aborted; await sleep(100))
-      created.push((await api.createLink({ body: { url } })).code);
-  })();
-  expect(await cli(cluster, 'region', 'set', '--homes', 'eu, us', '--wait')).toMatchObject({ exitCode: 0 });
-
-  const map = await apiOf(us).getCluster();
-  for (const node of [eu, us])
-    for (let i = 0; i < 5; i++) {
-      const printed = await cli({ nodes: [node] }, 'link', 'create', url, '--output', 'json');
-      const links = [JSON.parse(printed.out), await (await createLink(node, { url })).json()] as Api.Link[];
-      links.push(await apiOf(node).createLink({ body: { url } }));
-      expect(links.map(({ code }) => homeOf(map, code))).toEqual(links.map(() => regionOf(node)));
-    }
-  const near = (await fetch(`${us.api}/api/v1/cluster`)).headers.get('x-shortlink-near') ?? '';
-  const request = { body: { url }, idempotencyKey: 'once', near };
-  const [first, retry] = await Promise.all([apiOf(us).createLink(request), apiOf(eu).createLink(request)]);
-  expect([retry, homeOf(map, first.code)]).toEqual([first, 'us']);
-
-  await audited.expectStored(apiOf(us));
-
-  const [low] = map.shards;
-  expect(await cli(cluster, 'shard', 'home', String(low?.id), 'us', '--wait')).toMatchObject({ exitCode: 0 });
-  expect(await cli(cluster, 'region', 'set', '--homes', 'eu', '--wait')).toMatchObject({ exitCode: 0 });
-  await cluster.node(5).kill();
-  for (const node of cluster.nodes.slice(3))
-    expect(await cli({ nodes: [eu] }, 'remove-node', node.name)).toMatchObject({ exitCode: 0 });
-  await expect.poll(async () => (await cluster.node(4).health())?.waitingFor, pollOptions).toContain('was removed');
-  stop.abort();
-  await writer;
-  for (const code of created) expect(await follow(eu, code)).toMatchObject({ location: url, isStale: false });
-  expect((await apiOf(eu).getCluster()).regions?.list).toMatchObject([{ name: 'eu', nodes: 3, readers: 0 }]);
-  await audited.expectStored(apiOf(eu));
-});
-
-it('keeps two homes working through a partition, with authentication', { timeout: partitionMs + 400_000 }, async () => {
-  const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));
-  writeFileSync(join(data, 'token'), token);
-  const set = [`auth.adminTokenFile=${data}/token`];
-  await using cluster = await TestCluster.start({
-    nodes: 6,
-    regions: 'eu:3,us:3',
-    shards: 2,
-    data,
-    set,
-    isDetached: true,
-  });
-  const admin = ['--token', token];
-  expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us', '--wait', ...admin)).toMatchObject({ exitCode: 0 });
-  const [eu, us] = [apiOf(cluster.node(0), token), apiOf(cluster.node(3), token)];
-  const map = await eu.getCluster();
-  using network = await RegionNetwork.insert(cluster, map.nodes, 80);
-  const codes = {
-    eu: (await eu.createLink({ body: { url } })).code,
-    us: (await us.createLink({ body: { url } })).code,
-  };
-  expect([homeOf(map, codes.eu), homeOf(map, codes.us)]).toEqual(['eu', 'us']);
-  const key = (await eu.createApiKey({ body: { name: 'ann', role: 'member' } })).token;
-  const keyStatus = async (node: TestNode): Promise<number> =>
-    (await createLink(node, { url }, { authorization: `Bearer ${key}` })).status;
-  const withKey = [cluster.node(0), cluster.node(3)];
-  await eu.putCache({ cache: 'sessions', body: {} });
-  // A new cache is unavailable until its owner has claimed it.
-  const cache = clientOf(cluster.node(3)).cache('sessions');
-  await expect.poll(async () => cache.set('key', 'value').then(() => true), pollOptions).toBe(true);
-  for (const node of withKey) expect(await keyStatus(node)).toBe(201);
-  await sleep(2000);
-
-  network.partition();
-  const startMs = performance.now();
-  await sleep(2000);
-  expect(await Promise.all(withKey.map(keyStatus))).toEqual([201, 201]);
-  let rounds = 0;
-  for (; performance.now() - startMs < partitionMs; rounds++) {
-    const work = cluster.nodes.map(async (node) => {
-      const [own, foreign] = regionOf(node) === 'eu' ? [codes.eu, codes.us] : [codes.us, codes.eu];
-      const api = apiOf(node, token);
-      expect(homeOf(map, (await api.createLink({ body: { url } })).code)).toBe(regionOf(node));
-      await api.updateLink({ code: own, body: { title: `round ${rounds}` } });
-      expect(await visitAsBrowser(node, own)).toEqual({ location: url, isStale: false });
-      expect(await visitAsBrowser(node, foreign)).toEqual({ location: url, isStale: true });
-      expect(await node.isWritable()).toBe(true);
+it(
+  'adds and removes a home region while serving, and creates each link in the caller’s region',
+  { timeout: 400_000 },
+  async () => {
+    await using cluster = await TestCluster.start({
+      nodes: 6,
+      regions: 'eu:3,us:3',
+      regionDelayMs: 80,
+      set: auditSettings,
     });
-    await Promise.all([...work, sleep(5000)]);
-  }
-  if (partitionMs > keyGraceMs)
-    expect((await Promise.all(withKey.map(keyStatus))).toSorted((a, b) => a - b)).toEqual([201, 503]);
-  expect((await us.getCluster()).ring).toBeNull();
-  expect(await Promise.all(withKey.map(cacheStatus))).toEqual([200, 503]);
-  await expectRoomsWithinRegions(cluster);
+    const [eu, us] = [cluster.node(0), cluster.node(3)];
+    using audited = await AuditedData.write(apiOf(eu), async () => cli(cluster, 'shard', 'upload', '--all', '--wait'));
+    const created: string[] = [];
+    const stop = new AbortController();
+    const writer = (async () => {
+      for (const api = apiOf(eu); !stop.signal.aborted; await sleep(100))
+        created.push((await api.createLink({ body: { url } })).code);
+    })();
+    expect(await cli(cluster, 'region', 'set', '--homes', 'eu, us', '--wait')).toMatchObject({ exitCode: 0 });
 
-  network.heal();
-  for (const code of Object.values(codes))
-    for (const api of [eu, us])
-      await expect.poll(async () => (await api.getClicks({ code })).total, pollOptions).toBe(6 * rounds);
-  for (const node of cluster.nodes) {
-    await expect.poll(async () => keyStatus(node), pollOptions).toBe(201);
+    const map = await apiOf(us).getCluster();
+    for (const node of [eu, us])
+      for (let i = 0; i < 5; i++) {
+        const printed = await cli({ nodes: [node] }, 'link', 'create', url, '--output', 'json');
+        const links = [JSON.parse(printed.out), await (await createLink(node, { url })).json()] as Api.Link[];
+        links.push(await apiOf(node).createLink({ body: { url } }));
+        expect(links.map(({ code }) => homeOf(map, code))).toEqual(links.map(() => regionOf(node)));
+      }
+    const near = (await fetch(`${us.api}/api/v1/cluster`)).headers.get('x-shortlink-near') ?? '';
+    const request = { body: { url }, idempotencyKey: 'once', near };
+    const [first, retry] = await Promise.all([apiOf(us).createLink(request), apiOf(eu).createLink(request)]);
+    expect([retry, homeOf(map, first.code)]).toEqual([first, 'us']);
+
+    await audited.expectStored(apiOf(us));
+
+    const [low] = map.shards;
+    expect(await cli(cluster, 'shard', 'home', String(low?.id), 'us', '--wait')).toMatchObject({ exitCode: 0 });
+    expect(await cli(cluster, 'region', 'set', '--homes', 'eu', '--wait')).toMatchObject({ exitCode: 0 });
+    await cluster.node(5).kill();
+    for (const node of cluster.nodes.slice(3))
+      expect(await cli({ nodes: [eu] }, 'remove-node', node.name)).toMatchObject({ exitCode: 0 });
+    await expect.poll(async () => (await cluster.node(4).health())?.waitingFor, pollOptions).toContain('was removed');
+    stop.abort();
+    await writer;
+    for (const code of created) expect(await follow(eu, code)).toMatchObject({ location: url, isStale: false });
+    expect((await apiOf(eu).getCluster()).regions?.list).toMatchObject([{ name: 'eu', nodes: 3, readers: 0 }]);
+    await audited.expectStored(apiOf(eu));
+  },
+);
+
+it(
+  'two home regions with authentication enabled each keep serving during a partition between them',
+  { timeout: partitionMs + 400_000 },
+  async () => {
+    const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));
+    writeFileSync(join(data, 'token'), token);
+    const set = [`auth.adminTokenFile=${data}/token`];
+    await using cluster = await TestCluster.start({
+      nodes: 6,
+      regions: 'eu:3,us:3',
+      shards: 2,
+      data,
+      set,
+      isDetached: true,
+    });
+    const admin = ['--token', token];
+    expect(await cli(cluster, 'region', 'set', '--homes', 'eu,us', '--wait', ...admin)).toMatchObject({ exitCode: 0 });
+    const [eu, us] = [apiOf(cluster.node(0), token), apiOf(cluster.node(3), token)];
+    const map = await eu.getCluster();
+    using network = await RegionNetwork.insert(cluster, map.nodes, 80);
+    const codes = {
+      eu: (await eu.createLink({ body: { url } })).code,
+      us: (await us.createLink({ body: { url } })).code,
+    };
+    expect([homeOf(map, codes.eu), homeOf(map, codes.us)]).toEqual(['eu', 'us']);
+    const key = (await eu.createApiKey({ body: { name: 'ann', role: 'member' } })).token;
+    const keyStatus = async (node: TestNode): Promise<number> =>
+      (await createLink(node, { url }, { authorization: `Bearer ${key}` })).status;
+    const withKey = [cluster.node(0), cluster.node(3)];
+    await eu.putCache({ cache: 'sessions', body: {} });
+    // A new cache is unavailable until its owner has claimed it.
+    const cache = clientOf(cluster.node(3)).cache('sessions');
+    await expect.poll(async () => cache.set('key', 'value').then(() => true), pollOptions).toBe(true);
+    for (const node of withKey) expect(await keyStatus(node)).toBe(201);
+    await sleep(2000);
+
+    network.partition();
+    const startMs = performance.now();
+    await sleep(2000);
+    expect(await Promise.all(withKey.map(keyStatus))).toEqual([201, 201]);
+    let rounds = 0;
+    for (; performance.now() - startMs < partitionMs; rounds++) {
+      const work = cluster.nodes.map(async (node) => {
+        const [own, foreign] = regionOf(node) === 'eu' ? [codes.eu, codes.us] : [codes.us, codes.eu];
+        const api = apiOf(node, token);
+        expect(homeOf(map, (await api.createLink({ body: { url } })).code)).toBe(regionOf(node));
+        await api.updateLink({ code: own, body: { title: `round ${rounds}` } });
+        expect(await visitAsBrowser(node, own)).toEqual({ location: url, isStale: false });
+        expect(await visitAsBrowser(node, foreign)).toEqual({ location: url, isStale: true });
+        expect(await node.isWritable()).toBe(true);
+      });
+      await Promise.all([...work, sleep(5000)]);
+    }
+    if (partitionMs > keyGraceMs)
+      expect((await Promise.all(withKey.map(keyStatus))).toSorted((a, b) => a - b)).toEqual([201, 503]);
+    expect((await us.getCluster()).ring).toBeNull();
+    expect(await Promise.all(withKey.map(cacheStatus))).toEqual([200, 503]);
+    await expectRoomsWithinRegions(cluster);
+
+    network.heal();
     for (const code of Object.values(codes))
-      await expect.poll(async () => (await follow(node, code)).isStale, pollOptions).toBe(false);
-    await expect.poll(async () => cacheStatus(node), pollOptions).toBe(200);
-  }
+      for (const api of [eu, us])
+        await expect.poll(async () => (await api.getClicks({ code })).total, pollOptions).toBe(6 * rounds);
+    for (const node of cluster.nodes) {
+      await expect.poll(async () => keyStatus(node), pollOptions).toBe(201);
+      for (const code of Object.values(codes))
+        await expect.poll(async () => (await follow(node, code)).isStale, pollOptions).toBe(false);
+      await expect.poll(async () => cacheStatus(node), pollOptions).toBe(200);
+    }
 
-  for (const node of cluster.nodes.slice(0, 3)) await node.kill();
-  await using rebuilt = await salvage(cluster, ...admin);
-  for (const code of Object.values(codes))
-    expect(await apiOf(rebuilt.node(0), token).getLink({ code })).toMatchObject({ title: `round ${rounds - 1}` });
-});
+    for (const node of cluster.nodes.slice(0, 3)) await node.kill();
+    await using rebuilt = await salvage(cluster, ...admin);
+    for (const code of Object.values(codes))
+      expect(await apiOf(rebuilt.node(0), token).getLink({ code })).toMatchObject({ title: `round ${rounds - 1}` });
+  },
+);
 
 async function cacheStatus({ api }: TestNode): Promise<number> {
   const response = await fetch(`${api}/api/v1/caches/sessions/keys/key`, {

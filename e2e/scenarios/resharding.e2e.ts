@@ -86,14 +86,14 @@ afterAll(async () => {
   for (const cleanup of cleanups.toReversed()) await cleanup();
 });
 
-test('a split that cannot succeed is rejected with the reason', async () => {
+test('an invalid split, merge or cancellation is rejected with the reason', async () => {
   expect((await shard('split', 7)).err).toContain('shard 7 not found');
   expect((await shard('split', 1, '--at', 'm')).err).toContain('--force');
   expect((await shard('merge', 1, 1)).err).toContain('two different shards');
   expect((await shard('cancel')).err).toContain('no split or merge is running');
 });
 
-test('streams get a shard of their own', { tags: ['smoke'] }, async () => {
+test('split --streams moves the streams to their own shard', { tags: ['smoke'] }, async () => {
   await data.countDuring(async () => {
     const out = expect.stringMatching(/^2 +\[min, 0x02\).*\n3 +\[0x02, max\)/m) as string;
     expect(await shard('split', 1, '--streams', '--wait')).toMatchObject({ exitCode: 0, out });
@@ -122,7 +122,7 @@ test('a split at the median completes although the meta group leader is killed',
   await expectEverything();
 });
 
-test('the halves merge again', async () => {
+test('the two halves of a split shard merge without losing data', async () => {
   const upper = await lastShard();
   await data.countDuring(async () => {
     expect(await shard('merge', upper, upper - 1, '--wait')).toMatchObject({ exitCode: 0, err: '' });
@@ -138,7 +138,7 @@ test('every request got a response, and the history is linearizable', async () =
   expect(await workload.problems(cluster.node(1))).toEqual([]);
 });
 
-test('a backup can be made after the shards have changed', async () => {
+test('a backup succeeds after splits and merges', async () => {
   await checkpointed(cluster, 2);
   const args = ['--wait', '--api', cluster.node(0).api, '--token', token];
   expect(await runProgram(['backup', 'create', 'merged', ...args])).toMatchObject({ exitCode: 0 });

@@ -102,7 +102,7 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     expect(accessLog()).not.toContain(token);
   });
 
-  it('routes the console to the API port, and the other host to redirects', async () => {
+  it('routes the console to the API port, and requests for the short-link host to the redirect port', async () => {
     const { client, url } = through(prefix);
     // Each node embeds its own redirect address in the page.
     const pages = await Promise.all(cluster.nodes.map(async ({ api }) => (await fetch(`${api}/console/`)).text()));
@@ -177,7 +177,7 @@ async function consume(prefix: string, browser: Browser, signal: AbortSignal): P
 }
 
 it.skipIf(isSkipped)(
-  'consumers get each message once through a rolling restart and a full outage',
+  'consumers receive each message exactly once across a rolling restart and a full outage',
   { timeout: 300_000 },
   async ({ skip }) => {
     await using browser = await startBrowser(skip);
@@ -198,8 +198,8 @@ it.skipIf(isSkipped)(
         watch: sent.length,
         browserWatch: sent.length,
       };
-      // Responses end after 60 s, which would flush a buffering proxy. The timeout is shorter so that buffering fails
-      // the test.
+      // The node closes responses after 60 s, which would make a buffering proxy flush its data. This timeout is
+      // shorter, so that a buffering proxy fails the test.
       for (const received of consumers)
         await expect.poll(received, { timeout: 40_000 }).toEqual({ ...all, errors: [] });
     };

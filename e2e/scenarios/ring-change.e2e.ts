@@ -8,7 +8,8 @@ import { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 import { createBatch } from '../load-real/load/batch-client.ts';
 
-// Yields about 400 chunks. The 5% tolerance is then four standard deviations of the new node's share of the copies.
+// This yields about 400 chunks. With that many, the 5% tolerance equals four standard deviations of the new node's
+// share of the copies.
 const shards = 128;
 const rounds = 3;
 /** Generous, because the machine may be busy. */
@@ -55,31 +56,35 @@ async function settled(cluster: TestCluster, nodes: number): Promise<Settled> {
   return found ?? expect.fail('there is no status of the ring');
 }
 
-it('moves at most 30% of chunk copies to a fourth node, and moves them back if it is lost', limit, async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards });
-  for (let round = 0; round < rounds; round++) {
-    await fillShards(cluster, round);
-    const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait', '--timeout', '5m');
-    expect(uploaded, uploaded.err).toMatchObject({ exitCode: 0 });
-  }
-  const before = await settled(cluster, 3);
-  const added = await cli(cluster, 'add-node', '--data', cluster.data);
-  expect(added, added.err).toMatchObject({ exitCode: 0 });
-  const fourth = new TestNode(cluster.data, 3, cluster.basePort);
-  cluster.nodes.push(fourth);
-  fourth.start();
-  const grown = await settled(cluster, 4);
-  const copies = 2 * grown.ring.chunks.total;
-  expect((grown.held.get('node3') ?? 0) / copies).toBeLessThanOrEqual(1 / 4 + 0.05);
-  // No copy moved between the three old nodes.
-  for (const [name, count] of before.held) expect(grown.held.get(name)).toBeLessThanOrEqual(count);
-  expect(grown.ring.epoch).toBe(2);
+it(
+  'moves at most 30% of the chunk copies to a new fourth node, and moves them back when that node is lost',
+  limit,
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 3, shards });
+    for (let round = 0; round < rounds; round++) {
+      await fillShards(cluster, round);
+      const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait', '--timeout', '5m');
+      expect(uploaded, uploaded.err).toMatchObject({ exitCode: 0 });
+    }
+    const before = await settled(cluster, 3);
+    const added = await cli(cluster, 'add-node', '--data', cluster.data);
+    expect(added, added.err).toMatchObject({ exitCode: 0 });
+    const fourth = new TestNode(cluster.data, 3, cluster.basePort);
+    cluster.nodes.push(fourth);
+    fourth.start();
+    const grown = await settled(cluster, 4);
+    const copies = 2 * grown.ring.chunks.total;
+    expect((grown.held.get('node3') ?? 0) / copies).toBeLessThanOrEqual(1 / 4 + 0.05);
+    // No copy moved between the three old nodes.
+    for (const [name, count] of before.held) expect(grown.held.get(name)).toBeLessThanOrEqual(count);
+    expect(grown.ring.epoch).toBe(2);
 
-  await fourth.kill();
-  const isMissed = async (): Promise<boolean> => ['SUSPECT', 'DOWN'].includes((await stateOf(cluster, fourth)) ?? '');
-  await eventually('the node to be missed', isMissed, patienceMs);
-  expect(await hasten(cluster, fourth)).toMatchObject({ exitCode: 0 });
-  const shrunk = await settled(cluster, 3);
-  // Placement depends only on the members, so the same members hold the same chunks again.
-  expect(shrunk.held).toEqual(before.held);
-});
+    await fourth.kill();
+    const isMissed = async (): Promise<boolean> => ['SUSPECT', 'DOWN'].includes((await stateOf(cluster, fourth)) ?? '');
+    await eventually('the node to be missed', isMissed, patienceMs);
+    expect(await hasten(cluster, fourth)).toMatchObject({ exitCode: 0 });
+    const shrunk = await settled(cluster, 3);
+    // Placement depends only on the members, so the same members hold the same chunks again.
+    expect(shrunk.held).toEqual(before.held);
+  },
+);

@@ -46,7 +46,7 @@ function follow(events: (signal: AbortSignal) => AsyncIterable<RoomEvent<number>
   return seen;
 }
 
-it('the chat example works across nodes, and the third node receives none of its messages', async () => {
+it('the chat example works across two nodes, and a third node without subscribers receives no messages', async () => {
   const chat = (node: number, member: string) =>
     start(join(root, 'tools/bin/node24'), [join(root, 'docs/guides/chat.js'), 'lobby', member], {
       SHORTLINK_NODES: cluster.node(node).api,
@@ -106,7 +106,7 @@ it('rooms work without a quorum, and notify subscribers when nodes crash or retu
   await expect.poll(() => [staying.at(-1), moving.at(-1)], patience).toEqual([102, 102]);
 });
 
-it('a node shuts down gracefully while it exchanges messages, and its subscriber fails over', async () => {
+it('a node shuts down gracefully while room messages are published, and its subscriber fails over to another node', async () => {
   const seen = follow((signal) => roomVia('busy', 0, 1).events({ signal }));
   const watcher = follow((signal) => roomVia('busy', 2).events({ member: 'ann', signal }));
   await expect.poll(() => [seen[0], watcher[0]], patience).toEqual(['subscribed', 'subscribed']);

@@ -116,7 +116,7 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
     }
   });
 
-  it('keeps authentication, backups and cache definitions', async () => {
+  it('keeps authentication, backup settings and cache definitions in the salvaged cluster', async () => {
     using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-token-'));
     const token = 'admin-test-token';
     writeFileSync(join(directory.path, 'token'), token);
@@ -140,38 +140,41 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
     await eventually('the cache', async () => (await cli(rebuilt, 'set', 'a', 'b', ...inCache)).exitCode === 0);
   });
 
-  it.skipIf(whyNoS3Servers() !== undefined)('uses a bucket that is supplied later, and rewinds consumers', async () => {
-    const server = await startS3Server('versitygw');
-    await using cleanup = new AsyncDisposableStack();
-    cleanup.defer(async () => server.stop());
-    cleanup.defer(() => void vi.unstubAllEnvs());
-    await using old = await TestCluster.start({ nodes: 3, set: ['objectStore.url='] });
-    await streamsReady(old.nodes.map(({ live }) => live));
-    const stream = (node: TestNode): string => `${node.live}/streams/news`;
-    const messages = async (node: TestNode, query = ''): Promise<{ position: string }> =>
-      (await fetch(`${node.api}/api/v1/streams/news/messages${query}`)).json() as Promise<{ position: string }>;
-    await fetch(stream(old.node(0)), { method: 'PUT', headers: json, body: '"kept"' });
-    await messages(old.node(2));
-    await old.node(2).terminate();
-    expect((await fetch(stream(old.node(0)), { method: 'POST', headers: json, body: '"lost"' })).ok).toBe(true);
-    const { position } = await messages(old.node(0));
-    for (const node of [old.node(0), old.node(1)]) await node.kill();
-    old.node(2).start();
-    await eventually('the survivor', async () => (await waitingFor(old.node(2))).includes('leader'));
+  it.skipIf(whyNoS3Servers() !== undefined)(
+    'salvages to a bucket given with --to, and rewinds a consumer whose position is past the salvaged messages',
+    async () => {
+      const server = await startS3Server('versitygw');
+      await using cleanup = new AsyncDisposableStack();
+      cleanup.defer(async () => server.stop());
+      cleanup.defer(() => void vi.unstubAllEnvs());
+      await using old = await TestCluster.start({ nodes: 3, set: ['objectStore.url='] });
+      await streamsReady(old.nodes.map(({ live }) => live));
+      const stream = (node: TestNode): string => `${node.live}/streams/news`;
+      const messages = async (node: TestNode, query = ''): Promise<{ position: string }> =>
+        (await fetch(`${node.api}/api/v1/streams/news/messages${query}`)).json() as Promise<{ position: string }>;
+      await fetch(stream(old.node(0)), { method: 'PUT', headers: json, body: '"kept"' });
+      await messages(old.node(2));
+      await old.node(2).terminate();
+      expect((await fetch(stream(old.node(0)), { method: 'POST', headers: json, body: '"lost"' })).ok).toBe(true);
+      const { position } = await messages(old.node(0));
+      for (const node of [old.node(0), old.node(1)]) await node.kill();
+      old.node(2).start();
+      await eventually('the survivor', async () => (await waitingFor(old.node(2))).includes('leader'));
 
-    const { bucket, prefix, endpoint } = server.place('salvaged');
-    const salvage = async (secret: string) => {
-      vi.stubEnv('AWS_ACCESS_KEY_ID', server.credentials.AWS_ACCESS_KEY_ID);
-      vi.stubEnv('AWS_SECRET_ACCESS_KEY', secret);
-      const to = ['--to', `s3://${bucket}/${prefix}`, '--endpoint', endpoint];
-      return cli(old, 'cluster', 'salvage', '--lost', 'node0', 'node1', ...to);
-    };
-    expect((await salvage('wrong')).err).toMatch(/cannot use s3:.*This command has changed nothing/s);
-    expect(await waitingFor(old.node(2))).not.toContain('salvaged');
-    await using rebuilt = await rebuild(old, (await salvage(server.credentials.AWS_SECRET_ACCESS_KEY)).out);
-    expect(await (await fetch(stream(rebuilt.node(0)))).json()).toEqual(['kept']);
-    expect(await messages(rebuilt.node(0), `?position=${encodeURIComponent(position)}`)).toMatchObject({
-      gone: { rewoundTo: expect.any(Number) as number },
-    });
-  });
+      const { bucket, prefix, endpoint } = server.place('salvaged');
+      const salvage = async (secret: string) => {
+        vi.stubEnv('AWS_ACCESS_KEY_ID', server.credentials.AWS_ACCESS_KEY_ID);
+        vi.stubEnv('AWS_SECRET_ACCESS_KEY', secret);
+        const to = ['--to', `s3://${bucket}/${prefix}`, '--endpoint', endpoint];
+        return cli(old, 'cluster', 'salvage', '--lost', 'node0', 'node1', ...to);
+      };
+      expect((await salvage('wrong')).err).toMatch(/cannot use s3:.*This command has changed nothing/s);
+      expect(await waitingFor(old.node(2))).not.toContain('salvaged');
+      await using rebuilt = await rebuild(old, (await salvage(server.credentials.AWS_SECRET_ACCESS_KEY)).out);
+      expect(await (await fetch(stream(rebuilt.node(0)))).json()).toEqual(['kept']);
+      expect(await messages(rebuilt.node(0), `?position=${encodeURIComponent(position)}`)).toMatchObject({
+        gone: { rewoundTo: expect.any(Number) as number },
+      });
+    },
+  );
 });

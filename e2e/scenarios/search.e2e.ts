@@ -86,7 +86,7 @@ test('the first search builds the index from cold and hot links', async () => {
   await eventually('the metric to count all links', async () => (await indexed()) === existing.size);
 });
 
-test('a link is found through another node as soon as its create is acknowledged', async () => {
+test('a search through another node finds a link as soon as its creation is acknowledged', async () => {
   const clients = cluster.nodes.map(async (node) => {
     for (let i = 0; i < 15; i++) {
       const title = `from${node.index}number${i}x`;
@@ -97,7 +97,7 @@ test('a link is found through another node as soon as its create is acknowledged
   await Promise.all(clients);
 });
 
-test('the command line searches and counts tags', async () => {
+test('the CLI searches links and counts tags', async () => {
   expect((await cli(cluster, 'link', 'search', 'CAFE', 'タワー')).out).toContain('Café 東京タワー');
   const { out } = await cli(cluster, 'link', 'search', '--tag', 'cold', '--limit', '1000', '--all', '--output', 'json');
   expect(JSON.parse(out)).toMatchObject({ links: { length: coldLinks - 2 }, complete: true });
@@ -146,7 +146,7 @@ test('disabling search deletes the index', async () => {
   expect(existsSync(indexFile(node))).toBe(false);
 });
 
-test('an index covers shards that have no replica on its node', async () => {
+test('a node’s index includes shards that have no replica on that node', async () => {
   await using spread = await TestCluster.start({ nodes: 2, shards: 2, replicas: 1 });
   const created: string[] = [];
   // The initial scan indexes the links of round 1. The links of round 2 are indexed from the log.

@@ -40,7 +40,7 @@ async function run(cluster: TestCluster, ...args: readonly string[]): Promise<st
   return ran.out;
 }
 
-it('both sides of a partition accept additions, and converge to the exact sum despite kill -9', async () => {
+it('both sides of a partition accept additions to a series, and the total becomes exact despite a kill -9', async () => {
   await using cluster = await FaultyCluster.start(3);
   const leader = await cluster.leader();
   const index = cluster.nodes.indexOf(leader);
@@ -68,7 +68,7 @@ it('both sides of a partition accept additions, and converge to the exact sum de
   for (const node of cluster.targets) expect(await metric(node, 'shortlink_node_counts_dropped_total')).toBe(0);
 });
 
-it('series survive chunks, a snapshot, a graceful shutdown and a rebuild', async () => {
+it('series survive an upload to chunks, a Raft snapshot, a graceful shutdown and a cluster rebuild', async () => {
   await using store = directoryStore();
   using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-series-'));
   const set = [
@@ -111,7 +111,7 @@ it('series survive chunks, a snapshot, a graceful shutdown and a rebuild', async
 });
 
 it(
-  'Ctrl-C in shortlink dev flushes additions and clicks that only one node has buffered',
+  'Ctrl-C in shortlink dev flushes series additions and clicks that are still buffered on one node',
   { tags: ['smoke'] },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['counters.flushMs=60000'] });

@@ -31,5 +31,5 @@ it('a restarted node redirects new links while it is still receiving a snapshot'
   await cluster.ready();
   expect(await visitWithRetry(laggingNode, 'new')).toEqual({ status: 302, location: url });
   const own = await fetch(`${laggingNode.api}/api/v1/links/new`, { headers: { 'x-shortlink-consistency': 'stale' } });
-  expect(own.status, 'its own rows lack the link').toBe(404);
+  expect(own.status, 'the local replica must not have the link yet').toBe(404);
 });

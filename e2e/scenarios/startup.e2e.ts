@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestCluster } from '../harness/test-cluster.ts';
 
-it('a node that was killed restarts from the compile cache', async () => {
+it('a node uses the compile cache when it restarts after being killed', async () => {
   const cache = mkdtempSync(join(tmpdir(), 'shortlink-compile-cache-'));
   onTestFinished(() => rmSync(cache, { recursive: true }));
   await using cluster = await TestCluster.start({ nodes: 1, env: { NODE_COMPILE_CACHE: cache } });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Exports a generated stream of links with a small heap, and prints the time and the peak memory. A site of a million
-// links takes 8 GB of disk space, so SITE_LINKS must ask for it.
+// Exports a generated stream of links with a small heap, and prints the duration and the peak memory. A site with a
+// million links needs 8 GB of disk space, so that size runs only if SITE_LINKS requests it.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -43,7 +43,7 @@ async function serveLinks(count: number): Promise<string> {
 test.each([
   ['nginx', 1_000_000],
   ['site', Number(process.env['SITE_LINKS'] ?? 100_000)],
-])('the format %s exports %d links with a heap of 64 MiB', { timeout: 3_600_000 }, async (format, count) => {
+])('the %s format exports %d links within a 64 MiB heap', { timeout: 3_600_000 }, async (format, count) => {
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-static-'));
   onTestFinished(() => rmSync(folder, { recursive: true }), 3_600_000);
   const out = join(folder, format);

@@ -68,7 +68,7 @@ async function run(cluster: Parameters<typeof cli>[0], ...args: readonly string[
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-static-'));
-  // Started as root, the workers of nginx switch to another user.
+  // When nginx starts as root, its workers switch to another user, who must be able to read the directory.
   chmodSync(folder, 0o755);
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return folder;
@@ -114,7 +114,9 @@ async function compare(folder: string, destinations: ReadonlyMap<string, string 
   }
 }
 
-test('nginx and Chromium reach the same destinations after the cluster has stopped', async ({ skip }) => {
+test('after the cluster has stopped, both static export formats lead to the same destinations as the cluster did', async ({
+  skip,
+}) => {
   const folder = newFolder();
   await using cluster = await TestCluster.start({ nodes: 1 });
   const destinations = await fill(cluster);
@@ -123,7 +125,7 @@ test('nginx and Chromium reach the same destinations after the cluster has stopp
   await compare(folder, destinations, skip);
 });
 
-test('the bucket alone is enough for a static export', async ({ skip }) => {
+test('a static export can be made from the bucket alone, after the cluster is lost', async ({ skip }) => {
   const folder = newFolder();
   await using store = whyNoS3Servers() === undefined ? await s3Store() : directoryStore();
   const set = [`objectStore.url=${store.url}`, ...store.set, 'chunks.checkpointEveryMs=1000'];
