@@ -124,7 +124,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
     await expect(read(second.cert)).rejects.toThrow('UNAVAILABLE');
   });
 
-  it('reject plaintext, while the existing ports still serve it', async () => {
+  it('reject plaintext connections, which the plaintext ports still accept', async () => {
     expect(await send('api.tlsAddress', undefined)).toBe('ECONNRESET');
     expect(await send('api.address', undefined)).toBe(200);
   });

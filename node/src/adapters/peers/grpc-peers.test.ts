@@ -60,11 +60,7 @@ it.each([
 });
 
 it.each([
-  [
-    'does not support the level of the cluster',
-    {},
-    'the cluster is at feature level 2, but this node supports only level 1',
-  ],
+  ['does not support the cluster level', {}, 'the cluster is at feature level 2, but this node supports only level 1'],
   ['supports it', { supportedLevel: 2 }, undefined],
 ])('checks the feature level of a caller that %s', async (_what, more, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
@@ -142,7 +138,7 @@ it('rejects a caller that sends nothing', async () => {
   });
 });
 
-it('logs a rejection once on each side, however often the peer retries', async () => {
+it('logs a rejection once on each side, regardless of how often the peer retries', async () => {
   const a = await fixture.addNode({ nodeId: 'node-a', clusterId: 'c', handler: handlers.a });
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'other', handler: handlers.b });
   a.peers.setPeers(new Map([['node-b', b.address]]));
@@ -211,7 +207,7 @@ it('delivers a frame larger than the message size limit, in order', async () => 
   expect(a.observer.dropped).toBe(0);
 });
 
-it('drops, counts and logs a message that no frame can hold, and sends the rest', async () => {
+it('drops, counts and logs a message that exceeds the maximum frame size, and sends the other messages', async () => {
   const { a } = await pair();
   const huge = { shard: 1, message: appendOf(1, new Uint8Array(limits.peerFrameMaxBytes)) };
   a.peers.send('node-b', frameOf({ raft: [huge, { shard: 2, message: appendOf(2) }] }));
@@ -221,7 +217,7 @@ it('drops, counts and logs a message that no frame can hold, and sends the rest'
   expect(a.observer.lines.join()).toContain('exceed the maximum frame size');
 });
 
-it('drops Raft messages for a slow peer at the queue limit, and replies at twice the limit', async () => {
+it('drops Raft messages for a slow peer at the queue limit, and drops replies only at twice that limit', async () => {
   const { a } = await pair({ queueMaxBytes: 250_000 });
   const count = 20;
   // Send everything synchronously, so that the queue cannot drain in between.
@@ -241,7 +237,7 @@ it('drops Raft messages for a slow peer at the queue limit, and replies at twice
   await fixture.until(() => handlers.b.messages().length === 3);
 });
 
-it('drops channel packets while the queue still has space for Raft messages', async () => {
+it('drops channel packets before the queue is full, so that Raft messages still fit', async () => {
   const { a } = await pair({ queueMaxBytes: 250_000 });
   const packet = { service: 1, payload: new Uint8Array(50_000) };
   for (let i = 0; i < 20; i++) a.peers.send('node-b', frameOf({ packet }));

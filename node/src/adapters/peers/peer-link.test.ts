@@ -20,7 +20,7 @@ it('a flush does not wait for messages that were already sent', () => {
   expect(link.takeUnflushed()).toBe(1);
 });
 
-it('a stalled peer delays a flush no longer than a healthy one', () => {
+it('a flush waits only for new messages, not for the backlog of a stalled peer', () => {
   const { link, send } = newLink();
   for (let turn = 0; turn < 10; turn++) {
     send();

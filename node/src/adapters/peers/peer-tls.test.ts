@@ -91,7 +91,7 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     expect(fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000))).toBe('response to who');
   });
 
-  it('keeps existing connections, and uses the current certificates for new ones', async () => {
+  it('keeps existing connections during a CA rotation, and uses the new certificates for new connections', async () => {
     const both = Buffer.concat([ours.ca, theirs.ca]);
     const { a, b, certificates } = await nodes({ a: ours, b: ours });
     await fixture.until(() => a.peers.isConnected('node-b'));

@@ -13,7 +13,7 @@ function startLog() {
   };
 }
 
-it('has a line for each caller and reason, and another one after an hour', () => {
+it('logs each caller and reason once, and again after an hour', () => {
   const { log, wait } = startLog();
   expect([log.isDue('a', 'old'), log.isDue('a', 'old'), log.isDue('b', 'old')]).toEqual([true, false, true]);
   expect([log.isDue('a', 'lost'), log.isDue('a', 'lost')]).toEqual([true, false]);
@@ -23,14 +23,14 @@ it('has a line for each caller and reason, and another one after an hour', () =>
   expect(log.isDue('a', 'lost')).toBe(true);
 });
 
-it('has a line for a caller that was accepted in the meantime', () => {
+it('logs a rejection again if the caller was accepted in the meantime', () => {
   const { log } = startLog();
   log.isDue('a', 'old');
   log.accepted('a');
   expect(log.isDue('a', 'old')).toBe(true);
 });
 
-it('has at most 20 lines a minute, however many callers there are', () => {
+it('logs at most 20 lines per minute, regardless of the number of callers', () => {
   const { log, wait } = startLog();
   const lines = (): number =>
     Array.from({ length: 500 }, (_, i) => log.isDue(`caller ${i}`, 'old')).filter(Boolean).length;

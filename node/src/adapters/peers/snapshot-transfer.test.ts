@@ -62,7 +62,7 @@ class EndlessSource implements SnapshotSource {
   }
 }
 
-it('schedules each reservation after the earlier ones, and discards unused time', () => {
+it('the pacer schedules each reservation after the earlier ones, and does not accumulate idle time', () => {
   const time = new ManualTime();
   const pacer = new Pacer(time, 1000);
   expect([pacer.reserve(500), pacer.reserve(250), pacer.reserve(100)]).toEqual([0, 500, 750]);
@@ -91,7 +91,7 @@ it('limits the combined rate of all snapshots', async () => {
   expect(sources.map((source) => source.outcomes)).toEqual([['finished'], ['finished']]);
 });
 
-it("pauses for less than the receiver's timeout, however low its rate is", async () => {
+it("the sender never pauses for as long as the receiver's timeout, even at a very low rate limit", async () => {
   const { a, time } = await senderAndReceiver(1);
   const source = new TextSource('slow', ['1'.repeat(500), '2'.repeat(500)]);
   a.peers.sendSnapshot('node-b', source);
@@ -102,7 +102,7 @@ it("pauses for less than the receiver's timeout, however low its rate is", async
   expect(source.outcomes).toEqual(['finished']);
 });
 
-it('reads from two sources at a time, lets sixteen more wait, and fails the rest', async () => {
+it('sends two snapshots at a time, queues sixteen more, and fails the rest', async () => {
   const { a, time } = await senderAndReceiver(1000);
   const sources = Array.from({ length: 20 }, () => new EndlessSource(1000));
   for (const source of sources.slice(0, 2)) a.peers.sendSnapshot('node-b', source);
@@ -169,7 +169,7 @@ it.each([
   expect(handler.snapshotEvents).toEqual(events);
 });
 
-it('rejects a snapshot while it is not in a cluster', async () => {
+it('a node rejects snapshots until it belongs to a cluster', async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: undefined, handler });
   expect(await sendRawParts(b.address, [{ header: { ...header, clusterId: '' } }])).toContain('not this cluster');
   expect(handler.snapshotEvents).toEqual([]);

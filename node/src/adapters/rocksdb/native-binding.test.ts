@@ -37,7 +37,7 @@ test('rejects a binding that crashes on an old CPU, and lists the missing instru
   expect(failureOf(dying, oldCpu)).toMatch(/^RocksDB .*: the CPU lacks .*: abm, avx2, bmi1, bmi2, fma, movbe; see .*$/);
 });
 
-test('a binding that runs on an old CPU is loaded', () => {
+test('loads a working binding on old, new and ARM CPUs', () => {
   const working = moduleOf('working.cjs', 'module.exports = "binding";');
   expect(loadBinding(working, oldCpu)).toBe('binding');
   expect(loadBinding(working, newCpu)).toBe('binding');

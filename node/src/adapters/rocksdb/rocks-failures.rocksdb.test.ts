@@ -108,7 +108,7 @@ describe('a store whose disk is full', () => {
 describe('the thread that owns the store, while other threads read', () => {
   const deaths = ['throws', 'exits', 'runs out of heap'];
   it.each(deaths)(
-    'lets the process write its last log line and exit with code 1 when it %s',
+    'lets the process write its last log line and exit with code 1 when the thread %s',
     { tags: ['slow'] },
     async (death) => {
       const owner = join(import.meta.dirname, 'testing', 'dying-owner-worker.ts');
@@ -121,7 +121,7 @@ describe('the thread that owns the store, while other threads read', () => {
 });
 
 describe('a store in use', () => {
-  it('rejects a second process with the reason, and stays unchanged', async () => {
+  it('rejects a second process with a lock error, and is not modified by that process', async () => {
     await runWriter(process.execPath, [writerScript, path, '5'], /reads/);
     await expect(RocksKvEngine.open({ path })).rejects.toThrow(/locked by another process/);
     expect(readdirSync(path)).not.toContain('torn-tails.json');
@@ -185,7 +185,7 @@ describe('a store that lost files', () => {
     await expectRejection(/is truncated/, crashed);
   });
 
-  it('is rejected after a clean shutdown if its manifest lacks a flush', async () => {
+  it('is rejected after a clean shutdown if its manifest lacks the record of a flush', async () => {
     const engine = await RocksKvEngine.open({ path, budget: { ...defaultRocksBudget, stateMemtableBytes: 2 ** 20 } });
     const manifest = fileOf(/^MANIFEST-/);
     const sizeAtStart = statSync(manifest).size;
@@ -205,7 +205,7 @@ describe('a store that lost files', () => {
   it.each([
     ['is missing, as in release 0.1', undefined],
     ['is empty', ''],
-    ['is that of an earlier manifest', 'MANIFEST-000005 99999\n'],
+    ['describes an earlier manifest', 'MANIFEST-000005 99999\n'],
   ])('opens when its manifest-size file %s', async (_, note) => {
     await writeInRuns('a', 'b');
     rmSync(join(path, 'manifest-size'), { force: true });
@@ -218,7 +218,7 @@ describe('a store whose flush has failed', () => {
   it('does not record its manifest size when it closes', async () => {
     const engine = await RocksKvEngine.open({ path, budget: { ...defaultRocksBudget, stateMemtableBytes: 2 ** 20 } });
     rmSync(join(path, 'manifest-size'));
-    // Directories take the names of the next tables, so that the flush cannot create its file.
+    // Create directories with the names of the next table files, so that the flush cannot create its file.
     for (let number = 1; number < 100; number++) mkdirSync(join(path, `${number}.sst`.padStart(10, '0')));
     // RocksDB flushes two full memtables together, so only the last write starts a flush.
     for (const key of ['a', 'b', 'c']) putText(engine, key, 'x'.repeat(2 ** 21));
@@ -257,7 +257,7 @@ describe('a damaged table file', () => {
 });
 
 describe('a reader on another thread', () => {
-  it('sees writes immediately, and gets an error instead of crashing after close', async () => {
+  it('sees writes immediately, and gets an error instead of crashing after the store is closed', async () => {
     const engine = await RocksKvEngine.open({ path });
     putText(engine, 'a', '1');
     const worker = new Worker(join(import.meta.dirname, 'testing', 'reader-worker.ts'), { workerData: engine.handle });

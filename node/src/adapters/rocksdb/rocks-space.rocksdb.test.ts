@@ -47,7 +47,7 @@ function fill(engine: RocksKvEngine, generation: string): void {
   }
 }
 
-/** Writes a store with leveled compaction, as before ADR 0029, down to the third level. */
+/** Writes a store with leveled compaction (see ADR 0029), with enough rows to reach the third level. */
 async function writeLeveled(): Promise<void> {
   const native = openOptions({ ...defaultRocksBudget, stateMemtableBytes: mib });
   const columns = Object.entries(native.columns).map(([name, column]) => [
@@ -69,8 +69,8 @@ async function writeLeveled(): Promise<void> {
   await new Promise((resolve) => binding.db_close(db, resolve));
 }
 
-describe('disk space of rows', () => {
-  it('is reclaimed after a generation is dropped, while others are written', { tags: ['slow'] }, async () => {
+describe('a RocksDB store', () => {
+  it('reclaims the disk space of dropped generations while new ones are written', { tags: ['slow'] }, async () => {
     const budget = { ...defaultRocksBudget, stateMemtableBytes: mib };
     const engine = await RocksKvEngine.open({ path: join(path, 'store'), budget });
     const sizes: number[] = [];
@@ -85,7 +85,7 @@ describe('disk space of rows', () => {
     expect(Math.max(...sizes.slice(-10))).toBeLessThan(4 * generationBytes);
   });
 
-  it('is preserved in a store written with leveled compaction', { tags: ['slow'] }, async () => {
+  it('keeps its rows when it is reopened after being written with leveled compaction', { tags: ['slow'] }, async () => {
     await writeLeveled();
     const engine = await RocksKvEngine.open({ path: join(path, 'store'), mustExist: true });
     for (let at = 0; at < 4 * rowsOfGeneration; at += 997) {

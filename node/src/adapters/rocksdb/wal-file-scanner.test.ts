@@ -68,7 +68,7 @@ describe('the scan of an intact log', () => {
 });
 
 describe('the scan of a truncated log', () => {
-  it('is clean at a record boundary, and otherwise a torn tail from the cut record', () => {
+  it('is clean if the log ends at a record boundary, and otherwise reports a torn tail at the partial record', () => {
     fc.assert(
       fc.property(logs, fc.nat(), (log, cut) => {
         const length = cut % (log.bytes.length + 1);
@@ -101,25 +101,29 @@ describe('the scan of a truncated log', () => {
 });
 
 describe('the scan of a log with one flipped bit', () => {
-  it('is corrupt before the last record, and a torn tail in a short last record', { tags: ['slow'] }, () => {
-    fc.assert(
-      fc.property(logs, fc.nat(), fc.integer({ min: 0, max: 7 }), (log, position, bit) => {
-        const at = position % log.bytes.length;
-        const verdict = scan(flipped(log, at, 1 << bit));
-        const index = log.records.findIndex((record) => at >= record.start && at < record.end);
-        const record = recordOf(log, index);
-        const last = log.records.length - 1;
-        fc.pre(index !== -1 && !isPaddingWithin(log, at));
-        const isShort = record.end - record.start < 1000 && !crossesBlock(record);
-        const allowed = index < last ? ['corrupt'] : isShort ? ['tornTail'] : ['tornTail', 'corrupt'];
-        expect(allowed).toContain(verdict.kind);
-        expect(offsetOf(verdict)).toBe(record.start);
-      }),
-      { numRuns: 400 },
-    );
-  });
+  it(
+    'reports corruption before the last record, and a torn tail within a short last record',
+    { tags: ['slow'] },
+    () => {
+      fc.assert(
+        fc.property(logs, fc.nat(), fc.integer({ min: 0, max: 7 }), (log, position, bit) => {
+          const at = position % log.bytes.length;
+          const verdict = scan(flipped(log, at, 1 << bit));
+          const index = log.records.findIndex((record) => at >= record.start && at < record.end);
+          const record = recordOf(log, index);
+          const last = log.records.length - 1;
+          fc.pre(index !== -1 && !isPaddingWithin(log, at));
+          const isShort = record.end - record.start < 1000 && !crossesBlock(record);
+          const allowed = index < last ? ['corrupt'] : isShort ? ['tornTail'] : ['tornTail', 'corrupt'];
+          expect(allowed).toContain(verdict.kind);
+          expect(offsetOf(verdict)).toBe(record.start);
+        }),
+        { numRuns: 400 },
+      );
+    },
+  );
 
-  it('finds the records after a damaged length that points past them', () => {
+  it('reports corruption if a damaged length field points past later intact records', () => {
     const log = logOf([100, 100, 100, 100]);
     for (const byte of [4, 5]) {
       expect(scan(flipped(log, recordOf(log, 1).start + byte, 0x80))).toMatchObject({
@@ -137,7 +141,7 @@ describe('the scan of a log with one flipped bit', () => {
     }
   });
 
-  it('finds the records after a long damaged record', () => {
+  it('reports corruption if an intact record follows a long damaged record', () => {
     const log = logOf([100, 100_000, 20]);
     for (const ahead of [5_000, 40_000, 70_000, 95_000]) {
       expect(scan(flipped(log, recordOf(log, 1).start + ahead))).toMatchObject({ kind: 'corrupt' });
@@ -146,7 +150,7 @@ describe('the scan of a log with one flipped bit', () => {
 });
 
 describe('the scan of a log with damage in several places', () => {
-  it('finds later records when the start of the next block is also damaged', () => {
+  it('reports corruption if a record is damaged on both sides of a block boundary', () => {
     const log = logOf(Array.from({ length: 30 }, () => 1_500));
     const across = recordOf(log, log.records.findIndex(crossesBlock));
     const bytes = flipped({ ...log, bytes: flipped(log, walBlockBytes - 20) }, walBlockBytes + 20);
@@ -175,20 +179,20 @@ describe('the scan of a log with damage in several places', () => {
 });
 
 describe('the scan of a log with holes', () => {
-  it('is corrupt where a whole block was lost to zeros between good ones', () => {
+  it('is corrupt if a block between intact blocks contains only zeros', () => {
     const log = logOf(Array.from({ length: 500 }, () => 300));
     const bytes = log.bytes.slice();
     bytes.fill(0, walBlockBytes, 2 * walBlockBytes);
     expect(scan(bytes)).toMatchObject({ kind: 'corrupt' });
   });
 
-  it('is corrupt where a record is missing although all checksums are good', () => {
+  it('is corrupt if a record is missing, although all checksums are valid', () => {
     const batches = [1, 2, 4].map((sequence) => logBatch(sequence, 1, utf8('x')));
     const verdict = scan(writeLog(batches).bytes);
     expect(verdict).toMatchObject({ kind: 'corrupt', reason: expect.stringContaining('sequence number 4') });
   });
 
-  it('is corrupt where a record lost its beginning or its end', () => {
+  it('is corrupt if a record lacks its first or last fragment', () => {
     const log = logOf([100, 50_000, 100]);
     const block2 = log.bytes.subarray(walBlockBytes);
     expect(scan(block2)).toMatchObject({ kind: 'corrupt', offset: 0 });
@@ -197,7 +201,7 @@ describe('the scan of a log with holes', () => {
     expect(scan(padded)).toMatchObject({ kind: 'corrupt', offset: recordOf(log, 1).start });
   });
 
-  it('is not misled by the image of a log inside the payload of a torn record', () => {
+  it('reports a torn tail even if the payload of the torn record contains valid log records', () => {
     const image = logOf([50, 50, 50]).bytes;
     const log = writeLog([logBatch(9_000, 1, utf8('x')), logBatch(9_001, 1, concatBytes(image, new Uint8Array(500)))]);
     const torn = log.bytes.subarray(0, log.bytes.length - 100);

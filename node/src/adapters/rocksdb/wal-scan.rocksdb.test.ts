@@ -51,7 +51,7 @@ async function keysOf(path: string): Promise<string[]> {
   return keys;
 }
 
-/** Opens with RocksDB alone, without our check, and counts the rows that are left. */
+/** Opens the store with plain RocksDB, without the WAL check, and counts the remaining rows. */
 async function rowsByRocksAlone(path: string): Promise<number> {
   const db = binding.db_init(path);
   const families = await new Promise<Parameters<Parameters<typeof binding.db_open>[2]>[1]>((resolve, reject) => {
@@ -157,24 +157,28 @@ describe('a store that was killed', () => {
     expect(survivors).toBeLessThan(70);
   });
 
-  it('is never judged clean after random damage unless every write is read back', { tags: ['slow'] }, async () => {
-    const count = 60;
-    const path = await crashedStore(count, 1500);
-    const size = statSync(newestLog(path)).size;
-    let run = 0;
-    await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat(size - 1), { minLength: 1, maxLength: 3 }), async (positions) => {
-        const copy = join(root, `damaged${run++}`);
-        copyStoreFiles(path, copy);
-        for (const at of new Set(positions)) flipByte(newestLog(copy), at);
-        const check = checkWal(copy);
-        const least = { clean: count, tornTail: count - positions.length, corrupt: 0 };
-        expect(await rowsByRocksAlone(copy)).toBeGreaterThanOrEqual(least[check.kind]);
-        rmSync(copy, { recursive: true });
-      }),
-      { numRuns: 40 },
-    );
-  });
+  it(
+    'is reported as clean after random corruption only if every write is still readable',
+    { tags: ['slow'] },
+    async () => {
+      const count = 60;
+      const path = await crashedStore(count, 1500);
+      const size = statSync(newestLog(path)).size;
+      let run = 0;
+      await fc.assert(
+        fc.asyncProperty(fc.array(fc.nat(size - 1), { minLength: 1, maxLength: 3 }), async (positions) => {
+          const copy = join(root, `damaged${run++}`);
+          copyStoreFiles(path, copy);
+          for (const at of new Set(positions)) flipByte(newestLog(copy), at);
+          const check = checkWal(copy);
+          const least = { clean: count, tornTail: count - positions.length, corrupt: 0 };
+          expect(await rowsByRocksAlone(copy)).toBeGreaterThanOrEqual(least[check.kind]);
+          rmSync(copy, { recursive: true });
+        }),
+        { numRuns: 40 },
+      );
+    },
+  );
 });
 
 describe('checkWal', () => {
@@ -188,7 +192,7 @@ describe('checkWal', () => {
     return store;
   }
 
-  it('is clean without logs and with good ones', () => {
+  it('is clean if there are no logs, or if all logs are intact', () => {
     expect(checkWal(logs({}))).toEqual({ kind: 'clean', files: 0, operations: 0 });
     expect(checkWal(logs({ '000004.log': good, '000011.log': next, 'other.txt': torn }))).toEqual({
       kind: 'clean',
@@ -212,7 +216,7 @@ describe('checkWal', () => {
     });
   });
 
-  it('lets a newer log follow a torn tail that an earlier start accepted, and only that one', () => {
+  it('allows a newer log after a torn tail only if an earlier start accepted exactly that tail', () => {
     const directory = logs({ '000009.log': torn });
     const first = checkWal(directory);
     const accepted = first.kind === 'tornTail' ? first.tails : [];

@@ -65,13 +65,16 @@ test.each<[string, Partial<Link>]>([
   ['🚀', { title: 'Launch🚀' }],
   ['"rock" AND (roll*', { title: 'Rock and roll' }],
   ['title:x -y ^z', { notes: 'title x y z' }],
-])('%j finds %j', (text, fields) => {
+])('the query %j finds a link with %j', (text, fields) => {
   expect(codes(indexOf([link(1, fields), link(2)]), { text })).toEqual([fields.code ?? 'c1']);
 });
 
-test.each(['c1 OR c2', 'example NOT c1', '*', '"', 'xample', '_c616e6e', '京都'])('%j finds nothing', (text) => {
-  expect(codes(indexOf([link(1, { title: '東京の都' }), link(2)]), { text })).toEqual([]);
-});
+test.each(['c1 OR c2', 'example NOT c1', '*', '"', 'xample', '_c616e6e', '京都'])(
+  'the query %j finds nothing',
+  (text) => {
+    expect(codes(indexOf([link(1, { title: '東京の都' }), link(2)]), { text })).toEqual([]);
+  },
+);
 
 test('any title is found by its own text', { tags: ['slow'] }, () => {
   const index = indexOf([]);
@@ -84,7 +87,7 @@ test('any title is found by its own text', { tags: ['slow'] }, () => {
   );
 });
 
-test('filters match exactly, and text in a link cannot imitate them', () => {
+test("filters match exactly, and a link's text cannot imitate a filter token", () => {
   const index = indexOf([
     link(1, { tags: ['a', 'b'], url: 'https://example.org/' }),
     link(2, { tags: ['a'], creatorId: 'anna', disabled: true }),
@@ -99,7 +102,7 @@ test('filters match exactly, and text in a link cannot imitate them', () => {
   expect(codes(index, { disabled: false, text: 'org' })).toEqual(['c3', 'c1']);
 });
 
-test('a common prefix, which is tested against rows, matches like a rare one', () => {
+test('a common prefix, which is checked row by row, returns the same results as an index lookup', () => {
   const titles = ['common', 'common', 'uncommon'];
   const links = Array.from({ length: 60 }, (_, n) => link(n, { title: titles[n % 3] ?? '' }));
   const sampled = indexOf(links.map((one) => ({ ...one, createRevision: one.createRevision * sampleStride })));
@@ -116,16 +119,19 @@ test('a query that expands to thousands of common words succeeds, and keeps its 
   expect(codes(index, { text, creatorId: '0' })).toEqual(['c0']);
 });
 
-test.each([{}, { text: 'example' }])('pages of %j continue on an index that was built in another order', (filter) => {
-  const links = Array.from({ length: 20 }, (_, n) => link(n, { createdAtMs: startMs + Math.floor(n / 7) }));
-  const [one, other] = [indexOf(links), indexOf(links.toReversed())];
-  const hits: SearchHit[] = [];
-  for (let page = 0; page < 8; page++) hits.push(...(page % 2 === 0 ? one : other).find(filter, 3, hits.at(-1)));
-  expect(hits.map(({ code }) => code)).toEqual(links.map(({ code }) => code).toReversed());
-  expect(one.find(filter, 3, link(0, { createdAtMs: Number.MAX_SAFE_INTEGER }))).toHaveLength(3);
-});
+test.each([{}, { text: 'example' }])(
+  'pagination with the filter %j can continue on an index that was built in a different order',
+  (filter) => {
+    const links = Array.from({ length: 20 }, (_, n) => link(n, { createdAtMs: startMs + Math.floor(n / 7) }));
+    const [one, other] = [indexOf(links), indexOf(links.toReversed())];
+    const hits: SearchHit[] = [];
+    for (let page = 0; page < 8; page++) hits.push(...(page % 2 === 0 ? one : other).find(filter, 3, hits.at(-1)));
+    expect(hits.map(({ code }) => code)).toEqual(links.map(({ code }) => code).toReversed());
+    expect(one.find(filter, 3, link(0, { createdAtMs: Number.MAX_SAFE_INTEGER }))).toHaveLength(3);
+  },
+);
 
-test('above the limit, the newest links are kept', () => {
+test('keeps the newest links when the index exceeds its limit', () => {
   const index = indexOf([link(2, { tags: ['old'] }), link(4)], 2);
   expect(index.isTruncated).toBe(false);
   put(index, [link(3)]);
@@ -134,25 +140,28 @@ test('above the limit, the newest links are kept', () => {
   expect([index.isTruncated, index.linkCount, index.countTags({}, 9)]).toEqual([true, 2, []]);
 });
 
-test('removed links have their own limit, and displace no live link', () => {
+test('removed links have a separate limit, and do not evict live links', () => {
   const removed = [3, 4, 5].map((n) => link(n, { status: 'expired', statusUntilMs: startMs - n }));
   const index = indexOf([link(1), link(2), ...removed], 2);
   expect([codes(index), index.isTruncated]).toEqual([['c2', 'c1'], false]);
   expect([codes(index, { statuses: ['expired'] }), index.isTrashFull]).toEqual([['c4', 'c3'], true]);
 });
 
-test.each(['c1', ' /C1 ', 'c%31'])('%j ranks the exact code of each domain first, on pages of any size', (text) => {
-  const index = indexOf([link(1), link(2, { code: 'c1@go.example' }), link(10), link(11), link(20)]);
-  for (const limit of [1, 2, 3, 4]) {
-    const hits: SearchHit[] = [];
-    for (let page = 0; page < 5; page++) hits.push(...index.findByRelevance({ text }, limit, hits.at(-1)));
-    expect(hits.map(({ code }) => code)).toEqual(['c1@go.example', 'c1', 'c11', 'c10']);
-  }
-  expect(index.findByRelevance({ text, creatorId: 'bob' }, 9)).toEqual([]);
-  expect([index.count({ text }, 9), index.count({ text }, 2), index.count({ domain: 'go.example' }, 9)]).toEqual([
-    4, 2, 1,
-  ]);
-});
+test.each(['c1', ' /C1 ', 'c%31'])(
+  'the query %j ranks exact code matches from all domains first, with any page size',
+  (text) => {
+    const index = indexOf([link(1), link(2, { code: 'c1@go.example' }), link(10), link(11), link(20)]);
+    for (const limit of [1, 2, 3, 4]) {
+      const hits: SearchHit[] = [];
+      for (let page = 0; page < 5; page++) hits.push(...index.findByRelevance({ text }, limit, hits.at(-1)));
+      expect(hits.map(({ code }) => code)).toEqual(['c1@go.example', 'c1', 'c11', 'c10']);
+    }
+    expect(index.findByRelevance({ text, creatorId: 'bob' }, 9)).toEqual([]);
+    expect([index.count({ text }, 9), index.count({ text }, 2), index.count({ domain: 'go.example' }, 9)]).toEqual([
+      4, 2, 1,
+    ]);
+  },
+);
 
 test('links and progress are committed together', () => {
   const file = temporaryFile();

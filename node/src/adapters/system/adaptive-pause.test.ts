@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { AdaptivePause } from './adaptive-pause.ts';
 import type { ThreadTimes } from './adaptive-pause.ts';
 
-/** A thread whose clocks are moved by hand. */
+/** Simulates a thread whose CPU time and wall clock are advanced by the test. */
 function thread() {
   const times = { cpuMs: 100, wallMs: 1000 };
   const pause = new AdaptivePause((): ThreadTimes => ({ ...times }));
@@ -17,13 +17,13 @@ function thread() {
   return { work };
 }
 
-it('there are none for a thread that has a core to itself', async () => {
+it('a thread does not pause if it never waits for a core', async () => {
   const { work } = thread();
   expect(await work(5, 5)).toBe(0);
   expect(await work(5, 5)).toBe(0);
 });
 
-it('they are as long as the thread had to wait for a core, and at most three times what it worked', async () => {
+it('a thread pauses for as long as it waited for a core, but for at most three times its CPU time', async () => {
   const { work } = thread();
   expect(await work(5, 9)).toBe(4);
   expect(await work(2, 100)).toBe(6);

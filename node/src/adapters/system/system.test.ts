@@ -69,7 +69,7 @@ describe('systemTimers', () => {
     expect(result).toEqual(['kept']);
   });
 
-  it('do not fire a very long delay at once', async () => {
+  it('do not fire immediately if the delay is very long', async () => {
     let fired = false;
     const cancel = systemTimers.after(Number.MAX_SAFE_INTEGER, () => {
       fired = true;
@@ -81,7 +81,7 @@ describe('systemTimers', () => {
 });
 
 describe('writeFileAtomic', () => {
-  it('writes, replaces and leaves nothing else behind', () => {
+  it('creates and replaces a file without leaving temporary files', () => {
     const path = join(directory, 'identity');
     expect(readFileIfPresent(path)).toBeUndefined();
     writeFileAtomic(path, utf8('one'));
@@ -113,7 +113,7 @@ describe('a data directory', () => {
     expect(paths.pidFile).toBe(join(path, 'pid'));
   });
 
-  it('gives advice when it cannot be used', () => {
+  it('that cannot be used is reported with advice', () => {
     writeFileSync(join(directory, 'file'), '');
     expect(() => prepareDataDir(join(directory, 'file'))).toThrow(/cannot use data directory.*check the path/);
   });

@@ -11,7 +11,7 @@ vi.mock('node:fs', async (original) => {
   return { ...files, readdirSync: (path: string) => ['999999999', ...files.readdirSync(path)] };
 });
 
-it.runIf(process.platform === 'linux')('finds a thread behind one that has ended during the search', () => {
+it.runIf(process.platform === 'linux')('finds a thread by name even if another thread exits during the search', () => {
   lowerPriorityOf(readFileSync('/proc/self/comm', 'utf8').trimEnd(), 3);
   expect(setPriority).toHaveBeenCalledWith(process.pid, 5);
 });

@@ -26,7 +26,7 @@ function mountSecret(version: string, files: Readonly<Record<string, string>>): 
     try {
       symlinkSync(join('..data', name), join(directory, name));
     } catch {
-      // It is there from the version before.
+      // The symlink already exists from the previous version.
     }
   }
   symlinkSync(version, join(directory, '..next'));
@@ -49,7 +49,7 @@ function follow(names: readonly string[], parse: (texts: readonly (string | unde
   return { files, seen, troubles: errors };
 }
 
-test('files of a mounted Secret are read again together when it is replaced', async () => {
+test('the files of a mounted Secret are reloaded together when the Secret is updated', async () => {
   mountSecret('1', { id: 'a', key: 'a' });
   const { files, seen } = follow(['id', 'key'], (texts) => texts.join('/'));
   expect(files.value).toBe('a/a');
@@ -75,7 +75,7 @@ test('invalid content keeps the old value, and is reported once per change', asy
   expect([files.value, seen]).toEqual(['three', ['three']]);
 });
 
-test('an unreadable change is reported once, and applied as soon as it is readable', async () => {
+test('a read error after a change is reported once, and the change is applied when the file becomes readable', async () => {
   const path = join(directory, 'f');
   writeFileSync(path, 'one');
   const { files, seen, troubles } = follow(['f'], ([text]) => text ?? '');
@@ -105,7 +105,7 @@ test('throws if the initial content is invalid', () => {
   ).toThrow('there is no file');
 });
 
-test('a path that is not a file is an error, not a missing file', () => {
+test('a path below a regular file causes an error instead of being treated as missing', () => {
   writeFileSync(join(directory, 'plain'), '');
   expect(readTogether([join(directory, 'absent')]).contents).toEqual([undefined]);
   expect(() => readTogether([join(directory, 'plain', 'below')])).toThrow('ENOTDIR');

@@ -12,7 +12,7 @@ test.each([
   ['an untrusted peer', '192.0.2.1', '198.51.100.1', '192.0.2.1'],
   ['a trusted peer', '10.0.0.1', '198.51.100.1', '198.51.100.1'],
   ['a trusted peer without the header', '10.0.0.1', '', '10.0.0.1'],
-  ['an entry that the client made up', '10.0.0.1', '203.0.113.9, 198.51.100.1', '198.51.100.1'],
+  ['an entry that the client forged', '10.0.0.1', '203.0.113.9, 198.51.100.1', '198.51.100.1'],
   ['two proxies', '::1', ',198.51.100.1 ,\t10.9.9.9', '198.51.100.1'],
   ['a dual-stack listener', '::ffff:10.0.0.1', '::ffff:198.51.100.1', '198.51.100.1'],
   ['a port', 'fd00::1', '198.51.100.1:4711', '198.51.100.1'],
@@ -27,7 +27,7 @@ test('ignores X-Forwarded-For unless proxies are configured', () => {
   expect(new TrustedProxies([]).clientAddress('127.0.0.1', '198.51.100.1')).toBe('127.0.0.1');
 });
 
-test('reads nested and flat records, and returns nothing but country codes', () => {
+test('reads nested and flat records, and ignores values that are not country codes', () => {
   const database = new CountryDatabase(
     countryFile({ '32.1.0.0/16': 'DE', '198.51.100.0/24': { country_code: 'JP' }, '203.0.113.0/24': '=1+1' }),
   );

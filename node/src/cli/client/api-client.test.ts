@@ -6,7 +6,7 @@ import { clientOf } from './api-client.ts';
 test("reports a node's reason, such as a full disk, even if another node is unreachable", async () => {
   const stop = new AbortController();
   const full = { status: 503, body: { title: 'Node overloaded', detail: 'the disk is full' } };
-  // The Age header ends the call in its second round, after both nodes have failed once.
+  // The Age header makes the test abort the call in its second round, after both nodes have failed once.
   const nodes = [await apiWith(full, { ...full, headers: { age: '1' } }), await apiWith('drop')];
   const endpoints = nodes.map(({ url }) => url);
   const client = clientOf({
@@ -22,14 +22,14 @@ test("reports a node's reason, such as a full disk, even if another node is unre
   });
 });
 
-test('waits until the rate limit of its key admits the request', async () => {
+test("retries a request that the API key's rate limit rejected", async () => {
   const limited = { status: 429, body: { type: 'https://example.com/rate-limited', title: 'Rate limit exceeded' } };
   const { url } = await apiWith(limited, { status: 200, body: { code: 'a' } });
   const client = clientOf({ endpoints: [url], token: undefined, timeoutMs: 60_000 });
   expect(await client.getLink({ code: 'a' })).toEqual({ code: 'a' });
 });
 
-test.each([200, 404])('does not mistake status %d from another server for a result', async (status) => {
+test.each([200, 404])('does not treat status %d from a server that is not a node as an API result', async (status) => {
   const client = clientOf({ endpoints: [(await apiWith({ status })).url], token: undefined, timeoutMs: 60_000 });
   await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({
     exit: 'failed',

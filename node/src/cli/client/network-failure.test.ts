@@ -21,7 +21,7 @@ test("reports a refused connection if all of a host's addresses refuse it", asyn
   });
 });
 
-test('does not report a refused connection if one address fails differently', () => {
+test('does not report a refused connection if one of the addresses fails with a different error', () => {
   const rejected = Object.assign(new Error('connect ECONNREFUSED ::1:1'), { code: 'ECONNREFUSED' });
   const silent = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
   expect(networkFailure(new AggregateError([rejected, silent])).isConnectionRefused).toBe(false);

@@ -18,7 +18,7 @@ async function start() {
   return { caches: grpc.caches, admin, keys };
 }
 
-it('cache create keeps the settings that it does not name', async () => {
+it("cache create keeps an existing cache's settings unless they are specified", async () => {
   const { admin } = await start();
   await admin('create c --size 2MiB');
   expect((await admin('list')).out).toMatch(/^c +2MiB +3 +n0 /m);
@@ -26,7 +26,7 @@ it('cache create keeps the settings that it does not name', async () => {
   expect((await admin('delete c')).exitCode).toBe(3);
 });
 
-it('the key commands use a cache with --cache', async () => {
+it('the key commands operate on a cache when --cache is given', async () => {
   const { keys } = await start();
   for (const key of ['b', 'a', 'é']) await keys(`set ${key} value --cache c --ttl 30s`);
   expect((await keys('get é --cache c')).out).toBe('value');

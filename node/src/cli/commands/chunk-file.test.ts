@@ -101,7 +101,7 @@ describe('chunk dump', () => {
       .map((line) => JSON.parse(line) as Record<string, unknown>);
   };
 
-  it('prints every row as a line', async () => {
+  it('prints one JSON line per row', async () => {
     const rows = await dump();
     expect(rows).toHaveLength(629);
     expect(rows[0]).toEqual({

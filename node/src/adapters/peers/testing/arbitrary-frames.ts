@@ -32,7 +32,7 @@ export const everyMessageType = [
   'MsgForgetLeader',
 ] as const satisfies readonly MessageType[];
 
-/** Numbers of every length on the wire, up to the largest that the project uses. */
+/** Numbers of every encoded length, up to the largest value that the project uses. */
 const counter = fc.oneof(
   fc.nat({ max: 300 }),
   fc.maxSafeNat(),
@@ -66,7 +66,7 @@ const snapshot: fc.Arbitrary<Snapshot> = fc.record({
   data: bytes,
 });
 
-/** Any message that a receiver accepts: entries of an append follow its index, and none is a MsgSnap. */
+/** Any message that a receiver accepts. The entries of an append follow its index, and the type is never MsgSnap. */
 export const arbitraryMessage: fc.Arbitrary<Message> = fc
   .record({
     type: fc.constantFrom(...everyMessageType.filter((type) => type !== 'MsgSnap')),

@@ -81,7 +81,7 @@ export class GrpcFixture implements PeersFixture {
 
   async until(condition: () => boolean): Promise<void> {
     for (let waitedMs = 0; !condition(); waitedMs += 5) {
-      if (waitedMs > waitLimitMs) throw new Error('what was waited for did not happen');
+      if (waitedMs > waitLimitMs) throw new Error('timed out waiting for the condition');
       await sleep(5);
     }
   }

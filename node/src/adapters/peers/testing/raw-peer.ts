@@ -41,7 +41,7 @@ export class RawStream {
   }
 }
 
-/** Sends parts as they are. Resolves with the details of the error, or with `accepted`. */
+/** Sends snapshot parts without validating them. Resolves with the details of the error, or with `accepted`. */
 export async function sendRawParts(
   address: string,
   parts: readonly MessageInitShape<typeof SnapshotChunkSchema>[],

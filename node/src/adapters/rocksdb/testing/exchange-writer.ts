@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a store, or checks one that this program wrote elsewhere: `write DIR` and `check DIR`. The platform tests run it with the
-// bindings for x64 and arm64.
+// Writes a store (`write DIR`), or checks a store that this program wrote on another platform (`check DIR`). The
+// platform tests run it with the bindings for x64 and arm64.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@shortlink/common/assert.ts';
@@ -13,7 +13,7 @@ const rows = 5000;
 const [order = '', path = ''] = process.argv.slice(2);
 const keyOf = (row: number): Uint8Array => utf8(`key${String(row).padStart(6, '0')}`);
 const valueOf = (row: number): string => `https://example.com/${row}/`.repeat(10);
-/** A range tombstone covers these. */
+/** The keys that a range tombstone deletes. */
 const deleted = { gte: keyOf(1000), lt: keyOf(2000) };
 
 async function write(): Promise<void> {

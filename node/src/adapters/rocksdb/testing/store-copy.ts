@@ -14,7 +14,7 @@ export function copyStoreFiles(from: string, to: string): void {
     if (before !== undefined && copied(from, to) && before === listing(from)) return;
     rmSync(to, { recursive: true, force: true });
   }
-  throw new Error(`the files of ${from} do not stay the same for the time of a copy`);
+  throw new Error(`the files of ${from} kept changing during every attempt to copy them`);
 }
 
 /** Returns false if a file disappeared during the copy. */
