@@ -28,7 +28,7 @@ function update(code: string, url: string): Command {
   return { type: 'updateLink', dedup, code, ifRevision: undefined, url, expiresAtMs: undefined, disabled: undefined };
 }
 
-/** A serving thread of a node, which counts how often it reads RocksDB. */
+/** Simulates a serving thread of a node, and counts its RocksDB reads. */
 function servingThread(cluster: TestCluster, engine: Engine) {
   const { kv, linkVersions, clock, random } = engine.deps;
   let rowsRead = 0;
@@ -77,7 +77,7 @@ function viewOf(engine: Engine): ReadView {
   return machine.view(0);
 }
 
-/** Resolves one code through a view, with a cache over a reader. */
+/** Resolves the code `a` through `view`, using `cache` in front of `reader`. `meanwhile` runs just before the read. */
 async function resolveOne(
   reader: KvReader,
   cache: LinkCache,
@@ -163,7 +163,7 @@ describe('cached links (H-I12)', () => {
     expect(cache.find('a', view)).toBeUndefined();
   });
 
-  it('are not cached from a view that predates a seal and an update', async () => {
+  it('are not cached from a read view that was taken before a seal and an update of the link', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));

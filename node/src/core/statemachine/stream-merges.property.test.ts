@@ -45,7 +45,7 @@ function nextDedup() {
   return { key, fingerprint: new Uint8Array(8) };
 }
 
-/** The messages that readers see, as `number text`. */
+/** Returns the messages that readers see, each formatted as `number text`. */
 function seen(shard: TestShard, name: string): readonly string[] {
   const result = shard.read({ type: 'stream', name, from: 0, maxBytes: 1_000_000 });
   if (result.kind !== 'streamRead') return [];
@@ -107,7 +107,7 @@ async function mergeAll(shard: TestShard): Promise<void> {
   if (chunks.length > 0) await mergeChunks(shard, chunks);
 }
 
-it('merges keep every visible message and eventually drop all others', { tags: ['slow'] }, async () => {
+it('merges keep every visible stream message, and eventually drop all other messages', { tags: ['slow'] }, async () => {
   let deleted = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
@@ -143,7 +143,7 @@ it('merges keep every visible message and eventually drop all others', { tags: [
   expect(deleted).toBeGreaterThan(500);
 });
 
-it('a merge ignores a stale head whose stream was later used or had its limit raised', async () => {
+it('a merge drops no messages based on a stale stream head if the TTL was renewed or the limit raised since', async () => {
   for (const [limit, renewal] of [
     [{ count: 1, ttlSeconds: 2 }, { plain: 'use' }],
     [

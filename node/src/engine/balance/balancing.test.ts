@@ -20,7 +20,7 @@ import { encodeList } from '../wire/shard-payload.ts';
 const url = 'https://example.com/';
 const slow = { tags: ['slow'], timeout: 300_000 };
 
-/** A cluster with automatic splits, whose window is 20 ticks. */
+/** A cluster with automatic splits, which measures load over a window of 20 ticks. */
 class Balanced {
   readonly cluster: TestCluster;
   readonly random = seededRandom(1);
@@ -80,22 +80,26 @@ function put(key: string): Command {
 }
 
 describe('automatic splits and merges', () => {
-  it('spread 80 % of the writes in one range until no node of five leads 40 %, and then stop', slow, async () => {
-    const balanced = await Balanced.start(5, {});
-    const code = (): string => (balanced.random() < 0.8 ? balanced.code('k') : balanced.code());
-    await balanced.load(600, 30, () => create(code(), url));
-    const placement = () => balanced.map.shards.map(({ id, replicas }) => [id, balanced.leaderOf(id), replicas]);
-    const settled = placement();
-    const leaders = Array.from({ length: 1000 }, () => balanced.leaderOf(balanced.shardOf(utf8(code()))));
-    const shares = [...Map.groupBy(leaders, (node) => node).values()].map(({ length }) => length / leaders.length);
-    expect(Math.max(...shares)).toBeLessThan(0.4);
-    for (let i = 0; i < 30; i++) {
-      await balanced.load(10, 30, () => create(code(), url));
-      expect(placement()).toEqual(settled);
-    }
-  });
+  it(
+    'spread a range with 80 % of the writes until each of five nodes leads under 40 % of them, then stop',
+    slow,
+    async () => {
+      const balanced = await Balanced.start(5, {});
+      const code = (): string => (balanced.random() < 0.8 ? balanced.code('k') : balanced.code());
+      await balanced.load(600, 30, () => create(code(), url));
+      const placement = () => balanced.map.shards.map(({ id, replicas }) => [id, balanced.leaderOf(id), replicas]);
+      const settled = placement();
+      const leaders = Array.from({ length: 1000 }, () => balanced.leaderOf(balanced.shardOf(utf8(code()))));
+      const shares = [...Map.groupBy(leaders, (node) => node).values()].map(({ length }) => length / leaders.length);
+      expect(Math.max(...shares)).toBeLessThan(0.4);
+      for (let i = 0; i < 30; i++) {
+        await balanced.load(10, 30, () => create(code(), url));
+        expect(placement()).toEqual(settled);
+      }
+    },
+  );
 
-  it('name one hot key and do not split for it', async () => {
+  it('report a single hot key and do not split its shard', async () => {
     const balanced = await Balanced.start(1, { splitKeys: true });
     await balanced.load(80, 15, () => put(balanced.random() < 0.9 ? 'hot' : balanced.code()));
     expect(balanced.map.nextShardId).toBeUndefined();
@@ -104,20 +108,23 @@ describe('automatic splits and merges', () => {
     });
   });
 
-  it('do not split for ascending codes', async () => {
+  it('do not split a shard whose writes use ascending codes', async () => {
     const balanced = await Balanced.start(1, {});
     let next = 100_000;
     await balanced.load(80, 15, () => create(`order-${next++}`, url));
     expect(balanced.map.nextShardId).toBeUndefined();
   });
 
-  it.each([false, true])('separate keys only if splitKeys is set: %s', async (splitKeys) => {
-    const balanced = await Balanced.start(1, { splitKeys });
-    await balanced.load(80, 15, () => put(balanced.code()));
-    expect(balanced.map.shards).toHaveLength(splitKeys ? 2 : 1);
-  });
+  it.each([false, true])(
+    'split a shard for key-value writes only if splitKeys is set (splitKeys: %s)',
+    async (splitKeys) => {
+      const balanced = await Balanced.start(1, { splitKeys });
+      await balanced.load(80, 15, () => put(balanced.code()));
+      expect(balanced.map.shards).toHaveLength(splitKeys ? 2 : 1);
+    },
+  );
 
-  it('split a large shard at the median of its data, and leave the halves alone', async () => {
+  it('split a large shard at the median of its data, and neither split nor merge the halves afterwards', async () => {
     const balanced = await Balanced.start(1, { splitSizeBytes: 150_000, splitWrites: 1e6, mergeAfterMs: 2000 });
     await balanced.load(2, 100, () => create(balanced.code('xy'), `${url}${'a'.repeat(900)}`));
     await balanced.cluster.until('a split', () => balanced.map.shards.length === 2);
@@ -126,7 +133,7 @@ describe('automatic splits and merges', () => {
     expect(balanced.map.shards.map(({ id }) => id)).toEqual([2, 3]);
   });
 
-  it('merge again after the load has ended, but not while a node is held', async () => {
+  it('merge the split shards after the load has stopped, but not while a node is held', async () => {
     const balanced = await Balanced.start(1, { mergeAfterMs: 5000 });
     await balanced.load(80, 15, () => create(balanced.code(), url));
     expect(balanced.map.shards).toHaveLength(2);
@@ -138,7 +145,7 @@ describe('automatic splits and merges', () => {
   });
 });
 
-it('chooses the median of cold rows for a manual split', async () => {
+it('chooses the median of the cold rows as the split point for a manual split', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 4096 });
   const engine = engineAt(chunks.cluster, 0);
   const random = seededRandom(1);

@@ -38,7 +38,7 @@ async function pair(): Promise<{ network: ChannelNetwork; a: End; b: End }> {
 
 const outcomeOf = async (request: Promise<Uint8Array>): Promise<unknown> => request.catch((error: unknown) => error);
 
-it('delivers messages and requests in one order, and sends nothing when idle', async () => {
+it('delivers messages and requests in the order in which they were sent, and sends nothing when idle', async () => {
   const { network, a, b } = await pair();
   a.channel.send('b', utf8('1'));
   const response = a.channel.request('b', utf8('2'), 1000);
@@ -54,7 +54,7 @@ it('delivers messages and requests in one order, and sends nothing when idle', a
   expect(packets).toBe(0);
 });
 
-it('reports the loss of the last packet to both nodes, and does not retry its request', async () => {
+it('restarts the session on both nodes if the last packet is lost, and does not retry the lost request', async () => {
   const { network, a, b } = await pair();
   network.drops = () => true;
   const outcome = outcomeOf(a.channel.request('b', utf8('increment'), 60_000));
@@ -83,7 +83,7 @@ it('distinguishes requests that were not sent from those with an unknown outcome
   expect(a.events).toEqual(['up']);
 });
 
-it('keeps one window in flight, rejects what exceeds the queue, and reports when there is space again', async () => {
+it('limits bytes in flight to one window, rejects sends when the queue is full, and reports when it drains', async () => {
   const { network, a, b } = await pair();
   const payload = new Uint8Array(64 * 1024);
   let sentBytes = 0;
@@ -111,7 +111,7 @@ it('ends the session with a node that stops acknowledging', async () => {
   expect(a.events).toEqual(['up', 'down']);
 });
 
-it('NC-I1: never leaves an unreported gap, and reconnects after any faults', async () => {
+it('NC-I1: never skips a message without reporting the session as down, and reconnects after any faults', async () => {
   const step = fc.constantFrom('send', 'send', 'send', 'wait', 'tick', 'dropA', 'dropB', 'stopDrops', 'cut', 'heal');
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {

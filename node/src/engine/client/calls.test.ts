@@ -64,7 +64,7 @@ it('rethrows a ServiceError with its details', async () => {
   expect(errors).toEqual([]);
 });
 
-it('reports any other error on the serving thread, and hides it from the caller', async () => {
+it('reports an error that is not a ServiceError on the serving thread, and hides its details from the caller', async () => {
   const { caller, started, errors } = start();
   const result = caller.call('run', 'a');
   await expect.poll(() => started.size).toBe(1);

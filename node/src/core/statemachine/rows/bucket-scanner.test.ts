@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { BucketScanner } from './bucket-scanner.ts';
 import { encodeBucket } from './series-row.ts';
 
-test('collects the amounts of each name, also of names with the same hash', () => {
-  // The first three collide.
+test('BucketScanner collects the amounts of each name separately, even for names with the same hash', () => {
+  // The first three names have the same hash.
   const name = fc.constantFrom('Aa', 'BB', 'C#', 'A', 'Aaa', 'é', 'r:東.example');
   const bucket = fc.array(fc.tuple(name, fc.maxSafeInteger())).map((sums) => new Map(sums));
   fc.assert(

@@ -82,7 +82,7 @@ describe('keys', () => {
     expect(prefix('ab').startsWith(prefix('a'))).toBe(false);
   });
 
-  it('of a dropped epoch do not cover the rows of a live one', () => {
+  it('of a live idempotency epoch are outside the range that deletes the earlier epochs', () => {
     const scope = { shard: 1, slot: 1 };
     const range = idempotencyRangeBefore(scope, 500);
     expect(contains(range, idempotencyKey(scope, 499, new Uint8Array(16).fill(255)))).toBe(true);
@@ -91,7 +91,7 @@ describe('keys', () => {
     expect(contains(range, shardStateKey(scope))).toBe(false);
   });
 
-  it('of one generation do not reach into the next one', () => {
+  it('of the next generation are outside the key range of the previous generation', () => {
     const scope = { shard: 1, slot: 1 };
     const range = generationRange(namespaces.kv, scope, 255);
     expect(contains(range, generationKey(namespaces.kv, scope, 255, utf8('k')))).toBe(true);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { noDeletions, rangeDeletedSince, withDeletion } from './stream-deletions.ts';
 
-it('rangeDeletedSince covers every deletion after the given count', () => {
+it('rangeDeletedSince returns a range that contains every message deleted after the first `count` deletions', () => {
   const numbers = fc.array(fc.nat(100_000), { minLength: 1, maxLength: 600, size: 'max' });
   fc.assert(
     fc.property(numbers, fc.nat(), (deleted, any) => {
@@ -15,7 +15,7 @@ it('rangeDeletedSince covers every deletion after the given count', () => {
   );
 });
 
-it('16 spans cover 4,000 deletions, with ranges under three times the minimum length', () => {
+it('16 spans summarize the last 4,000 deletions, and each reported range is under three times the exact length', () => {
   let deletions = noDeletions;
   let [mostSpans, worstRatio] = [0, 0];
   for (let number = 1; number <= 100_000; number++) {

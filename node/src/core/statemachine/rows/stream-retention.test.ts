@@ -11,7 +11,7 @@ const appends = fc.array(
 const limit = (max: number) => fc.option(fc.integer({ min: 1, max }), { nil: undefined });
 const limits: fc.Arbitrary<Retention> = fc.record({ messages: limit(50), seconds: limit(60), bytes: limit(1000) });
 
-it('keeps messages within the limits, and drops others at most 1/16 of a limit late', () => {
+it('retention keeps every message within the limits, and drops the others by 17/16 of a time or byte limit', () => {
   fc.assert(
     fc.property(appends, limits, fc.nat(100_000), (all, retention, waitMs) => {
       const messages: { readonly number: number; readonly timeMs: number; readonly endBytes: number }[] = [];
@@ -71,12 +71,12 @@ it('heldBytes is exact for an untrimmed stream and never underestimates', () => 
   );
 });
 
-it('numbers skipped by a restore do not count as messages', () => {
+it('message numbers skipped by a restore do not count towards the message limit', () => {
   const retention = { messages: 10, seconds: undefined, bytes: undefined };
   const next = 100 + numbersAfterRewind + 4;
   expect(firstKept({ first: 1, next, rewinds: [{ next: 100 }], retention, marks: [] }, 0)).toBe(94);
 });
 
-it('deleting a message that no sample counted does not make a byte count negative', () => {
+it('deleting a message that no retention sample has counted does not make a byte count negative', () => {
   expect(samplesWithout([{ number: 3, timeMs: 0, bytes: 1 }], 1, 1000)).toMatchObject([{ bytes: 0 }]);
 });

@@ -14,7 +14,7 @@ function open(): { memory: MemoryState; tx: StateTx } {
 }
 
 describe('a transaction', () => {
-  it('reads the store through its own puts and deletes', () => {
+  it('sees its own puts and deletes when it reads from the store', () => {
     const { tx } = open();
     expect(tx.get(key)).toEqual(utf8('stored'));
     tx.put(key, utf8('new'));

@@ -22,7 +22,7 @@ import {
   streamResult,
 } from './stream-arbitraries.ts';
 
-// Values of every shape that the codecs accept.
+// Generates values of every shape that the codecs accept.
 
 const number = fc.oneof(fc.nat(), fc.maxSafeNat());
 const bytes = (minLength: number, maxLength: number) => fc.uint8Array({ minLength, maxLength });
@@ -249,7 +249,7 @@ export const commandResult: fc.Arbitrary<CommandResult> = fc.oneof(
 );
 
 const positive = fc.integer({ min: 1, max: 1_000_000 });
-/** Leaves room for the next revision to be a safe integer. */
+/** Generates revisions small enough that the next revision is still a safe integer. */
 const revision = number.map((any) => Math.min(any, Number.MAX_SAFE_INTEGER - 1));
 
 export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(

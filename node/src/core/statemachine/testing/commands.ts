@@ -19,8 +19,8 @@ import type { NewLinkFields } from '../rows/new-link-rows.ts';
 let minted = 0;
 
 /**
- * Without a `name`, the key is unique. `question` sets the fingerprint, so commands with the same `name` and `question`
- * are retries of each other.
+ * Returns an idempotency key and a fingerprint. Without a `name`, the key is unique. Commands with the same `name` and
+ * `fingerprint` are retries of each other.
  */
 export function dedup(name?: string, fingerprint = 'same'): Dedup {
   const text = name ?? `minted ${++minted}`;
@@ -42,7 +42,7 @@ export function createLink(code: string, fields: Partial<CreateLink> = {}): Crea
   };
 }
 
-/** Creates one link for each code. An undefined code means that the leader found no free code. */
+/** Builds a batch create with one link for each code. An undefined code means that the leader found no free code. */
 export function createLinks(codes: readonly (string | undefined)[], fields: Partial<CreateLinks> = {}): CreateLinks {
   const codeLength = fields.codeLength ?? codes.find((code) => code !== undefined)?.length ?? 8;
   return {

@@ -56,8 +56,8 @@ const expiresAtMs = fc.integer({ min: 1000, max: 1600 });
 const orUndefined = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
 
 /**
- * A batch create whose drawn codes may have been taken since. An undefined code means that the leader found no free
- * code.
+ * Generates a batch create whose codes may have been taken since the leader generated them. An undefined code means
+ * that the leader found no free code.
  */
 const createTogether = fc
   .array(
@@ -143,7 +143,7 @@ export const mergeChoice: fc.Arbitrary<MergeChoice> = fc.record({
   abandon: fc.integer({ min: 0, max: 5 }).map((roll) => roll === 0),
 });
 
-/** A value of n means that one step in n seals, retires or merges. 0 means never. */
+/** How often a step seals, retires or merges: n means once in n steps on average, and 0 means never. */
 interface Odds {
   readonly seal: number;
   readonly retire: number;
@@ -180,7 +180,7 @@ function historyOf(
 
 export const history = historyOf({ seal: 5, retire: 5, merge: 0 }, { maxLength: 12 });
 
-/** Most rows go to the cold tier soon, and are merged there. */
+/** Generates histories in which most rows soon move to chunks, and those chunks are merged often. */
 export const coldHistory = historyOf({ seal: 2, retire: 2, merge: 2 }, { minLength: 8, maxLength: 20 });
 
 function changed(command: Extract<HistoryCommand, { readonly dedup: unknown }>): HistoryCommand {

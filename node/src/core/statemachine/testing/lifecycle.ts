@@ -30,7 +30,7 @@ export function chunkObject(name: string, fields: Partial<ChunkObject> = {}): Ch
   };
 }
 
-/** Returns the object of a chunk with these rows, as a shard records it. */
+/** Returns the object metadata that a shard records for a chunk with these rows. */
 export function objectOfRows(name: string, rows: readonly StateRow[]): ChunkObject {
   return chunkObject(name, {
     rows: rows.length,

@@ -23,7 +23,7 @@ export function pendingMerge(shard: TestShard): MergeRecord | undefined {
   return bytes === undefined ? undefined : decodeMergeRecord(bytes);
 }
 
-/** Returns the chunks of `runs` runs, after skipping the `skip` newest. */
+/** Returns the chunks of the newest runs. `skip` is the number of runs to skip, and `runs` the number to include. */
 export function newestChunks(shard: TestShard, runs: number, skip = 0): readonly ChunkRecord[] {
   return shard
     .runs()
@@ -71,7 +71,7 @@ async function* asSource(rows: readonly ChunkRow[]): SortedRows {
   yield await Promise.resolve(rows);
 }
 
-/** Returns the steps that other nodes propose until REPLACE. */
+/** Returns the commands that finish a merge after MERGED: the holders' reports, then REPLACE. */
 export function replaceSteps(merged: Merged): readonly Command[] {
   const names = merged.outputs.map(({ name }) => name);
   return [

@@ -53,7 +53,7 @@ export class Model {
     return result;
   }
 
-  /** Returns what a reader sees under a code. */
+  /** Returns the link or the removal reason that a read of `code` sees at the model's time. */
   link(code: string): ModelLink | undefined {
     const link = this.links.get(code);
     const over = typeof link === 'object' && link.expiresAtMs !== undefined && link.expiresAtMs <= this.timeMs;

@@ -6,7 +6,7 @@ import type { MergeChoice } from './histories.ts';
 import { beginMerge, mergedBy, newestChunks, pendingMerge, replaceSteps } from './merges.ts';
 import type { TestShard } from './test-shard.ts';
 
-/** Merges a shard's chunks while other entries are applied, and repeats the steps of finished merges. */
+/** Merges a shard's chunks while other entries are applied, and can replay the commands of finished merges. */
 export class OverlappingMerges {
   readonly #shard: TestShard;
   readonly #past: Command[] = [];
@@ -27,13 +27,13 @@ export class OverlappingMerges {
     this.#due = { entries, steps: [merged, ...(abandon ? [end] : replaceSteps(merged))] };
   }
 
-  /** Counts an entry, and ends the merge when it has lasted long enough. */
+  /** Counts one applied entry, and finishes the pending merge once its chosen number of entries has passed. */
   endDue(): void {
     const due = this.#due;
     if (due === undefined || due.entries-- > 0) return;
     this.#due = undefined;
     for (const step of due.steps) checkDone(this.#shard.apply(step));
-    assert(pendingMerge(this.#shard) === undefined, 'a merge is over and still on record');
+    assert(pendingMerge(this.#shard) === undefined, 'the merge record still exists after the merge has finished');
     this.replaced += due.steps.at(-1)?.type === 'replace' ? 1 : 0;
     this.#past.push(...due.steps);
   }

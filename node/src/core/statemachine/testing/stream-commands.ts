@@ -8,7 +8,7 @@ import { dedup } from './commands.ts';
 
 const settings = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
 
-/** Appends texts to a stream, and creates it if there is none. */
+/** Builds a command that appends `texts` to a stream, and creates the stream if it does not exist. */
 export function appendStream(name: string, texts: readonly string[], fields: Partial<AppendStream> = {}): AppendStream {
   return {
     type: 'appendStream',

@@ -94,7 +94,7 @@ export class TestShard {
   coldChecked<Checked extends Command>(command: Checked): Checked {
     const { chunkSetVersion, generations } = this.state;
     if (chunkSetVersion === 0) return command;
-    // Redraws are disabled, so a generated code that exists in a chunk is applied as taken.
+    // The check generates no replacement codes, so a generated code that exists in a chunk is applied as taken.
     const check = planColdCheck([command], { reader: this.memory, scope: this.scope, generations }, false);
     const found = check.needs.map((need) => this.cold.response(this.runs(), need));
     return defined(check.complete(found, chunkSetVersion)[0], 'checked command') as Checked;

@@ -11,7 +11,10 @@ interface Process {
   receive: ((batch: readonly FromRelay[]) => void) | undefined;
 }
 
-/** Connects production channels in memory, in fake time. A packet takes one millisecond. */
+/**
+ * Connects real session channels through an in-memory network with a fake clock. A packet takes one millisecond to
+ * arrive.
+ */
 export class ChannelNetwork {
   readonly clock = new FakeTime();
   readonly timers = this.clock;
@@ -25,7 +28,10 @@ export class ChannelNetwork {
     bytes: (length) => Uint8Array.from({ length }, () => this.random.int(256)),
   };
 
-  /** Starts a process of the node, and connects it with all others. Call `listen` before time passes. */
+  /**
+   * Starts a process for the node and connects it to all other nodes. Call `listen` on the result before the clock
+   * advances.
+   */
   open(self: NodeId): NodeChannel {
     const process: Process = { receive: undefined };
     this.#processes.set(self, process);

@@ -68,7 +68,7 @@ it('with chunks, codes are resolved independently', async () => {
   expect(cache.find('a', cold)).toEqual(found('a'));
 });
 
-it('a code is reread through a new view, uncached, if the chunk set changes during the read', async () => {
+it('a code is reread through a new view and is not cached if the chunk set changes during the read', async () => {
   const { cache, reads, requests, open } = shardOf(() => 'outdated');
   const [a] = (await new ConfirmedResolver(cache, reads, shard, ['a']).resolve(cold)) ?? [];
   open('a');
@@ -84,7 +84,7 @@ it('without chunks, an outdated view fails the whole batch', async () => {
   expect(await resolved).toBeUndefined();
 });
 
-it('unavailable chunks leave only their own codes unresolved', async () => {
+it('an unavailable chunk leaves only the codes in that chunk unresolved', async () => {
   const { cache, reads, open } = shardOf((code) =>
     code === 'a' ? new ServiceError('unavailable', 'the store is unavailable') : linkOf(code),
   );
@@ -95,7 +95,7 @@ it('unavailable chunks leave only their own codes unresolved', async () => {
   expect(await b).toEqual(found('b'));
 });
 
-it('caches that a code does not exist, as long as the chunk set is the same', async () => {
+it('caches a "not found" result only until the chunk set changes', async () => {
   const { cache, reads, open } = shardOf(() => ({ kind: 'notFound' }));
   const resolved = new ConfirmedResolver(cache, reads, shard, ['none']).resolve(hot);
   open('none');
