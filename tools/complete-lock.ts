@@ -51,7 +51,7 @@ if (process.argv.includes('--check')) {
   process.stdout.write(
     added === 0
       ? 'the lock file is complete\n'
-      : `${added} builds for other platforms are missing: run tools/complete-lock.ts\n`,
+      : `${added} platform-specific packages are missing from the lock file: run tools/complete-lock.ts\n`,
   );
   process.exit(added === 0 ? 0 : 1);
 }

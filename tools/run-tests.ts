@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Usage: run-tests.ts TIER [STAGE]. Runs the stages of a tier whose names begin with STAGE.
+// Usage: run-tests.ts TIER [STAGE]. Runs a tier's stages, optionally only those whose names begin with STAGE.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { runStages } from './ci/run-stages.ts';

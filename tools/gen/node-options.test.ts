@@ -77,7 +77,7 @@ function boundsOf(schema: DescribedSchema, spec: NumberSpec): { min: unknown; ma
 const mapped = Object.entries(nodeOptions).map(([path, name]) => ({ path, name }));
 
 describe('node options', () => {
-  test('each have a CRD field or a listed exemption', () => {
+  test('every option has a CRD field or is listed in optionsWithoutField', () => {
     const fields = new Set<string>(Object.values(nodeOptions));
     const without = Object.keys(options).filter(
       (name) => !fields.has(name) && !optionsWithoutField.some((pattern) => pattern.test(name)),
@@ -88,7 +88,7 @@ describe('node options', () => {
 
   const withAuto = new Set(['objectStore.pathStyle', 'backup.pathStyle', 'clicks.enabled']);
   test.each(mapped.filter(({ name }) => !withAuto.has(name)))(
-    '$path has the default and limits of $name',
+    'the field $path has the same default and limits as the option $name',
     ({ path, name }) => {
       const [schema, spec] = [schemaAt(path), specs[name]];
       if (spec === undefined) throw new Error(`${name} is no option`);
@@ -122,7 +122,7 @@ function checkOf(spec: OptionSpec | undefined): (text: string) => string | undef
   );
 }
 
-describe('a string that the API server accepts', () => {
+describe('CRD string patterns', () => {
   test.each([
     'spec.objectStore.url',
     'spec.objectStore.region',
@@ -138,7 +138,7 @@ describe('a string that the API server accepts', () => {
     'spec.links.blockedDestinations',
     'spec.webhooks.allowedNetworks',
     'spec.redirect.trustedProxies',
-  ] as const)('for %s is also accepted by a node', (path) => {
+  ] as const)('a node accepts every value that the API server accepts for %s', (path) => {
     const schema = schemaAt(path);
     const { pattern = '', maxLength } = schema.items ?? schema;
     const check = checkOf(specs[nodeOptions[path]]);
@@ -153,7 +153,7 @@ describe('a string that the API server accepts', () => {
   });
 
   test.each(['https://s3.example.com', 'http://10.0.0.1:7070/', 'http://minio', 'http://[fd00::1]:9000'])(
-    'as an endpoint (%s) is also accepted by a node',
+    'both the API server and a node accept the object store endpoint %s',
     (text) => {
       const { pattern = '' } = schemaAt('spec.objectStore.endpoint');
       expect(text).toMatch(new RegExp(pattern));

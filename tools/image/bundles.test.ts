@@ -26,7 +26,7 @@ function run(...flags: readonly string[]) {
   return spawnSync(process.execPath, [...flags, join(directory, 'out/node/main.mjs')], { encoding: 'utf8' });
 }
 
-test('a thread gets its own bundle, where source-relative paths still reach the root', async () => {
+test('a worker thread gets its own bundle, in which paths based on import.meta.dirname still resolve correctly', async () => {
   await bundle({
     'src/cli/main.ts': `import { Worker } from 'node:worker_threads';
       new Worker(new URL('../threads/a/a-thread.ts', import.meta.url));`,

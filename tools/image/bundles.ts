@@ -36,8 +36,8 @@ export async function bundleProgram(root: string, entry: string, dir: string): P
       input,
       platform: 'node',
       plugins: [relocate(root, entries)],
-      // Without this, shared code moves into the entry chunk, and a chunk that the entry awaits would deadlock by
-      // importing it.
+      // Without this option, shared code moves into the entry chunk. A chunk that the entry awaits would then import
+      // the entry, and deadlock.
       preserveEntrySignatures: 'strict',
       onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
       output: outputOptions(root, dir, basename(input, '.ts')),

@@ -12,8 +12,8 @@ interface Packed {
 }
 
 /**
- * The package.json fields that npm needs to install the archive. Scripts are omitted because they would require the
- * user's approval and have nothing to do.
+ * The package.json fields that npm needs to install the archive. Scripts are omitted, because the installed package
+ * needs none, and running them would require the user's approval.
  */
 const kept = ['name', 'version', 'description', 'license', 'bin', 'type', 'engines'];
 

@@ -31,6 +31,6 @@ test('reports changed, unlisted and missing files', async () => {
   expect(await checksumProblems(directory)).toEqual([
     'a.tgz differs from its checksum',
     'SHA256SUMS does not list c.tgz',
-    'b.tgz has a checksum and is missing',
+    'b.tgz is listed in the checksum file but is missing',
   ]);
 });

@@ -4,7 +4,7 @@ import { createReadStream, existsSync, readdirSync, readFileSync, writeFileSync 
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
-/** The file uses the format of `sha256sum --check`. */
+/** The name of the checksum file, which uses the format of `sha256sum --check`. */
 export const checksumsFile = 'SHA256SUMS';
 
 /** Writes a checksum file that covers all other files in the directory. */
@@ -28,7 +28,7 @@ export async function checksumProblems(directory: string): Promise<string[]> {
     if (digest === undefined) problems.push(`${checksumsFile} does not list ${file}`);
     else if (digest !== (await digestOf(join(directory, file)))) problems.push(`${file} differs from its checksum`);
   }
-  return [...problems, ...[...listed.keys()].map((file) => `${file} has a checksum and is missing`)];
+  return [...problems, ...[...listed.keys()].map((file) => `${file} is listed in the checksum file but is missing`)];
 }
 
 function filesOf(directory: string): string[] {

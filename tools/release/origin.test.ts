@@ -28,7 +28,7 @@ test('a release version, a clean tree and pinned base images qualify as a releas
   );
 });
 
-test('any other build is local, and the reasons are reported', () => {
+test('reports a development version, uncommitted changes and unpinned base images as reasons for a local build', () => {
   writeFileSync(join(root, 'package.json'), '{ "version": "1.2.3-dev" }');
   expect(reasonsToBeLocal(root, { buildImage: 'node:24', runtimeImage: undefined })).toEqual([
     '1.2.3-dev is a development version',

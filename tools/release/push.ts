@@ -6,7 +6,10 @@ import { join } from 'node:path';
 import { architectures, charts, imageFile, programs } from './contents.ts';
 import { run } from './run.ts';
 
-/** A name without a dot or a port is not a host, and would be pushed to Docker Hub. */
+/**
+ * A registry host must be `localhost` or contain a dot or a port. Any other name would be treated as a Docker Hub
+ * namespace.
+ */
 const host = String.raw`(?:localhost|[a-z\d-]+(?:\.[a-z\d-]+)+|[a-z\d-]+(?=:))(?::\d+)?`;
 const location = new RegExp(String.raw`^${host}(?:/[a-z\d]+(?:(?:\.|__?|-+)[a-z\d]+)*)*$`);
 const loopback = /^(?:localhost|127\.0\.0\.1)(?:[:/]|$)/;

@@ -54,7 +54,9 @@ export function versionOf(root: string): string {
 function checkVersions(path: string, found: readonly (string | undefined)[], current: string): void {
   const other = found.find((one) => one !== current);
   if (found.length > 0 && other === undefined) return;
-  throw new Error(`${path} has the version ${other ?? '(none)'}, and package.json ${current}: make them equal first`);
+  throw new Error(
+    `${path} has the version ${other ?? '(none)'}, but package.json has ${current}: make them equal first`,
+  );
 }
 
 function lockWith(version: string, current: string, lock: Lock): string {

@@ -16,14 +16,14 @@ it('the image build includes every workspace, which npm ci requires', () => {
 it('the image build copies only existing files', () => {
   const copied = [...dockerfile.matchAll(/^COPY (?!--from)(.+) \S+$/gm)]
     .flatMap(([, paths = '']) => paths.split(' '))
-    // A pattern may match nothing.
+    // Skip glob patterns, which are allowed to match no files.
     .filter((path) => !path.includes('['));
   expect(copied.length).toBeGreaterThan(workspaces.length);
   for (const path of copied)
     expect(sourceFiles().some((file) => file === path || file.startsWith(`${path}/`))).toBe(true);
 });
 
-it('the image build runs commands only on the architecture of the builder', () => {
+it("the image build has RUN steps only in stages that use the builder's own architecture", () => {
   const stages = dockerfile.split(/^FROM /m).slice(1);
   expect(stages.filter((stage) => /^RUN /m.test(stage)).length).toBeGreaterThan(3);
   const native = new Set<string>();

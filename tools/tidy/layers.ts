@@ -153,7 +153,7 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'node/src/adapters/peers/raft-message-codec.ts',
     to: 'node/src/core/raft/model/message.ts',
-    reason: 'newMessage is where every message is born, decoded ones too: one shape keeps property access fast',
+    reason: 'newMessage creates every message, including decoded ones, because a single object shape keeps access fast',
   },
   {
     from: 'bench/src/shortlink/history-cost.ts',
@@ -168,7 +168,7 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'node/sim/process/sim-codec.ts',
     to: 'node/src/adapters/system/zlib-chunk-codec.ts',
-    reason: 'compression and digests are pure functions of their input: another codec would be another chunk format',
+    reason: 'compression and digests are pure functions, and a different codec would produce a different chunk format',
   },
 ];
 
@@ -190,7 +190,7 @@ export function layerProblem(file: string, target: Import): string | undefined {
   if (exceptions.some((one) => one.from === file && one.to === target.target)) return undefined;
   if (/\.test\.ts$|\/testing\//.test(target.target)) return `imports ${target.target}, which only tests may`;
   const rules = allowed[from];
-  if (rules === undefined) return `is in ${from}, which is not a ring in tools/tidy/layers.ts`;
+  if (rules === undefined) return `is in ${from}, which is not a layer in tools/tidy/layers.ts`;
   if (to === from || (to !== undefined && rules.values.includes(to))) return undefined;
   if (to !== undefined && target.isTypeOnly && rules.types?.includes(to) === true) return undefined;
   const only = to !== undefined && rules.types?.includes(to) === true ? ' other than by "import type"' : '';

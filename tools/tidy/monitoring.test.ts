@@ -63,7 +63,7 @@ describe('each alert', () => {
     }
   });
 
-  test('for sustained failures has a rate window too narrow for a brief burst to trigger it', () => {
+  test('with a "for" duration has a rate window of at most half that duration, so a brief burst cannot trigger it', () => {
     const tooWide = alerts.filter(({ expr, for: pending }) => {
       // Burn-rate alerts are meant to fire for a burst that has used much of the error budget.
       if (pending === undefined || expr.includes(':ratio_rate')) return false;
@@ -108,7 +108,9 @@ function problemsOf(expression: string): string[] {
         matcherProblems(definitions[i], { metric, label, operator, value }),
       ),
     ),
-    ...groupedLabels(expression).flatMap((label) => (known.has(label) ? [] : [`nothing there has the label ${label}`])),
+    ...groupedLabels(expression).flatMap((label) =>
+      known.has(label) ? [] : [`no metric in the query has the label ${label}`],
+    ),
   ];
 }
 
@@ -145,7 +147,7 @@ describe('each Prometheus query', () => {
     ]);
     expect(problemsOf('sum by (shards) (shortlink_node_raft_leader{kind="x"})')).toEqual([
       'shortlink_node_raft_leader has no label kind',
-      'nothing there has the label shards',
+      'no metric in the query has the label shards',
     ]);
     expect(problemsOf('shortlink_node_ring_nodes{state=~"DOWN|LOST"}')).toEqual([
       'state of shortlink_node_ring_nodes is never LOST',

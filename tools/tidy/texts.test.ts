@@ -17,7 +17,7 @@ function linesMatching(paths: readonly string[], pattern: RegExp): string[] {
 }
 
 describe('project files', () => {
-  test('with code start with the SPDX line, after any shebang', () => {
+  test('start with the SPDX line, after any shebang, if they contain code', () => {
     const scripts = ours.filter(
       (path) => path.endsWith('.proto') || /^(?:node\/bin|operator\/bin|tools\/bin|\.ci)\//.test(path),
     );
@@ -29,7 +29,7 @@ describe('project files', () => {
     expect(without).toEqual([]);
   });
 
-  test(`with code have at most ${maxLines} lines`, () => {
+  test(`have at most ${maxLines} lines if they contain code`, () => {
     const long = code.filter((path) => readSource(path).trimEnd().split('\n').length > maxLines);
     expect(long).toEqual([]);
   });
@@ -40,13 +40,13 @@ describe('project files', () => {
     expect(linesMatching(ours, later)).toEqual([]);
   });
 
-  test('cite no document that is not in the repository', () => {
+  test('cite no design or requirements documents from outside the repository', () => {
     // Sections of the Raft thesis and of RFCs may be cited.
     const absent = /\b(?:design|research|requirement)s? [§]|\bissue \d+, [A-Z]\d/i;
     expect(linesMatching(ours, absent)).toEqual([]);
   });
 
-  test('of the node use `copyBytes` instead of `slice`, which does not copy a Buffer', () => {
+  test('in node/src and common/src use `copyBytes` instead of `slice()`, which does not copy a Buffer', () => {
     const product = code.filter(
       (path) => /^(?:common|node)\/src\//.test(path) && !/\.test\.ts$|\/testing\//.test(path),
     );

@@ -5,14 +5,16 @@ import { readSource, sourceFiles } from './tree.ts';
 
 const cache = new Map<string, readonly string[]>();
 
-/** Ignores types, dynamic imports and worker entry points, none of which load at startup. */
+/**
+ * Returns the modules that a file loads at startup. Type imports, dynamic imports and worker entry points are excluded.
+ */
 function eagerImports(file: string): readonly string[] {
   const imports =
     cache.get(file) ??
     importsOf(file, readSource(file).replaceAll(/\b(?:import|new URL)\(/g, '('))
       .filter(({ isTypeOnly, isInside, target }) => !isTypeOnly && (isInside || target === 'zod'))
       .map(({ target }) => target)
-      // Generated protobuf code, which the package's `exports` map to another directory.
+      // Skip generated protobuf code, which the package's `exports` map to another directory.
       .filter((target) => !target.startsWith('proto/'));
   cache.set(file, imports);
   return imports;

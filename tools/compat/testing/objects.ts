@@ -96,7 +96,7 @@ function portsEntry(ports: readonly Port[]): Entry {
   return { parts: Object.fromEntries(numbers) };
 }
 
-/** Returns the entries that have parts. */
+/** Returns only the entries that have at least one part. */
 function filled(entries: Entries): Entries {
   return Object.fromEntries(Object.entries(entries).filter(([, { parts = {} }]) => Object.keys(parts).length > 0));
 }

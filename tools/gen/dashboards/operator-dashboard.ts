@@ -12,7 +12,10 @@ function condition(type: string): string {
   return `max by (cluster_namespace, shortlink_cluster) (shortlink_operator_cluster_condition{${o}, type="${type}"})`;
 }
 
-/** Yields 0 if there are no clusters, and nothing without a leader, because cluster status is then stale. */
+/**
+ * Wraps a query so that it yields 0 if there are no clusters. It yields no data while the operator has no leader,
+ * because cluster status is then stale.
+ */
 function whileLeading(expr: string): string {
   return `(${expr} or vector(0)) and ${leaders} > 0`;
 }

@@ -30,7 +30,7 @@ function namesOf({ components }: Pick<Bill, 'components'>): string[] {
   return components.map(({ name, version }) => `${name} ${version}`);
 }
 
-test('lists only runtime npm packages, including those that another workspace uses in tests', () => {
+test('lists runtime npm packages, even if another workspace uses them only in tests, and omits dev dependencies', () => {
   const names = npm.components.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['rocksdb', 'yaml', 'zod', 'preact', '@kubernetes/client-node']));
   expect(names).not.toContain('@marcbachmann/cel-js');
