@@ -17,7 +17,10 @@ import { RedirectServer } from './redirect/redirect-server.ts';
 import { RemovalWatch } from './shared/removal-watch.ts';
 import { startApi } from './testing/api-fixture.ts';
 
-/** A member whose state the test sets. Without a state, it has been removed. */
+/**
+ * Simulates a cluster member whose state the test sets with `become`. Calling `become` without a state removes the
+ * member.
+ */
 function member() {
   let useMap: ((map: Pick<ClusterMap, 'nodes'>) => void) | undefined;
   const removal = new RemovalWatch('n0', (listener) => (useMap = listener));

@@ -55,7 +55,7 @@ test('a node that is not ready reports what it is waiting for', async () => {
   });
 });
 
-test('a node that is opening its database is not started, even if it is live', async () => {
+test('/startupz returns 503 while the node opens its database, and then 200 regardless of liveness', async () => {
   started = false;
   live = false;
   expect(await get('/startupz')).toMatchObject({ status: 503, text: 'starting\n' });

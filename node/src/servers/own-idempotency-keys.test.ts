@@ -10,7 +10,7 @@ import { adminToken, apiToken, forApp, pageToken, startApi } from './testing/api
 
 const url = 'https://example.com/';
 const headers = { 'idempotency-key': 'order-1' };
-/** One key in each shard. */
+/** One key in each of the two shards. */
 const keysOfApp = ['billing', 'shop'];
 
 async function start() {
@@ -31,20 +31,23 @@ test.each([
   [200, 'PATCH', 'links/hello', { disabled: true }],
   [204, 'DELETE', 'links/hello'],
   [200, 'POST', 'changes', [{ deleteKey: { key: 'colour/red' } }]],
-])('a token with grants has its own idempotency keys: %d for %s %s', async (status, method, path, body?: unknown) => {
-  const { request, put } = await start();
-  await request('POST', '/api/v1/links', { body: { url, code: 'hello' } });
-  for (const key of keysOfApp) await put(apiToken, key);
-  const send = async (token: string) => request(method, `/api/v1/${path}`, { token, headers, body });
-  const first = await send(pageToken);
-  expect(first.status).toBe(status);
-  expect(JSON.stringify(first.body ?? '')).not.toContain('idempotency');
-  expect((await send(pageToken)).body).toEqual(first.body);
-  // Tokens with the same scope share idempotency keys, as in release 0.1.
-  expect(JSON.stringify((await send(adminToken)).body)).toContain('idempotency');
-});
+])(
+  'a token with grants does not share idempotency keys with scoped tokens: %d for %s %s',
+  async (status, method, path, body?: unknown) => {
+    const { request, put } = await start();
+    await request('POST', '/api/v1/links', { body: { url, code: 'hello' } });
+    for (const key of keysOfApp) await put(apiToken, key);
+    const send = async (token: string) => request(method, `/api/v1/${path}`, { token, headers, body });
+    const first = await send(pageToken);
+    expect(first.status).toBe(status);
+    expect(JSON.stringify(first.body ?? '')).not.toContain('idempotency');
+    expect((await send(pageToken)).body).toEqual(first.body);
+    // Tokens with the same scope share idempotency keys, as in release 0.1.
+    expect(JSON.stringify((await send(adminToken)).body)).toContain('idempotency');
+  },
+);
 
-test('unscoped tokens have separate idempotency keys, which survive renewal', async () => {
+test('unscoped tokens have separate idempotency keys, and a renewed token keeps those of its predecessor', async () => {
   const { put, sign } = await start();
   const grants = ['write prefix=colour/'];
   const statuses = [

@@ -178,7 +178,7 @@ test.each(operations)(
   },
 );
 
-test('the table has every unary method of the data services', () => {
+test('the operations table covers every unary method of the data services', () => {
   const services = [LinksService, KvService, CacheService, StreamService, SeriesService, TopicService, ChangeService];
   const covered = new Set<object>(operations.map((row) => row[2]));
   const missing = services.flatMap(({ methods }) =>

@@ -42,18 +42,18 @@ test.each([
   ['disabled', 'maybe'],
   ['cursor', '!'],
   ['domain', 'go.example/a'],
-])('an invalid %s is rejected by name', async (field, value) => {
+])('an invalid %s parameter is rejected, and the error names it', async (field, value) => {
   expect(await api.request('GET', `${search}?${field}=${value}`)).toMatchObject({ status: 422, body: { field } });
 });
 
 test.each([search, '/api/v1/tags', '/api/v1/creators'])(
-  '%s rejects a token that is limited to single links',
+  '%s rejects a token whose grants cover only specific links',
   async (path) => {
     expect((await api.request('GET', path, { token: pageToken })).status).toBe(403);
   },
 );
 
-test('an expired link keeps its statistics, and is found and exported on request', async () => {
+test('an expired link keeps its statistics, and search and export include it with status=expired', async () => {
   const expiresAtMs = api.shards.nowMs + 60_000;
   const link = { code: 'sale', url: 'https://sale.example/', creatorId: 'cy', tags: ['spring'], expiresAtMs };
   await api.links.create(link, { timeoutMs: 1000 });

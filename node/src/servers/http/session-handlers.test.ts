@@ -20,7 +20,7 @@ async function signIn(token = adminToken): Promise<{ readonly cookie: string }> 
   return { ...marker, cookie: headers.get('set-cookie')?.split(';')[0] ?? expect.fail('no cookie') };
 }
 
-test("a session works until sign-out, with a pasted token and beside a proxy's Basic credentials", async () => {
+test('a session works until sign-out, even if the token had surrounding whitespace or a proxy adds Basic credentials', async () => {
   const session = { ...(await signIn(` ${adminToken}\r\n`)), authorization: 'Basic YTpi' };
   expect((await call('GET', session)).body).toMatchObject({ name: 'root', role: 'admin' });
   expect((await call('DELETE', session)).headers.get('set-cookie')).toContain('Max-Age=0');
@@ -42,7 +42,7 @@ test.each<Record<string, string>>([
   { ...marker, origin: 'null' },
   { ...marker, origin: corsOrigin },
   { ...marker, 'sec-fetch-site': 'same-site' },
-])('a request with %j cannot use, create or delete a session', async (headers) => {
+])('a request with the headers %j cannot use, create or delete a session', async (headers) => {
   const { cookie } = await signIn();
   expect((await call('GET', { ...headers, cookie })).status).toBe(401);
   expect((await call('POST', headers, { token: adminToken })).status).toBe(403);

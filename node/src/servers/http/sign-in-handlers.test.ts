@@ -25,7 +25,7 @@ function fileWith(name: string, text: string): string {
   return join(directory, name);
 }
 
-/** Starts a provider and an API that uses it. */
+/** Starts an OIDC provider and an API server that uses it. */
 async function start(change: (issuer: string) => Partial<Config['oidc']> = () => ({}), more = {}) {
   const port = await freePort();
   const publicUrl = `http://127.0.0.1:${port}`;
@@ -105,7 +105,7 @@ describe('signing in', { tags: ['slow'] }, () => {
     expect((await twin.session()).userId).not.toBe((await ann.session()).userId);
   });
 
-  test('next accepts only a console fragment', async () => {
+  test('the next parameter is ignored unless it is a valid URL fragment of the console', async () => {
     const { browser } = await start();
     for (const next of ['https://other.example/', '//other.example', '../x', '#/a\r\nx: y', `#/${'a'.repeat(3000)}`]) {
       const response = await browser().signIn('ann', next);
@@ -132,7 +132,7 @@ describe('signing in', { tags: ['slow'] }, () => {
     expect(await first.session()).toMatchObject({ name: 'Ann' });
   });
 
-  test.skipIf(!hasOpenssl())('a private CA must be configured', async () => {
+  test.skipIf(!hasOpenssl())('a provider with a private CA is trusted only if oidc.caFile is set', async () => {
     const tls = makePair(directory, 'provider');
     const untrusted = (await start(undefined, { tls })).browser();
     await expectFailure(untrusted, await untrusted.login(), 503, 'TLS certificate', 'oidc.caFile');
@@ -141,8 +141,8 @@ describe('signing in', { tags: ['slow'] }, () => {
   });
 });
 
-describe('no session results from', () => {
-  test('a wrong state, another browser or a replayed code', async () => {
+describe('sign-in creates no session for', () => {
+  test('a callback with a wrong state, from another browser, or with a replayed code', async () => {
     const { browser } = await start();
     const [own, other] = [browser(), browser()];
     const url = await own.callbackUrl('ann');
@@ -163,7 +163,7 @@ describe('no session results from', () => {
   });
 });
 
-describe('the failure page names the cause and the fix of', { tags: ['slow'] }, () => {
+describe('the sign-in failure page states the cause and the fix for', { tags: ['slow'] }, () => {
   test('a wrong redirect URI', async () => {
     const browser = (await start(undefined, { redirectUri: 'https://links.example.com/callback' })).browser();
     await expectFailure(browser, await browser.login(), 503, 'redirect URI', '/api/v1/session:callback', 'Continue to');
@@ -197,7 +197,7 @@ describe('the failure page names the cause and the fix of', { tags: ['slow'] }, 
     ['stranger', 'None of your groups has a role: &#60;b&#62;sales', 'oidc.roles'],
     ['unverified', 'has not verified your email address', 'Verify it'],
     ['unassigned', 'the provider denied it', 'assign you'],
-  ])('the account "%s", which leaves no user record', async (account, ...texts) => {
+  ])('the rejected account "%s", for which no user record is created', async (account, ...texts) => {
     const { users, browser } = await start();
     const one = browser();
     await expectFailure(one, await one.signIn(account), 403, ...texts);
@@ -214,7 +214,7 @@ describe('the failure page names the cause and the fix of', { tags: ['slow'] }, 
     await expectFailure(second, await second.signIn('ann'), 403, 'is disabled', 'enable it');
   });
 
-  test('a lost group, which also ends earlier sessions', async () => {
+  test('a user who has lost all groups, whose earlier sessions are also revoked', async () => {
     const { accounts, browser } = await start();
     const [first, second] = [browser(), browser()];
     await first.signIn('ann');

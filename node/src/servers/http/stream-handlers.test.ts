@@ -6,7 +6,7 @@ import { apiToken, startApi } from '../testing/api-fixture.ts';
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const path = '/api/v1/streams/a/messages';
 
-/** Has a stream of which half the time of life is over. */
+/** Starts an API with a stream whose TTL is half over. */
 async function start(clusterId?: string) {
   const api = await startApi();
   onTestFinished(async () => api.server.close());
@@ -24,7 +24,7 @@ it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (target) => {
   await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
 });
 
-it('a page from a position says what was deleted or lost since', async () => {
+it('a read from a position reports the messages that were deleted, or lost in a restore, since that position', async () => {
   const { request } = await start();
   const { position } = (await request('GET', path)).body as { position: string };
   await request('DELETE', `${path}/1`);
@@ -35,9 +35,9 @@ it('a page from a position says what was deleted or lost since', async () => {
 });
 
 it.each([
-  ['numbers that JavaScript cannot hold', '{"id":9007199254740993,"x":1e400}'],
-  ['a hundred thousand levels', `${'['.repeat(100_000)}${']'.repeat(100_000)}`],
-])('a JSON message with %s is read as it was written', async (_, text) => {
+  ['numbers that JavaScript cannot represent', '{"id":9007199254740993,"x":1e400}'],
+  ['100,000 levels of nesting', `${'['.repeat(100_000)}${']'.repeat(100_000)}`],
+])('a JSON message with %s is returned exactly as it was written', async (_, text) => {
   const { streams, origin, server } = await startApi();
   onTestFinished(async () => server.close());
   const create = {
@@ -54,7 +54,7 @@ it.each([
   }
 });
 
-it('a transaction names a message that is nested too deeply', async () => {
+it('a transaction rejects a message that is nested too deeply, and the error names that message', async () => {
   const { request } = await start();
   const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
   const body = `[{"appendStream":{"stream":"b","create":true,"messages":[1,${deep}]}}]`;
@@ -64,7 +64,7 @@ it('a transaction names a message that is nested too deeply', async () => {
   });
 });
 
-it('after a rebuild a stream is described with the number that its next message gets', async () => {
+it("after a restore, nextNumber is the number that the stream's next message will actually get", async () => {
   const { request, shards } = await start();
   shards.clusterId = 'rebuilt';
   expect(await request('GET', '/api/v1/streams/a')).toMatchObject({ body: { nextNumber: 2 + 2 ** 40 } });

@@ -49,16 +49,19 @@ test('members see only their teams, and only administrators see who belongs to a
   expect((await as(await keyOf('cy', 'contributor')).listTeams()).teams).toMatchObject([{ isMember: false }, ops]);
 });
 
-test.each(['removing the member', 'deleting the team'])('%s ends access, and keeps the links', async (how) => {
-  await admin.setTeam({ name: 'ops', body: { members: ['ann'] } });
-  const ann = as(await keyOf('ann'), 'ops');
-  const { code } = await ann.createLink({ body: { url } });
-  await (how === 'deleting the team' ? admin.deleteTeam({ name: 'ops' }) : admin.setTeam({ name: 'ops', body: {} }));
-  await expect(ann.getLink({ code })).rejects.toThrow('not a member of the team "ops"');
-  expect((await admin.getLink({ code })).creatorId).toBe('team:ops');
-});
+test.each(['removing the member', 'deleting the team'])(
+  "%s revokes the member's access, and keeps the team's links",
+  async (how) => {
+    await admin.setTeam({ name: 'ops', body: { members: ['ann'] } });
+    const ann = as(await keyOf('ann'), 'ops');
+    const { code } = await ann.createLink({ body: { url } });
+    await (how === 'deleting the team' ? admin.deleteTeam({ name: 'ops' }) : admin.setTeam({ name: 'ops', body: {} }));
+    await expect(ann.getLink({ code })).rejects.toThrow('not a member of the team "ops"');
+    expect((await admin.getLink({ code })).creatorId).toBe('team:ops');
+  },
+);
 
-test('a signed token neither selects a team nor transfers a link to one', async () => {
+test('a signed token can neither act for a team nor transfer a link to a team', async () => {
   await admin.setTeam({ name: 'ops', body: { members: ['ann'] } });
   const key = await keyOf('ann');
   const { code } = await as(key).createLink({ body: { url } });
@@ -72,7 +75,7 @@ test('a signed token neither selects a team nor transfers a link to one', async 
   );
 });
 
-test('a member cannot give a link to another person or a foreign team', async () => {
+test('a member cannot transfer a link to another person or to a team to which they do not belong', async () => {
   await admin.setTeam({ name: 'hr', body: { members: ['bob'] } });
   const ann = as(await keyOf('ann'));
   const { code } = await ann.createLink({ body: { url } });
@@ -80,7 +83,7 @@ test('a member cannot give a link to another person or a foreign team', async ()
     await expect(ann.transferLink({ body: { code, creatorId } })).rejects.toMatchObject({ status: 403 });
 });
 
-test('a member’s retried transfer succeeds, and a wrong former owner moves nothing', async () => {
+test('a member can retry a transfer, but cannot use ifCreatorId to take another owner’s link', async () => {
   await admin.setTeam({ name: 'ops', body: { members: ['ann'] } });
   const ann = as(await keyOf('ann'));
   const { code } = await ann.createLink({ body: { url } });
@@ -94,13 +97,13 @@ test('a member’s retried transfer succeeds, and a wrong former owner moves not
     });
 });
 
-test('a key can join a team if its creator ID looks like a user ID', async () => {
+test('an API key can be a team member even if its creator ID looks like a user ID', async () => {
   const objectId = '507f1f77bcf86cd799439011';
   await admin.setTeam({ name: 'ops', body: { members: [objectId] } });
   expect(await as(await keyOf(objectId), 'ops').getSession()).toMatchObject({ creatorId: 'team:ops' });
 });
 
-test('a contributor gets an error that the link has another owner', async () => {
+test("a contributor who changes another owner's link gets an error that states this reason", async () => {
   await admin.createLink({ body: { url, code: 'a', creatorId: 'bob' } });
   const ann = as(await keyOf('ann', 'contributor'));
   expect(await ann.getSession()).toMatchObject({ role: 'contributor' });
@@ -129,7 +132,7 @@ test.each<[string, () => Promise<unknown>]>([
       vi.spyOn(api.authenticator, 'staticGrants').mockReturnValue(grants);
     },
   ],
-])('a new team whose ID is used by %s needs confirmation, but only once', async (use, prepare) => {
+])('creating a team whose ID is already used by %s requires adopt, but later updates do not', async (use, prepare) => {
   await prepare();
   await expect(admin.setTeam({ name: 'ops', body: {} })).rejects.toThrow(`already used by ${use},`);
   expect((await admin.listTeams()).teams).toEqual([]);
@@ -142,7 +145,7 @@ test('rejects invalid names and nested teams', async () => {
   await expect(admin.setTeam({ name: 'ops', body: { members: ['team:hr'] } })).rejects.toThrow('cannot be a member');
 });
 
-test('an export keeps a block, and an import does not lift it', async () => {
+test('an export records that a link is blocked, and an import does not unblock it', async () => {
   await admin.createLink({ body: { url, code: 'a' } });
   await admin.blockLink({ body: { code: 'a' } });
   const { links } = await admin.exportLinks({});

@@ -52,7 +52,7 @@ test.each([
   [422, { body: { grants: [1] } }],
   [422, { body: { grants, ttlSeconds: 1e9 } }],
   [400, { body: '{' }],
-])('%d for %j', async (status, init) => {
+])('a token request returns %d for %j', async (status, init) => {
   expect((await api.request('POST', path, { body: { grants }, ...init })).status).toBe(status);
 });
 

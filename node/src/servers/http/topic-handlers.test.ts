@@ -31,7 +31,7 @@ test('a key selects the partition by its SHA-256, and a retry without a key reac
   expect(await retry()).toEqual(await retry());
 });
 
-test('a topic keeps its settings, and deleting it deletes its partitions and offsets', async () => {
+test('a topic cannot be recreated with other settings, and deleting it deletes its partitions and offsets', async () => {
   const { api, heartbeat, commit, append, request } = await start(1);
   await api.createTopic({ topic: 'orders', body: { partitions: 1 } });
   await expect(api.createTopic({ topic: 'orders', body: { partitions: 3 } })).rejects.toMatchObject({ status: 409 });
@@ -47,7 +47,7 @@ test('a topic keeps its settings, and deleting it deletes its partitions and off
   await expect(commit(old)).rejects.toMatchObject({ status: 412 });
 });
 
-test('a partition moves to a new member only after its holder has committed and released it', async () => {
+test('a partition moves to a new member only after the previous member has committed and released it', async () => {
   const { heartbeat, commit, api } = await start();
   const both = await heartbeat('a');
   expect(await heartbeat('b')).toEqual([]);
@@ -82,7 +82,7 @@ test('a member cannot commit after it was replaced, restarted or reset, or has l
   }
 });
 
-test('a commit never moves back or beyond the end, and lag counts only retained messages', async () => {
+test('a commit cannot move the offset backwards or past the end, and lag counts only retained messages', async () => {
   const { heartbeat, commit, append, api, request } = await start(1);
   await append([1, 2, 3, 4, 5]);
   const [held] = await heartbeat('a');
@@ -101,7 +101,7 @@ test('a commit never moves back or beyond the end, and lag counts only retained 
   expect((await api.resetOffsets({ ...name, body: { to: 'earliest' } })).partitions[0]?.offset).toBe(5);
 });
 
-test('members that join at once all succeed, and never share a partition', async () => {
+test('members that join concurrently all succeed, and never share a partition', async () => {
   const { heartbeat, api } = await start(8);
   const members = ['a', 'b', 'c', 'd', 'e', 'f'];
   const partitions = (await Promise.all(members.map(async (member) => heartbeat(member))))

@@ -37,7 +37,7 @@ async function statuses(...credentials: readonly RequestOptions[]): Promise<numb
 }
 
 describe('users', () => {
-  test('only admins list them, and any credential but a signed token resolves their names', async () => {
+  test('can be listed only by admins, and any credential except a signed token can look up their names', async () => {
     const { body } = await api.request('GET', '/api/v1/users', admin);
     expect(body).toMatchObject({ users: [{ id: ann.id, name: 'ann', role: 'member', disabled: false }] });
     for (const path of ['', `/${ann.id}`])
@@ -49,23 +49,26 @@ describe('users', () => {
     expect((await api.request('GET', names, signed)).status).toBe(403);
   });
 
-  test.each(['disabling', 'deleting'])('%s one permanently ends every credential', async (action) => {
-    const key = { token: (await createKey()).token };
-    const signed = (await issueToken(key)).body as { token: string };
-    const bob = await signedIn(api, 'bob', ['members']);
-    const all = [ann.session, key, signed, bob.session];
-    expect(await statuses(...all)).toEqual([200, 200, 200, 200]);
-    const path = `/api/v1/users/${ann.id}`;
-    if (action === 'deleting') await api.request('DELETE', path, admin);
-    else await api.request('PATCH', path, { ...admin, body: { disabled: true } });
-    expect(await statuses(...all)).toEqual([401, 401, 401, 200]);
-    const enabled = await api.request('PATCH', path, { ...admin, body: { disabled: false } });
-    expect(enabled.status).toBe(action === 'deleting' ? 404 : 200);
-    const again = await signedIn(api, 'ann', ['members']);
-    expect(await statuses(...all, again.session)).toEqual([401, 401, 401, 200, 200]);
-  });
+  test.each(['disabling', 'deleting'])(
+    "%s a user permanently revokes all of that user's credentials",
+    async (action) => {
+      const key = { token: (await createKey()).token };
+      const signed = (await issueToken(key)).body as { token: string };
+      const bob = await signedIn(api, 'bob', ['members']);
+      const all = [ann.session, key, signed, bob.session];
+      expect(await statuses(...all)).toEqual([200, 200, 200, 200]);
+      const path = `/api/v1/users/${ann.id}`;
+      if (action === 'deleting') await api.request('DELETE', path, admin);
+      else await api.request('PATCH', path, { ...admin, body: { disabled: true } });
+      expect(await statuses(...all)).toEqual([401, 401, 401, 200]);
+      const enabled = await api.request('PATCH', path, { ...admin, body: { disabled: false } });
+      expect(enabled.status).toBe(action === 'deleting' ? 404 : 200);
+      const again = await signedIn(api, 'ann', ['members']);
+      expect(await statuses(...all, again.session)).toEqual([401, 401, 401, 200, 200]);
+    },
+  );
 
-  test('the flag alone rejects credentials, and enabling finishes an interrupted deletion', async () => {
+  test('the disabled flag rejects credentials that were not yet deleted, and they stay invalid after re-enabling', async () => {
     const all = [ann.session, { token: (await createKey()).token }];
     await api.users.setDisabled(ann.id, true, { timeoutMs: 1000 });
     expect(await statuses(...all)).toEqual([401, 401]);
@@ -73,7 +76,7 @@ describe('users', () => {
     expect(await statuses(...all)).toEqual([401, 401]);
   });
 
-  test('a key that was created during the deletion does not work after the next sign-in', async () => {
+  test('a personal key created while its user is being deleted does not work after the user signs in again', async () => {
     await api.request('DELETE', `/api/v1/users/${ann.id}`, admin);
     const late = { name: 'late', userId: ann.id, creatorId: `user:${ann.id}` };
     const { token } = await api.apiKeys.createPersonal(late, { timeoutMs: 1000 });
@@ -94,7 +97,7 @@ describe('users', () => {
     expect((await api.request('DELETE', `/api/v1/users/${id}`, session)).status).toBe(412);
   });
 
-  test('the default role applies only without a matching group, and only to the current issuer', () => {
+  test('the default role applies only to users of the current issuer who have no matching group', () => {
     const users = new Users(fakeDependencies(api.shards), {
       ...userPolicy,
       roles: ['cn=a = viewer'],
@@ -106,7 +109,7 @@ describe('users', () => {
     expect(users.roleOf({ ...profile, issuer: 'https://former.example.com' })).toBeUndefined();
   });
 
-  test('those who signed in earlier lose their role if oidc.emailDomains excludes them', () => {
+  test('existing users lose their role if oidc.emailDomains excludes their email address', () => {
     const users = new Users(fakeDependencies(api.shards), { ...userPolicy, emailDomains: ['@Example.com'] });
     const profile = { issuer: userPolicy.issuer, subject: 's', name: 'n', groups: ['members'] };
     const email = 'ann@example.COM';
@@ -117,7 +120,7 @@ describe('users', () => {
 });
 
 describe('a personal key', () => {
-  test('acts as its user, whatever its name, and follows their role', async () => {
+  test("acts as its user regardless of the key's name, and always has the user's current role", async () => {
     const { token } = await createKey('bob');
     const link = await api.request('POST', '/api/v1/links', { token, body: { url: 'https://example.com/' } });
     expect(link.body).toMatchObject({ creatorId: `user:${ann.id}` });
@@ -160,7 +163,7 @@ describe('a personal key', () => {
     expect(await statuses({ token })).toEqual([401]);
   });
 
-  test('stays revoked, with its signed tokens, if the request that created it is repeated', async () => {
+  test('and its signed tokens stay revoked if the request that created the key is repeated', async () => {
     const request = { name: 'laptop', userId: ann.id, creatorId: `user:${ann.id}` };
     const create = async () => api.apiKeys.createPersonal(request, { timeoutMs: 1000, idempotencyKey: 'setup' });
     const { key, token } = await create();
@@ -171,7 +174,7 @@ describe('a personal key', () => {
     expect(await statuses({ token }, signed)).toEqual([401, 401]);
   });
 
-  test('for a team owns that team’s links, and fails once its user has left the team', async () => {
+  test('for a team creates links owned by that team, and stops working once its user has left the team', async () => {
     const create = async () => api.request('POST', keys, { ...ann.session, body: { name: 'ci', team: 'sales' } });
     expect((await create()).status).toBe(403);
     for (const name of ['sales', 'other'])
@@ -183,7 +186,7 @@ describe('a personal key', () => {
     const all = [key, issued.body as { token: string }];
     expect(await statuses(...all, { ...key, headers: { 'x-shortlink-team': 'other' } })).toEqual([200, 200, 403]);
 
-    // The change comes from another node, so this one notices it only when its cache expires.
+    // Another node changes the team, so this node notices the change only when its cache expires.
     const elsewhere = new Teams({ ...fakeDependencies(api.shards), random: new SystemRandom() });
     await elsewhere.put(
       { name: 'sales', groups: [], members: [] },
@@ -193,14 +196,14 @@ describe('a personal key', () => {
     expect(await statuses(...all, ann.session)).toEqual([401, 401, 200]);
   });
 
-  test('cannot exceed the limit, even in concurrent requests', async () => {
+  test('is not created beyond the per-user limit, even by concurrent requests', async () => {
     for (let i = 0; i < maxPersonalKeys; i++) await createKey();
     expect(await Promise.all([createKey(), createKey()])).toMatchObject([{ status: 412 }, { status: 412 }]);
     expect(await api.apiKeys.listPersonal(ann.id, { timeoutMs: 1000 })).toHaveLength(maxPersonalKeys);
   });
 });
 
-test('a sign-in beyond the limit ends the oldest session of that user or token', async () => {
+test('a sign-in beyond the session limit revokes the oldest session of that user or token', async () => {
   const ofToken = async () => api.sessions.create({ id: 'admin-token', token: adminToken }, { timeoutMs: 1000 });
   const [oldest, second] = [await ofToken(), await ofToken()];
   for (let i = 1; i < maxSessionsPerParent; i++) await ofToken();

@@ -13,12 +13,12 @@ async function corsOf(origin: string, query = 'key='): Promise<unknown> {
   return ['access-control-allow-origin', 'access-control-allow-credentials', 'vary'].map((name) => headers.get(name));
 }
 
-it('by default pages of every origin may watch, without cookies', async () => {
+it('by default, pages from any origin may watch, but without cookies', async () => {
   live = await startLive();
   expect(await corsOf('https://a.example')).toEqual(['*', null, null]);
 });
 
-it('only listed origins may use cookies, and other origins need the wildcard', async () => {
+it('only listed origins may use cookies, and other origins are allowed only if "*" is listed', async () => {
   live = await startLive({ origins: ['https://a.example'] });
   expect(await corsOf('https://a.example')).toEqual(['https://a.example', 'true', 'Origin']);
   expect(await corsOf('https://b.example')).toEqual([null, null, 'Origin']);

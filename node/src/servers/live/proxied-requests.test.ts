@@ -10,7 +10,8 @@ const tokens = new URL('tokens', live.url);
 afterAll(async () => live.server.close());
 
 it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
-  // An ID from which a watch cannot resume causes a reset; a new watch starts without one.
+  // An ID from which a watch cannot resume causes a reset event, whereas a new watch has none. The reset therefore
+  // shows that the parameter was read.
   const { body } = await live.request('key=a&lastEventId=none');
   let text = '';
   for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])
@@ -34,7 +35,7 @@ it('states the limit when the URL is too long', async () => {
 it.each([
   ['gzip', 415, false],
   ['identity', 400, true],
-])('sends 100 Continue only for a body that it will read: %s', async (encoding, status, isRead) => {
+])('sends 100 Continue only if it will read the body (Content-Encoding: %s)', async (encoding, status, isRead) => {
   const headers = { expect: '100-continue', 'content-type': 'application/json', 'content-encoding': encoding };
   const sent = request(tokens, { method: 'POST', headers, agent: false }).on('continue', () => sent.end('{'));
   const [response] = (await once(sent, 'response')) as [IncomingMessage];

@@ -48,7 +48,7 @@ test('pages from unlisted origins can neither get nor use cookies', async () => 
   expect(await statusOf({ 'sec-fetch-site': 'same-origin' })).toBe(200);
 });
 
-test('an expired query token falls back to the cookie, or asks the browser to reconnect', async () => {
+test('a request with an expired query token falls back to the cookie, or gets a retry hint if it has no cookie', async () => {
   live = await startLive({ origins: [app] });
   const accept = { accept: 'text/event-stream', origin: app };
   const query = `key=k&access_token=${live.issue(['watch key=k'], Date.now() - 1000)}`;

@@ -4,7 +4,7 @@ import { CallPace } from './call-pace.ts';
 
 const options = { minGapMs: 5, maxGapMs: 9, fullCodes: 20, busyCodesPerSecond: 1000 };
 
-/** Returns a pace that has seen a call with `codes` codes every 10 ms for 1000 ms. */
+/** Returns a CallPace that has recorded a call with `codes` codes every 10 ms for 1000 ms. */
 function paceAt(codes: number): CallPace {
   const pace = new CallPace(options);
   for (let ms = 0; ms <= 1000; ms += 10) {

@@ -50,7 +50,7 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
   const visitor = { kind: 'person', hasReferrer: false } as const;
   let series = '';
   return {
-    /** Follows the link, counts the visit and flushes. Returns the status. */
+    /** Follows the link, counts the visit and flushes the counts. Returns the HTTP status. */
     visit: async (): Promise<number> => {
       const { status } = await fetch(`http://127.0.0.1:${port}/a`, { redirect: 'manual' });
       const link = defined(queue.take(), 'a visit');
@@ -69,7 +69,7 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
 }
 
 test.each(['streams', 'rows'] as const)(
-  'with no disk space for %s, counts are dropped and reported, and redirects succeed',
+  'with no disk space for %s, redirects succeed, and dropped click counts are reported in a metric',
   async (shortage) => {
     const disk: Parameters<typeof startNode>[0] = { shortage };
     const node = await startNode(disk);

@@ -75,7 +75,7 @@ test('waits for the call in flight, then sends all queued codes', async () => {
   expect(requests()).toEqual(['a', 'bcd']);
 });
 
-test('starts a second call when the first is slow, but not a third', async () => {
+test('starts a second concurrent call when the first is slow, but never a third', async () => {
   const { add, respond, requests, wait } = batcher();
   add('a');
   await nextTurn();
@@ -90,7 +90,7 @@ test('starts a second call when the first is slow, but not a third', async () =>
   expect(requests()).toEqual(['a', 'b', 'c']);
 });
 
-test('sends a code queued behind a hung call after patienceMs, without further events', async () => {
+test('sends a code that is queued behind a hung call after patienceMs, even if no other code arrives', async () => {
   const { add, requests, wait } = batcher();
   add('a');
   await nextTurn();
@@ -111,25 +111,28 @@ test('applies patienceMs to a group even if another group has started a call', a
   await expect.poll(requests, { timeout: 20_000 }).toEqual(['a', 'z', 'b']);
 });
 
-test.each(['now', 'groupOf'])('an error in `%s` fails only its code and is reported once per turn', async (method) => {
-  const error = new Error('the row cannot be read');
-  const fail = (called: string, code: string): undefined => {
-    if (called === method && code === 'x') throw error;
-  };
-  const { add, respond, errors, kinds } = batcher(
-    (code) => fail('groupOf', code) ?? 0,
-    (code) => fail('now', code),
-  );
-  expect(add('xax')).toEqual([true, true, true]);
-  expect(errors).toEqual([error]);
-  await nextTurn();
-  await respond(0);
-  expect(kinds).toEqual(['unavailable', 'unavailable', 'notFound']);
-  add('x');
-  expect(errors).toEqual([error, error]);
-});
+test.each(['now', 'groupOf'])(
+  'an error in `%s` fails only the affected code, and is reported once per turn',
+  async (method) => {
+    const error = new Error('the row cannot be read');
+    const fail = (called: string, code: string): undefined => {
+      if (called === method && code === 'x') throw error;
+    };
+    const { add, respond, errors, kinds } = batcher(
+      (code) => fail('groupOf', code) ?? 0,
+      (code) => fail('now', code),
+    );
+    expect(add('xax')).toEqual([true, true, true]);
+    expect(errors).toEqual([error]);
+    await nextTurn();
+    await respond(0);
+    expect(kinds).toEqual(['unavailable', 'unavailable', 'notFound']);
+    add('x');
+    expect(errors).toEqual([error, error]);
+  },
+);
 
-test('resolves and measures an impossible code immediately, without counting it as leased', () => {
+test('resolves a code that cannot exist immediately, and records its latency but not a leased read', () => {
   const { add, kinds, made, measured } = batcher(
     () => 0,
     (code) => ({ kind: code === '!' ? 'impossibleCode' : 'gone' }),
@@ -151,7 +154,7 @@ test('starts the next call before delivering the previous results', async () => 
   expect(events).toEqual(['call ab', 'call c', 'respond a', 'respond b', 'written']);
 });
 
-test('a slow code delays no other code but counts toward maxWaiting', async () => {
+test('a slow code does not delay other codes, but counts toward maxWaiting', async () => {
   const late: ((resolution: Resolution) => void)[] = [];
   const responses: string[] = [];
   const made = new CodeBatcher(

@@ -100,7 +100,7 @@ test('empty lines neither start a request nor keep an idle connection open', () 
   expect(sweepAt(60_000)).toEqual(['410', 'end']);
 });
 
-test('the head timeout starts at the first byte, not at a preceding empty line', () => {
+test('the header timeout starts at the first byte of a request, not at a preceding empty line', () => {
   const { send, sweepAt } = connected();
   send(`${request}\r\n`);
   sweepAt(9000);
@@ -110,7 +110,7 @@ test('the head timeout starts at the first byte, not at a preceding empty line',
   expect(sweepAt(19_000)).toEqual(['410', '408', 'end']);
 });
 
-test('empty lines count towards the size of a head', () => {
+test('leading empty lines count toward the size limit of the request headers', () => {
   const { send } = connected();
   expect(send('\r\n'.repeat(8000))).toEqual([]);
   expect(send('\r\n'.repeat(200))).toEqual(['414', 'end']);

@@ -6,7 +6,7 @@ const base = 'https://example.org';
 const forwardPath = true;
 
 describe('paths after a code', () => {
-  it('are appended or substituted, with the visitor’s encoding', async () => {
+  it('are appended to the URL or substituted into its template, and keep the visitor’s percent-encoding', async () => {
     const { create, visit, counted } = await startRedirects();
     await create('docs', { url: `${base}/docs?v=1#top`, forwardPath, forwardQuery: true });
     await create('g', { urlTemplate: `${base}/{2}/{1}?q={path}`, forwardPath });
@@ -35,7 +35,7 @@ describe('paths after a code', () => {
     expect(new Set(counted)).toEqual(new Set(['docs', 'g', 'call', 'plain', 'wiki']));
   });
 
-  it('cannot leave the base path, or change the origin or a header', async () => {
+  it('cannot escape the base path, change the origin or inject a header', async () => {
     const { create, visit } = await startRedirects();
     await create('a', { forwardPath });
     await create('b', { urlTemplate: `${base}/b/{path}` });
@@ -52,7 +52,7 @@ describe('paths after a code', () => {
     expect(await visit('/site/@other.example')).toBe(`302 ${base}/@other.example`);
   });
 
-  it('cannot form a dot segment together with a template', async () => {
+  it('cannot combine with a template\'s dots to form a "." or ".." segment', async () => {
     const { create, visit } = await startRedirects();
     await create('diff', { urlTemplate: `${base}/{1}/compare/{2}..{3}` });
     await create('file', { urlTemplate: `${base}/files/{2}.{3}/raw?from=/..` });
@@ -61,7 +61,7 @@ describe('paths after a code', () => {
     expect([await visit('/diff/app'), await visit('/file/x')]).toEqual(['404', '404']);
   });
 
-  it('do not bypass restrictions', async () => {
+  it('do not bypass passwords, visit limits, start times or the disabled flag', async () => {
     const { create, visit, post, links, shards } = await startRedirects();
     await create('secret', { forwardPath, password: 'p' });
     expect([await visit('/secret/x'), outcomeOf(await post('/secret/x', 'password=q'))]).toEqual(['200', '403']);
@@ -76,7 +76,7 @@ describe('paths after a code', () => {
     expect([await visit('/early/x'), await visit('/off/x')]).toEqual(['404', '404']);
   });
 
-  it('do not count as misses', async () => {
+  it('do not count toward the rate limit for misses', async () => {
     const { create, visit } = await startRedirects({ missesPerMinute: 2, isGoLinkDomain: true });
     await create('a', { forwardPath });
     for (const rest of ['x', 'Y', 'z.']) expect(await visit(`/A/${rest}`)).toBe(`302 ${base}/a/${rest}`);
@@ -99,14 +99,14 @@ describe.each([false, true])('with isGoLinkDomain %s', (isGoLinkDomain) => {
   }
   const inactive = ['/gh/off', '/gh/off.', '/gh/early', '/gh/deleted', '/gh/expired'];
 
-  it('an exact code wins over a template, even if it does not redirect', async () => {
+  it('an exact code takes precedence over a template, even if its link is disabled, deleted or otherwise inactive', async () => {
     const { visit } = await withExactCodes();
     expect(await visit('/gh/live')).toBe(`301 ${base}/gh/live`);
     expect(await Promise.all(inactive.map(async (path) => visit(path)))).toEqual(['404', '404', '404', '410', '410']);
     expect(await visit('/gh/OFF')).toBe(isGoLinkDomain ? '404' : `302 ${base}/t/OFF`);
   });
 
-  it('without a quorum, only a stale miss falls through to a template, with Age', async () => {
+  it('without a quorum, a template redirects (with Age) only if the stale data has no link with the exact code', async () => {
     const { get, visit, create, quorum } = await withExactCodes();
     await create('once', { forwardPath, maxVisits: 1 });
     await create('plain');
@@ -119,7 +119,7 @@ describe.each([false, true])('with isGoLinkDomain %s', (isGoLinkDomain) => {
 });
 
 describe('a go-link domain', () => {
-  it('matches lower-case codes in any case, after the exact code', async () => {
+  it('tries the exact code first, and then matches lower-case codes case-insensitively', async () => {
     const { create, visit, links } = await startRedirects({ isGoLinkDomain: true });
     for (const code of ['wiki', 'WIKI', 'Wiki', 'Mixed', 'größe', 'a/b']) await create(code);
     await links.update('Wiki', { disabled: true }, callOptions);
@@ -129,14 +129,14 @@ describe('a go-link domain', () => {
     );
   });
 
-  it('resolves every spelling of a templated path in one confirmed read', async () => {
+  it('looks up all candidate codes for a templated path in a single quorum read', async () => {
     const { create, visit, quorum } = await startRedirects({ isGoLinkDomain: true });
     await create('jira', { urlTemplate: `${base}/browse/{1}` });
     expect(await visit('/Jira/ABC-1')).toBe(`302 ${base}/browse/ABC-1`);
     expect(quorum.reads).toEqual([['Jira/ABC-1', 'jira/abc-1', 'Jira', 'jira']]);
   });
 
-  it('offers to create or search for an unknown code, and shows markup as text', async () => {
+  it('offers to create or search for an unknown code, and escapes HTML in the code', async () => {
     const { get } = await startRedirects({ isGoLinkDomain: true, domain: { notFoundUrl: base } });
     const page = await get('/Team/Plan', ...browser);
     expect(page).toMatch(/^HTTP\/1.1 404 /);

@@ -66,7 +66,7 @@ it('delivers text unchanged and other bytes in Base64, and announces members', a
   ]);
 });
 
-it('interrupts an EventSource that reconnects after a shutdown', async () => {
+it('sends an "interrupted" event to an EventSource that reconnects after a node shutdown', async () => {
   const [before, after] = [await start(), await start()];
   using first = await before.open('room=chat.a');
   await first.next();
@@ -93,7 +93,7 @@ it.each([
   });
 });
 
-it('rejects subscribers beyond the limit, in a form that an EventSource retries', async () => {
+it('rejects subscribers beyond the limit with 503, or with a retry hint for an EventSource', async () => {
   const { request, open } = await start();
   using first = await open('room=chat.a');
   using second = await open('room=chat.a');
@@ -104,7 +104,7 @@ it('rejects subscribers beyond the limit, in a form that an EventSource retries'
   expect([browser.response.statusCode, browser.text]).toEqual([200, expect.stringContaining('retry: ')]);
 });
 
-it('removes the member whose token is revoked', { tags: ['slow'] }, async () => {
+it('removes a member from the room when its token loses the grant for that room', { tags: ['slow'] }, async () => {
   const { rooms, setGrants, open } = await start();
   using reader = await open('room=chat.a&member=ann');
   await reader.next();

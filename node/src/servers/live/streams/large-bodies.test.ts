@@ -115,7 +115,7 @@ it.each([
 });
 
 /**
- * Stores a large message, and arranges for `happen` to run while its second page of parts is read. Returns a function
+ * Stores a large message, and arranges for `action` to run while its second page of parts is read. Returns a function
  * that counts the pages read so far.
  */
 async function whileItIsRead(action: () => unknown): Promise<() => number> {

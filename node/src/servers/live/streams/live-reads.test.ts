@@ -93,7 +93,7 @@ it('a long-poll responds when a message arrives, or with 204 on timeout', async 
   expect([status, headers.get('stream-up-to-date')]).toEqual([204, 'true']);
 });
 
-it('a client that stops reading causes no further reads', async () => {
+it('a client that stops reading causes no further shard reads', async () => {
   await fixture.request('PUT', 'big', { headers: text });
   for (let i = 0; i < 4; i++)
     await fixture.request('POST', 'big', { headers: text, body: new Uint8Array(1024 * 1024) });
@@ -155,29 +155,32 @@ it('returns 503 for new event requests during a graceful shutdown', async () => 
   expect((await fixture.request('GET', 'a?offset=-1&live=sse')).status).toBe(503);
 });
 
-it('stops an EventSource or polyfill that reconnects at the end of a closed stream', async () => {
+it('returns 204 to an EventSource or polyfill that reconnects at the end of a closed stream, so that it stops', async () => {
   const id = (await fixture.request('POST', 'a', { headers: closing })).headers.get('stream-next-offset') ?? '';
   expect((await fixture.request('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } })).status).toBe(204);
   expect((await fixture.request('GET', `a?offset=-1&live=sse&lastEventId=${id}`)).status).toBe(204);
   expect(await (await fixture.request('GET', `a?offset=${id}&live=sse`)).text()).toContain('streamClosed');
 });
 
-it.each([true, false])('keeps text intact that is appended byte by byte (reconnecting: %s)', async (reconnects) => {
-  const open = async (offset: string) =>
-    (await fixture.request('GET', `a?offset=${offset}&live=sse`)).body
-      ?.pipeThrough(new TextDecoderStream())
-      .getReader();
-  let reader = await open('now');
-  let received = '';
-  for (const byte of Buffer.from('a€😀\r\nü\n\nb')) {
-    const { headers } = await fixture.request('POST', 'a', { headers: text, body: Uint8Array.of(byte) });
-    const offset = headers.get('stream-next-offset') ?? '';
-    while (!received.endsWith(`}\nid: ${offset}\n\n`))
-      received += (await reader?.read())?.value ?? expect.unreachable();
-    if (reconnects) reader = await open(offset);
-  }
-  expect(textIn(received)).toBe('a€😀\nü\n\nb');
-});
+it.each([true, false])(
+  'preserves multi-byte text that is appended one byte at a time (client reconnects: %s)',
+  async (reconnects) => {
+    const open = async (offset: string) =>
+      (await fixture.request('GET', `a?offset=${offset}&live=sse`)).body
+        ?.pipeThrough(new TextDecoderStream())
+        .getReader();
+    let reader = await open('now');
+    let received = '';
+    for (const byte of Buffer.from('a€😀\r\nü\n\nb')) {
+      const { headers } = await fixture.request('POST', 'a', { headers: text, body: Uint8Array.of(byte) });
+      const offset = headers.get('stream-next-offset') ?? '';
+      while (!received.endsWith(`}\nid: ${offset}\n\n`))
+        received += (await reader?.read())?.value ?? expect.unreachable();
+      if (reconnects) reader = await open(offset);
+    }
+    expect(textIn(received)).toBe('a€😀\nü\n\nb');
+  },
+);
 
 it('decodes events with the charset of the stream', async () => {
   const headers = { 'content-type': 'text/plain; charset=iso-8859-1', ...closing };

@@ -7,7 +7,7 @@ import { joinMessages, messagesOf } from './messages.ts';
 const json = 'application/json';
 const split = (text: string): string[] => messagesOf(json, utf8(text)).map(fromUtf8);
 
-it('each element of a JSON array becomes a message, and readers get them back', () => {
+it('each element of a JSON array becomes a message, and joining the messages restores the array', () => {
   fc.assert(
     fc.property(fc.array(fc.jsonValue()), fc.constantFrom(0, 2, '\t'), (values, indent) => {
       const messages = messagesOf(json, utf8(JSON.stringify(values, undefined, indent)));
@@ -43,11 +43,11 @@ it('rejects a body that is not UTF-8 JSON', () => {
     expect(() => messagesOf(json, body)).toThrow('not JSON');
 });
 
-it('drops only a byte order mark that precedes JSON, as the HTTP API does', () => {
+it('strips a byte order mark only at the start of a JSON body, as the HTTP API does', () => {
   expect(split('\u{feff}[1,\r\n"\u{feff}"]\r\n')).toEqual(['1', '"\u{feff}"']);
   expect(messagesOf('text/plain', utf8('\u{feff}1'))).toEqual([utf8('\u{feff}1')]);
 });
 
-it('a body of another type is one message', () => {
+it('a body that is not of type JSON becomes a single message', () => {
   expect(messagesOf('text/plain', utf8('[1,2]'))).toEqual([utf8('[1,2]')]);
 });

@@ -18,7 +18,7 @@ async function statusOf(method: string, name: string, init?: RequestOptions): Pr
   return (await fixture.request(method, name, init)).status;
 }
 
-it('a stream has the rest of the path as its name', async () => {
+it("a stream's name is the whole path after /streams/", async () => {
   const created = await fixture.request('PUT', 'a/b%20c/', { headers: text, body: 'x' });
   expect(created.status).toBe(201);
   expect(created.headers.get('location')).toMatch(/^http:.*\/streams\/a\/b%20c\/$/);
@@ -75,13 +75,13 @@ it('an offset before the first retained message returns 410', async () => {
   expect(await (await fixture.request('GET', 'a')).text()).toBe('new');
 });
 
-it('an offset from a lost cluster, beyond its backup, returns 410', async () => {
+it('an offset that was lost in a restore from backup returns 410', async () => {
   await fixture.request('PUT', 'a', { headers: text, body: 'new' });
   const response = await fixture.request('GET', 'a?offset=0000000000000003_0badcafe');
   expect([response.status, await response.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
 });
 
-it('an offset at the end of a backup stays valid after a trim up to the next message', async () => {
+it('after a restore, the offset at the end of the backup stays valid when all older messages are trimmed', async () => {
   const made = await fixture.request('PUT', 'a', { headers: text, body: 'old' });
   fixture.shards.clusterId = 'rebuilt';
   await fixture.request('POST', 'a', { headers: text, body: 'new' });
@@ -109,7 +109,7 @@ it('the ETag changes whenever the response changes', async () => {
   expect(seen.size).toBe(4);
 });
 
-it('reads extend the TTL of a stream, with few writes', async () => {
+it("reads extend a stream's TTL without causing a write for every read", async () => {
   await fixture.request('PUT', 'a', { headers: { ...text, 'stream-ttl': '100' } });
   const writes = (): number => fixture.shards.calls.filter(({ type }) => type === 'write').length;
   const before = writes();
@@ -153,7 +153,7 @@ it('a full last page gets a new ETag when more messages are appended', async () 
   ]);
 });
 
-it('a name whose message numbers are exhausted accepts no append and no new stream', async () => {
+it("once a stream's message numbers are exhausted, it can be neither appended to nor recreated", async () => {
   await fixture.request('PUT', 'a', { headers: text });
   fixture.shards.clusterId = 'rebuilt';
   fixture.shards.rebuilt = { origin: 'first', count: 8192 };

@@ -30,7 +30,7 @@ it.each([
   ['DELETE', 'If-Match', '"nope"', 400],
   ['DELETE', 'If-Unmodified-Since', 'Thu, 01 Jan 1970 00:00:00 GMT', 400],
   ['PUT', 'If-None-Match', '*', 412],
-])('%s does not ignore %s', async (method, name, value, status) => {
+])('%s with the header %s is rejected rather than having the header ignored', async (method, name, value, status) => {
   expect(await (await write(method, { [name]: value })).json()).toMatchObject({
     status,
     detail: expect.stringContaining(name),
@@ -38,7 +38,7 @@ it.each([
   expect(await (await fixture.request('GET', 'a')).text()).toBe('');
 });
 
-it('accepts conditions that hold', async () => {
+it('accepts requests whose preconditions are met', async () => {
   expect((await write('POST', { 'if-match': '*', 'stream-ttl': '600' })).status).toBe(204);
   expect((await fixture.request('PUT', 'b', { headers: { 'if-none-match': '*' } })).status).toBe(201);
   const headers = { 'if-match': `W/${(await fixture.request('GET', 'a')).headers.get('etag')}` };

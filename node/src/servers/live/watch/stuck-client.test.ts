@@ -52,7 +52,10 @@ class StuckClient {
     this.#socket.write(`GET ${pathname}${search}&access_token=${apiToken} HTTP/1.0\r\n\r\n`);
   }
 
-  /** Reads up to the bookmark after a key's change, and returns the first letter of each value. */
+  /**
+   * Resumes reading until the first bookmark after a change to `key`. Returns the first letter of each key's latest
+   * value.
+   */
   async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;
     this.#socket.resume();

@@ -90,7 +90,7 @@ it('a watch can select links by creator and streams by name pattern', async () =
 });
 
 describe('the ID of an event', () => {
-  it('is that of the previous bookmark, so that a client that resumes misses nothing', async () => {
+  it('is the ID of the previous bookmark, so that a resuming client misses no change', async () => {
     using reader = await live.watch('prefix=');
     const first = (await reader.untilMark()).at(-1);
     await put('k1', 'one');
@@ -120,7 +120,7 @@ describe('the ID of an event', () => {
     );
   });
 
-  it('takes precedence over the query, and causes a reset if it does not apply', async () => {
+  it('in Last-Event-ID overrides the from parameter, and causes a reset if the watch cannot resume from it', async () => {
     using first = await live.watch('key=k');
     const token = (await first.untilMark()).at(-1)?.lastEventId ?? '';
     const types = async (query: string, headers = {}): Promise<unknown> => {
@@ -143,7 +143,7 @@ describe('a non-retryable error', () => {
     ['keys=a', 422, /unknown query parameter "keys"/],
     ['key=%f', 400, /invalid percent escape/],
     ['code=%ff', 400, /must be percent-encoded UTF-8/],
-  ])('for %j returns %d', async (query, status, detail) => {
+  ])('for the query %j is returned with status %d', async (query, status, detail) => {
     const response = await live.request(query);
     expect(response.status).toBe(status);
     expect(response.headers.get('content-type')).toBe('application/problem+json');
@@ -180,7 +180,7 @@ describe('a transient error ends the event stream with a retry hint', () => {
     await live.server.drain(0);
   });
 
-  it('when the service fails because of a bug, which is reported', async () => {
+  it('when the service throws an unexpected exception, which is also reported to onError', async () => {
     vi.spyOn(live.shards, 'read').mockRejectedValue(new TypeError('defect'));
     using reader = await live.watch('key=k');
     expect(await reader.next()).toBeUndefined();
@@ -253,7 +253,7 @@ it('from=now starts with a bookmark, and reconnecting to the same URL misses not
   expect(await receivedBy(second)).toEqual(news);
 });
 
-it('accepts a literal asterisk in a stream name, and warns in a comment', async () => {
+it('accepts a literal asterisk in a stream name, and sends a warning as an SSE comment', async () => {
   const { status, body } = await live.request('stream=news/*');
   expect(status).toBe(200);
   let text = '';

@@ -21,13 +21,13 @@ export interface StreamFixture extends AsyncDisposable {
   readonly streams: StreamService;
   readonly tails: StreamTails;
   readonly route: LiveRoute;
-  /** Has no trailing slash. */
+  /** The base URL of streams, without a trailing slash. */
   readonly url: string;
   /** Sends a request for a stream. The name may be followed by a query string. */
   readonly request: (method: string, name: string, init?: RequestOptions) => Promise<Response>;
   /** The permissions that requests have required so far. */
   readonly required: Permission[];
-  /** The errors of appends that were not acknowledged. */
+  /** The errors of failed appends that were sent with the acknowledgement level `none`. */
   readonly lostAppends: unknown[];
   /** Revokes all permissions. */
   readonly forbid: () => void;
