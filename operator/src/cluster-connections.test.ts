@@ -33,7 +33,7 @@ function opening() {
   return { connections, closed, living, tokens };
 }
 
-it('opens one connection per cluster, which sees the current cluster object', () => {
+it('opens one connection per cluster, and gives it access to the latest version of the cluster object', () => {
   const { connections, tokens } = opening();
   const connection = connections.of(cluster('a'));
   expect(tokens[0]?.()).toBeUndefined();

@@ -8,7 +8,10 @@ import { ManualClock, settle } from './runtime/testing/manual-clock.ts';
 import { MemoryKubeApi } from './runtime/testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 
-/** Builds a leading operator and an API server that responds to only some list requests. */
+/**
+ * Starts an operator that holds the lease. Its API server responds to list requests only for the resources that
+ * `responses` selects.
+ */
 function rig(responses: (resource: string) => boolean) {
   const api = new MemoryKubeApi();
   api.before = async ({ verb, resource }, signal) => {

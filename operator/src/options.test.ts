@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readOptions } from './options.ts';
 
 describe('options of the operator', () => {
-  it('prefer flags to environment variables, and those to defaults', () => {
+  it('give flags precedence over environment variables, and environment variables over defaults', () => {
     const env = { SHORTLINK_OPERATOR_NODE_IMAGE: 'registry/node:1', SHORTLINK_OPERATOR_LOG_LEVEL: 'debug' };
     expect(readOptions(['--log.level=warn', '--watch.namespaces', 'a,b'], env)).toMatchObject({
       options: {

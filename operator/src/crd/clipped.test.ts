@@ -20,7 +20,7 @@ it('truncates strings to their maxLength and leaves other values unchanged', () 
   });
 });
 
-it('makes a status valid when it quotes a scheduler message with 120 taints', () => {
+it('truncates a status that quotes a scheduler message with 120 taints, so that it passes validation', () => {
   const status = { plan: { step: 'wait', waitingFor: 'x'.repeat(7112) } };
   const schema = shortLinkClusterSchema.properties?.['status'] ?? {};
   expect(schemaProblems(schema, status)).not.toEqual([]);

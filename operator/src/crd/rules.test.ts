@@ -51,11 +51,11 @@ describe('the rules of the CustomResourceDefinition', () => {
     expect(withCase(false)).toEqual(rules.toSorted());
   });
 
-  test.each(cases)('$isAccepted $name', async (one) => {
+  test.each(cases)('accepted=$isAccepted for $name', async (one) => {
     expect(await caseProblem(one, validate)).toBeUndefined();
   });
 
-  test('that use oldSelf are exactly those tested with update cases', () => {
+  test('are tested with update cases if and only if they use oldSelf', () => {
     const transitions = new Set(
       schemas.flatMap(({ path, schema }) =>
         (schema['x-kubernetes-validations'] ?? [])

@@ -48,7 +48,7 @@ describe('a valid value', () => {
   });
 });
 
-describe('a problem', () => {
+describe('a validation problem', () => {
   test.each([
     [{ size: '1GB' }, 'size: "1GB" is not a size, such as 512Ki, 64Mi or 1Gi'],
     [{ size: 10 }, 'size: 10 is not a string: write "10"'],
@@ -86,7 +86,7 @@ describe('a problem', () => {
     ]);
   });
 
-  test('with the root value has no path', () => {
+  test('has no path if it concerns the root value', () => {
     expect(schemaProblems(schema, 3).map(formatSchemaProblem)).toEqual(['3 is not an object']);
   });
 
@@ -98,7 +98,7 @@ describe('a problem', () => {
     expect(problems({ constructor: 1 })).toEqual([expect.stringContaining('constructor: is not a field')]);
   });
 
-  test('list has at most 50 entries', () => {
+  test('is omitted once 50 problems have been reported', () => {
     const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`x${i}`, i]));
     expect(problems(many)).toHaveLength(50);
   });

@@ -23,26 +23,31 @@ function inputOf(image: string, tls: object = {}, status?: ShortLinkClusterStatu
 const digest = 'registry:5000/node@sha256:0123';
 const formed = { clusterID: 'c' };
 
-describe('pods have TLS ports', () => {
+describe('TLS ports on pods', () => {
   it.each<[boolean, string, string, ShortLinkClusterStatus | undefined]>([
     [false, 'of release 0.1', 'shortlink/node:0.1.0', undefined],
-    [false, 'of release 0.1 beside a digest', 'shortlink/node:0.1.3@sha256:0123', { ...formed, level: { current: 2 } }],
+    [
+      false,
+      'of release 0.1 that also has a digest',
+      'shortlink/node:0.1.3@sha256:0123',
+      { ...formed, level: { current: 2 } },
+    ],
     [true, 'of a later release', 'shortlink/node:0.2.0', formed],
     [true, 'of a development build', 'shortlink/node:0.2.0-dev', formed],
-    [true, 'of a release with two digits', 'shortlink/node:0.10.0', formed],
-    [true, 'that names no release, in a new cluster', digest, undefined],
-    [false, 'that names no release, where a node of 0.1 leads', digest, formed],
-    [false, 'that names no release, while nodes may go back to 0.1', digest, { ...formed, level: { current: 1 } }],
-    [true, 'that names no release, where no node of 0.1 can be', digest, { ...formed, level: { current: 2 } }],
-  ])('%s: with an image %s', (expected, _kind, image, status) => {
+    [true, 'of a release with a two-digit minor version', 'shortlink/node:0.10.0', formed],
+    [true, 'without a version tag, in a new cluster', digest, undefined],
+    [false, 'without a version tag, while the leader runs 0.1', digest, formed],
+    [false, 'without a version tag, while a rollback to 0.1 is possible', digest, { ...formed, level: { current: 1 } }],
+    [true, 'without a version tag, once the feature level excludes 0.1', digest, { ...formed, level: { current: 2 } }],
+  ])('are offered (%s) with an image %s', (expected, _kind, image, status) => {
     expect(inputOf(image, {}, status).offersTls).toBe(expected);
   });
 
-  it('only if certificates are enabled', () => {
+  it('are not offered if certificates are disabled', () => {
     expect(inputOf('shortlink/node:0.2.0', { mode: 'Disabled' }).offersTls).toBe(false);
   });
 
-  it('without a restart: the pod hash covers whether TLS is required, not offered', () => {
+  it('cause a restart only when TLS becomes required, because the pod hash ignores whether TLS is offered', () => {
     const hashOf = (...given: Parameters<typeof inputOf>): string => podHash(inputOf(...given).pod);
     const [before, after] = [formed, { ...formed, level: { current: 2 } }];
     expect(hashOf(digest, {}, before)).toBe(hashOf(digest, {}, after));
@@ -50,7 +55,7 @@ describe('pods have TLS ports', () => {
     expect(hashOf(digest, { api: 'Required' }, after)).not.toBe(hashOf(digest, {}, after));
   });
 
-  it('but release 0.1 keeps its plaintext ports even if TLS is required', () => {
+  it('are not offered by release 0.1, which keeps its plaintext ports even if TLS is required', () => {
     const old = inputOf('shortlink/node:0.1.0', { api: 'Required' });
     expect([old.offersTls, old.pod.requiresTls]).toEqual([false, undefined]);
   });
@@ -59,10 +64,13 @@ describe('pods have TLS ports', () => {
     [undefined, '0.1.3'],
     [true, '0.2.0'],
     [true, undefined],
-  ])('exclusively (%s) with an unversioned image and nodes of version %s', (expected, version) => {
-    const status = version === undefined ? formed : { ...formed, version };
-    expect(inputOf(digest, { api: 'Required' }, status).pod.requiresTls).toBe(expected);
-  });
+  ])(
+    'replace the plaintext ports (%s) if TLS is required, the image is unversioned and nodes run version %s',
+    (expected, version) => {
+      const status = version === undefined ? formed : { ...formed, version };
+      expect(inputOf(digest, { api: 'Required' }, status).pod.requiresTls).toBe(expected);
+    },
+  );
 });
 
 describe('the API Service', () => {
@@ -71,7 +79,7 @@ describe('the API Service', () => {
     return (spec['ports'] as readonly { readonly port: number }[]).map(({ port }) => port);
   };
 
-  it('has TLS ports, but as a load balancer only if TLS is required', () => {
+  it('has TLS ports, except that a LoadBalancer Service has them only if TLS is required', () => {
     expect(portsOf({}, 'ClusterIP')).toEqual([80, 8082, 8084, 443, 8086, 8087]);
     expect(portsOf({}, 'LoadBalancer')).toEqual([80, 8082, 8084]);
     expect(portsOf({ api: 'Required' }, 'LoadBalancer')).toEqual([443, 8086, 8087, 80, 8082, 8084]);

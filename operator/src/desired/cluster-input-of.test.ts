@@ -23,7 +23,7 @@ function minimal(spec: object = {}): object {
   return { ...written, metadata: { name, namespace, uid }, spec: { ...(written['spec'] as object), ...spec } };
 }
 
-it('mounts the OIDC client secret so that pods start without it, and passes the options as environment variables', () => {
+it('mounts the OIDC client secret as an optional volume, and passes the OIDC options as environment variables', () => {
   const oidc = {
     issuer: 'https://id.example.com',
     clientId: 'a',
@@ -96,7 +96,7 @@ it('uses the Secrets named in the spec', () => {
   expect(inputOf(minimal({ tls: { mode: 'Disabled' } })).pod.tlsSecret).toBeUndefined();
 });
 
-it('an object with every field set gives every field of the input a value', () => {
+it('an object with every field set populates every optional field of the pod input', () => {
   const input = inputOf(readFixture(root, 'full.yaml'));
   const wanted: readonly (keyof ClusterInput['pod'])[] = [
     'credentialsSecret',

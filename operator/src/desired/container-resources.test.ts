@@ -17,7 +17,7 @@ it.each([
     { memory: '2Gi', cpu: 1 },
     { cpu: '250m', memory: '1Gi' },
   ],
-])('lowers the stored default requests only as far as the limits %j require', (limits, requests) => {
+])('lowers the default resource requests only as far as needed to fit the limits %j', (limits, requests) => {
   const created = storedCluster({ metadata: { name: 'links' }, spec: { storage: { size: '1Gi' } } });
   const edited = { ...created, spec: { ...created.spec, resources: { ...created.spec.resources, limits } } };
   expect(clusterInputOf(edited, 'image').pod.resources).toEqual({ requests, limits });

@@ -49,7 +49,7 @@ describe('the objects of a cluster', () => {
     }
   });
 
-  it('have a Service that proxies may fall back to when no pod is ready', () => {
+  it('include a Service that publishes unready pods, so that proxies can fall back to it', () => {
     const { publishNotReadyAddresses, ports } = nodesService(minimalCluster).spec;
     expect([publishNotReadyAddresses, ports]).toMatchObject([true, [{ targetPort: 'redirect' }, {}, {}, {}, {}, {}]]);
   });
@@ -111,8 +111,8 @@ describe('the objects of a cluster', () => {
   });
 });
 
-describe('platforms', () => {
-  it('choose the user and group IDs if the spec leaves them to the namespace', () => {
+describe('for compatibility with Kubernetes platforms, the desired objects', () => {
+  it('omit the user and group IDs if the spec leaves them to the namespace', () => {
     const context = (cluster: ClusterInput) => podTemplate(cluster, formedFacts).spec['securityContext'];
     expect(context(minimalCluster)).toMatchObject({ runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 });
     expect(context(withPod({ hasNamespaceIds: true }))).toEqual({
@@ -122,14 +122,14 @@ describe('platforms', () => {
     });
   });
 
-  it('read ServiceAccount role annotations at pod creation, so a new role replaces pods', () => {
+  it('include ServiceAccount annotations in the pod hash, so that a new IAM role replaces the pods', () => {
     const cluster = withPod({ accountAnnotations: { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::1:role/links' } });
     const account = desiredObjects(cluster, formedFacts).present.find(({ object }) => object.kind === 'ServiceAccount');
     expect(account?.object.metadata.annotations).toEqual(cluster.pod.accountAnnotations);
     expect(podHash(cluster.pod)).not.toBe(podHash(minimalCluster.pod));
   });
 
-  it("do not prune unowned objects: orphaned pods and cert-manager's Secret", () => {
+  it("tell Argo CD not to prune orphaned pods or cert-manager's Secret", () => {
     const kept = { 'argocd.argoproj.io/sync-options': 'Prune=false' };
     expect(podTemplate(minimalCluster, formedFacts).metadata.annotations).toMatchObject(kept);
     const tls = { certManager: { issuerRef: { name: 'ca' } }, duration: '2160h', renewBefore: '720h' };
@@ -257,11 +257,11 @@ describe('a cluster restored from an object store', () => {
   });
 });
 
-describe('a pod is outdated', () => {
+describe('the pod hash', () => {
   const hashOf = (cluster: ClusterInput): string | undefined =>
     podTemplate(cluster, newFacts).metadata.annotations['shortlink.dev/pod-hash'];
 
-  it('when its image, an option, its resources or its template change', () => {
+  it('changes with the image, an option, the resources or the pod template', () => {
     const changes: Partial<PodInput>[] = [
       { image: 'shortlink/node:2' },
       { options: { 'redirect.threads': 2 } },
@@ -273,7 +273,7 @@ describe('a pod is outdated', () => {
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it('but not by non-pod settings or empty values', () => {
+  it('does not change with settings that do not affect pods, or with empty values', () => {
     const others = [
       { ...minimalCluster, suspend: true },
       { ...minimalCluster, storage: { size: '9Gi' } },
@@ -283,7 +283,7 @@ describe('a pod is outdated', () => {
     for (const other of others) expect(hashOf(other)).toBe(hashOf(minimalCluster));
   });
 
-  it('but not by an operator upgrade: the hash of an input is stable', () => {
+  it('stays the same across operator versions, so that an operator upgrade replaces no pods', () => {
     expect(hashOf(minimalCluster)).toMatchInlineSnapshot(`"e831af26f44640dd"`);
     expect(hashOf(fullCluster)).toMatchInlineSnapshot(`"0c1e671e14c4c73d"`);
   });

@@ -10,7 +10,7 @@ it('merges maps by key and removes null values', () => {
   });
 });
 
-it('merges containers by name, and replaces variables and volumes whole', () => {
+it('merges containers by name, but replaces same-named environment variables and volumes entirely', () => {
   const base = {
     containers: [{ name: 'node', image: 'a', env: [{ name: 'A', value: '1' }], securityContext: { x: 1 } }],
     volumes: [{ name: 'v', configMap: { name: 'c' } }],

@@ -31,7 +31,7 @@ function clusterWith(fields: object): ShortLinkCluster {
 const inputWith = (fields: object): ClusterInput => clusterInputOf(clusterWith(fields), 'shortlink/node:dev');
 
 describe('the objects of a region', () => {
-  it('join the first region and never form a cluster', () => {
+  it('make an additional region join the first region instead of forming its own cluster', () => {
     const config = nodeConfig(inputWith({ region: us }), facts);
     expect(config).toContain('cluster.initialNodes: []\ncluster.join: ["links-0.eu.example.com:8083"]\n');
     expect(nodeConfig(inputWith({ region: { name: 'eu' } }), facts)).toContain('cluster.initialNodes: ["links-us-0=');
@@ -56,7 +56,7 @@ describe('the objects of a region', () => {
     expect(problemWith('*.us.example.com')).toBeUndefined();
   });
 
-  it('admit other regions to the peer port only', () => {
+  it('allow traffic from other regions only to the peer port', () => {
     const { ingress } = networkPolicy(inputWith({ region: { ...us, peerCIDRs: ['10.20.0.0/16'] } })).spec;
     expect((ingress as readonly object[]).filter((rule) => JSON.stringify(rule).includes('ipBlock'))).toEqual([
       { ports: [{ protocol: 'TCP', port: 8083 }], from: [expect.anything(), { ipBlock: { cidr: '10.20.0.0/16' } }] },

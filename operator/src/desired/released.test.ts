@@ -14,7 +14,7 @@ import { podHash } from './pod-hash.ts';
 import { podTemplate } from './pod-template.ts';
 import { formedFacts, newFacts } from './testing/inputs.ts';
 
-// Release 0.1 does not start with an unknown option, and its pods may run under the current operator.
+// A node of release 0.1 fails to start if it gets an unknown option, and such nodes may run under the current operator.
 
 const root = dirname(dirname(dirname(import.meta.dirname)));
 const release = join(root, 'compat', '0.1');
@@ -47,13 +47,13 @@ function optionsOf(written: Fields): string[] {
 }
 
 describe('pods of release 0.1', () => {
-  it.each(['minimal', 'full'])('get only known options for the %s object of that release', (name) => {
+  it.each(['minimal', 'full'])("get only options that 0.1 knows, for that release's %s fixture", (name) => {
     const options = optionsOf(readFixture(release, `${name}.yaml`));
     expect(options).toContain('peer.advertise');
     expect(options.filter((option) => !known.has(option))).toEqual([]);
   });
 
-  it('get only known options for every value that the rules of that release accepted', () => {
+  it('get only options that 0.1 knows, for every object that its CRD rules accepted', () => {
     const accepted = readRuleCases(release).filter(({ isAccepted }) => isAccepted);
     const options = new Set(accepted.flatMap(({ after }) => optionsOf(after)));
     expect([...options].filter((option) => !known.has(option))).toEqual([]);
@@ -76,7 +76,7 @@ describe('pods of release 0.1', () => {
     });
   });
 
-  it.each(['minimal', 'full'])('of the %s object keep their hash and are not outdated', (name) => {
+  it.each(['minimal', 'full'])('keep their pod hash for the %s fixture, and so are not outdated', (name) => {
     const text = readFileSync(join(import.meta.dirname, 'testdata', 'release-0.1', `${name}.yaml`), 'utf8');
     const objects = parseAllDocuments(text).map((document) => document.toJS() as Fields | null);
     const set = objects.find((object) => object?.['kind'] === 'StatefulSet');

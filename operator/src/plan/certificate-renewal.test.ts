@@ -97,23 +97,23 @@ describe('the CA and the certificate of a cluster', () => {
 
   it.each<readonly [string, Partial<CertificatesState>, Partial<TlsIntent>, readonly string[]]>([
     [
-      'the certificate ends in less than renewBefore',
+      'the certificate expires within renewBefore',
       { nodes: whole({ ...leaf, notAfterMs: nowMs + 30 * dayMs }) },
       {},
       ['issue'],
     ],
-    ['the certificate has ended', { nodes: whole({ ...leaf, notAfterMs: nowMs - 1 }) }, {}, ['issue']],
+    ['the certificate has expired', { nodes: whole({ ...leaf, notAfterMs: nowMs - 1 }) }, {}, ['issue']],
     ['the certificate is not valid yet', { nodes: whole({ ...leaf, notBeforeMs: nowMs + 1 }) }, {}, ['issue']],
     ['the certificate lacks a name', {}, { dnsNames: ['links-api.web.svc'] }, ['issue']],
     ['the certificate cannot be read', { nodes: damaged }, {}, ['issue']],
     [
-      'a third of the life of the CA is left',
+      'only a third of the CA lifetime remains',
       { authority: whole({ ...authority, notAfterMs: 1499 * dayMs }) },
       {},
       ['renewAuthority'],
     ],
     [
-      'the CA would end before a certificate',
+      'the CA would expire before a new certificate',
       { authority: whole({ ...authority, notAfterMs: nowMs + 2000 * dayMs }) },
       { durationMs: 2001 * dayMs },
       ['renewAuthority'],
@@ -138,18 +138,18 @@ describe('the CA and the certificate of a cluster', () => {
   });
 });
 
-describe('a new CA (K-I11)', () => {
+describe('during CA rotation (K-I11), the new CA', () => {
   const next = whole({ ...authority, fingerprint: 'B', notBeforeMs: nowMs });
   const trusting = { ...leaf, trusted: ['B', 'A'], trustedSinceMs: nowMs };
   const shown = { ...trusting, issuer: 'B', issuedAtMs: nowMs };
 
-  it('is trusted before it signs', () => {
+  it('is added to the trusted CAs before it signs a certificate', () => {
     expect(plan({ authority: next })).toEqual(['trust']);
     // This also applies when the certificate is due for renewal, because the old CA's key is gone.
     expect(plan({ authority: next, nodes: whole({ ...leaf, notAfterMs: nowMs + dayMs }) })).toEqual(['trust']);
   });
 
-  it('signs once all nodes have loaded it', () => {
+  it('signs a certificate only after all nodes have had time to load the new CA', () => {
     const early = { ...trusting, trustedSinceMs: nowMs - propagationMs + 1 };
     expect(plan({ authority: next, nodes: whole(early) })).toEqual([
       'wait: all nodes to load the new CA, which may take 10 minutes',
@@ -159,12 +159,12 @@ describe('a new CA (K-I11)', () => {
     ]);
   });
 
-  it('signs immediately when the certificate is about to expire', () => {
+  it('signs a certificate immediately if the current certificate is missing or about to expire', () => {
     expect(plan({ authority: next, nodes: whole({ ...trusting, notAfterMs: nowMs + 1000 }) })).toEqual(['issue']);
     expect(plan({ authority: next, nodes: missing })).toEqual(['issue']);
   });
 
-  it('replaces the old CA once all nodes present a certificate from the new one', () => {
+  it('becomes the only trusted CA once all nodes present a certificate that it signed', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - propagationMs + 1 }) })).toEqual([
       'wait: all nodes to use a certificate signed by the new CA, which may take 10 minutes',
     ]);

@@ -38,7 +38,7 @@ describe('nodes in spec.drainedNodes', () => {
     expect(plan(unhealthy, four)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('links-0') });
   });
 
-  it('return unchanged if undrained while still members, or else with an empty volume', () => {
+  it('keep their data if undrained while still members, and otherwise rejoin with an empty volume', () => {
     const draining = observe(4, {}, { nodes: [node(0), node(1, { isDraining: true }), node(2), node(3)] });
     expect(actions(plan(draining, { replicas: 4 }))).toEqual(['cancelRemoveNode n1']);
     const left = observe(4, {}, { nodes: [node(0), node(2), node(3)] });

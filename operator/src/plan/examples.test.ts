@@ -95,7 +95,7 @@ describe('a fenced pod', () => {
 describe('a rolling update', () => {
   const outdated = [0, 1, 2].map((i) => pod(i, { templateHash: 'old' }));
 
-  it('holds the highest pod with the fewest leaderships, moves them, then deletes it', () => {
+  it('picks the pod with the fewest leaderships (highest ordinal first), holds it, transfers them and deletes it', () => {
     expect(actions(plan(observe(3, { pods: outdated })))).toEqual(['holdNode n2', 'deletePod links-2']);
     const onlyLeaders = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old' }), pod(2)];
     const handOver = ['holdNode n1', 'transferLeadership 1 n2', 'deletePod links-1'];
@@ -117,7 +117,7 @@ describe('a rolling update', () => {
       'pod links-0 to be ready, before pod links-2 is replaced',
     ],
     [
-      'a node says what it waits for',
+      'an unready node reports what it is waiting for',
       { pods: [pod(0, { isReady: false, waitsFor: 'initial nodes that do not respond' }), ...outdated.slice(1)] },
       {},
       'pod links-0 to be ready (it is waiting for initial nodes that do not respond), before pod links-2 is replaced',
@@ -148,7 +148,7 @@ describe('a rolling update', () => {
     expect(made.waitingFor).toContain(waitingFor);
   });
 
-  it('first replaces a ready pod whose node is down, although that node has engaged the brake', () => {
+  it('first replaces a ready pod whose node is down, even though the outage has engaged the rebalancing brake', () => {
     const nodes = [node(0, { liveness: 'down' }), node(1), node(2)];
     const made = plan(observe(3, { pods: outdated }, { nodes, brake: 'links-0 is down' }));
     expect(actions(made)).toContainEqual(expect.stringContaining('links-0'));
@@ -168,7 +168,7 @@ describe('a rolling update', () => {
     expect(actions(reverted)).toEqual(['holdNode n2', 'deletePod links-2']);
   });
 
-  it('replaces a pod that serves no requests, also when there are other problems', () => {
+  it('replaces a pod that serves no requests, even if the cluster has other problems', () => {
     const stopped = { isReady: false, isStopped: true, problem: 'CrashLoopBackOff' };
     const old = { templateHash: 'old', ...stopped };
     const broken = [0, 1, 2].map((i) => pod(i, old));
@@ -229,7 +229,7 @@ describe('a rolling update', () => {
 });
 
 describe('scaling down', () => {
-  it('drains the highest node and shrinks only after it has been removed', () => {
+  it('drains the node with the highest ordinal, and shrinks the StatefulSet only after that node is removed', () => {
     expect(actions(plan(observe(4)))).toEqual(['removeNode n3']);
     const draining = observe(4, {}, { nodes: [node(0), node(1), node(2), node(3, { isDraining: true })] });
     expect(plan(draining).waitingFor).toBe('node links-3 to hand over 10 chunks');
@@ -275,7 +275,7 @@ describe('scaling down', () => {
     expect(actions(plan(recreated))).toEqual(['setReplicas 3']);
   });
 
-  it('is cancelled by restoring the replica count, except for a replaced node', () => {
+  it('is cancelled by restoring the replica count, but a node that was replaced continues to drain', () => {
     const draining = [node(0), node(1), node(2), node(3, { isDraining: true })];
     expect(actions(plan(observe(4, {}, { nodes: draining }), { replicas: 4 }))).toEqual(['cancelRemoveNode n3']);
     const replaced = [node(0), node(1), node(2), node(2, { id: 'old', isDraining: true })];

@@ -8,7 +8,7 @@ const upgraded: LevelReport = { current: 1, possible: 2, possibleForMs: 24 * hou
 const at = (level: Partial<LevelReport>) => observe(3, {}, { level: { ...upgraded, ...level } });
 
 describe('the feature level', () => {
-  it('is raised when all nodes have supported the next one for a day', () => {
+  it('is raised once all nodes have supported the next level for a day', () => {
     const early = plan(at({ possibleForMs: 24 * hourMs - 1 }));
     expect(early).toMatchObject({ steps: [], progress: undefined, waitingFor: undefined });
     expect(early.later).toBe('Level 2 will be enabled when all nodes have supported it for a day: 23 hours so far.');
@@ -46,7 +46,7 @@ describe('the feature level', () => {
     expect(made.later).toBe('Level 2 will be enabled when these pods are replaced: links-0.');
   });
 
-  it('is left alone if it is the newest, or if a 0.1 leader reports no level', () => {
+  it('is unchanged if it is already the newest level, or if the leader runs 0.1 and reports no level', () => {
     expect(plan(at({ current: 2 }))).toMatchObject({ steps: [], later: undefined });
     expect(plan(observe(3), { level: 2 })).toMatchObject({ steps: [], later: undefined });
     expect(plan(observe(3, { clusterState: undefined }), { level: 2 }).later).toBeUndefined();

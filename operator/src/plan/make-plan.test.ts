@@ -30,13 +30,13 @@ function generator(seed: number): () => number {
   };
 }
 
-/** Asserts the planner's guarantees about irreversible steps, and executes the step. */
+/** Executes the step, and asserts the planner's guarantees about irreversible steps. */
 function checkAndAct(world: World, step: Step): void {
   const { action } = step;
   if (action.kind === 'deleteClaim') {
     const claim = [...world.claims.values()].find(({ name }) => name === action.claim);
     const isSafe = claim?.isLost === true || (claim?.data !== undefined && world.cluster.forgotten.has(claim.data));
-    assert(isSafe, `K-I8: ${action.claim} is deleted while the cluster knows its node: ${step.reason}`);
+    assert(isSafe, `K-I8: ${action.claim} was deleted while its node is still a cluster member: ${step.reason}`);
   }
   const before = world.cluster.shards.filter((shard) => world.cluster.hasQuorum(shard));
   world.act(action);
@@ -202,20 +202,23 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     expectConverged(world, base);
   });
 
-  it.each(seeds.slice(0, 40))('stop a bad template at the first pod and recover on rollback: seed %i', (seed) => {
-    const chance = generator(seed);
-    const world = new World(base, chance);
-    settle(world, base, chance);
-    world.bad.add('bad');
-    world.template = 'bad';
-    for (let i = 0; i < 500; i++) {
-      const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
-      if (first !== undefined) checkAndAct(world, first);
-      world.step();
-    }
-    expect([...world.pods.values()].filter(({ templateHash }) => templateHash === 'bad')).toHaveLength(1);
-    world.cluster.assertQuorums('with one bad pod');
-    settle(world, base, chance);
-    expectConverged(world, base);
-  });
+  it.each(seeds.slice(0, 40))(
+    'stop the rollout of a bad template at the first pod, and recover on rollback: seed %i',
+    (seed) => {
+      const chance = generator(seed);
+      const world = new World(base, chance);
+      settle(world, base, chance);
+      world.bad.add('bad');
+      world.template = 'bad';
+      for (let i = 0; i < 500; i++) {
+        const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
+        if (first !== undefined) checkAndAct(world, first);
+        world.step();
+      }
+      expect([...world.pods.values()].filter(({ templateHash }) => templateHash === 'bad')).toHaveLength(1);
+      world.cluster.assertQuorums('with one bad pod');
+      settle(world, base, chance);
+      expectConverged(world, base);
+    },
+  );
 });

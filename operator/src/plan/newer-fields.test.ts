@@ -5,7 +5,7 @@ import { node, observe, plan, pod } from './testing/examples.ts';
 const newerFields = [{ field: 'spec.limits.idleTimeout', release: '0.10' }];
 const nodes = ['0.9.1', '0.10.0', undefined].map((version, i) => node(i, { version }));
 
-it('rejects a field that nodes are too old for, and names the required release', () => {
+it('rejects a spec field that some nodes are too old to support, and names the required release', () => {
   const made = plan(observe(3, {}, { nodes }), { newerFields });
   expect(made).toMatchObject({ steps: [], progress: undefined, waitingFor: undefined });
   expect(made.rejections).toEqual([

@@ -53,12 +53,12 @@ describe('a claim whose node the cluster does not know', () => {
     expect(actions(plan(observe(3, {}, { nodes, foreignPods })))).toEqual([]);
   });
 
-  it('keeps its record while its pod is in another cluster, despite a same-named node', () => {
+  it('keeps its recorded node ID while its pod is in another cluster, even if a member has the same name', () => {
     const claims = [claim(0), claim(1, { nodeId: 'b1', clusterId: 'b' }), claim(2)];
     expect(actions(plan(observe(3, { claims }, { foreignPods: [{ name: 'links-1', clusterId: 'b' }] })))).toEqual([]);
   });
 
-  it('gets a missing cluster ID if its pod is drained, and needs none for scale-down', () => {
+  it('gets its missing cluster ID if its pod is drained, and does not block a scale-down without that ID', () => {
     const drained = observe(3, { claims: recorded(undefined), pods: restarting }, { nodes });
     expect(actions(plan(drained, { drainedPods: ['links-1'] }))).toEqual(['recordNode data-links-1 n1 c']);
     const other = observe(3, { claims: recorded('old'), pods: restarting }, { nodes });

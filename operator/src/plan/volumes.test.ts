@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { actions, claim, node, observe, plan, pod, version } from './testing/examples.ts';
 
 describe('volumes', () => {
-  it('grow in spite of other problems', () => {
+  it('are expanded even if the cluster has other problems', () => {
     const unhealthy = observe(3, { pods: [pod(0, { isReady: false }), pod(1), pod(2)], clusterState: undefined });
     expect(actions(plan(unhealthy, { volumeBytes: 2000 }))).toEqual(
       [0, 1, 2].map((i) => `growClaim data-links-${i} 2000`),
@@ -18,7 +18,7 @@ describe('volumes', () => {
     ]);
   });
 
-  it('that are lost under serving pods are replaced one at a time', () => {
+  it('that are lost while their pods still serve are replaced one at a time', () => {
     const claims = [0, 1, 2].map((i) => claim(i, { isLost: true }));
     expect(actions(plan(observe(3, { claims })))).toEqual(['deleteClaim data-links-0', 'deletePod links-0']);
     const begun = observe(3, { claims, pods: [pod(0, { isReady: false, isDeleting: true }), pod(1), pod(2)] });
@@ -56,7 +56,7 @@ describe('volumes', () => {
     expect(waiting).toBe('volume data-links-0 to grow from 1k to 2k (node is busy)');
   });
 
-  it('have a mistaken size request lowered, as far as Kubernetes allows', () => {
+  it('with a mistakenly large size request get a smaller request, as far as Kubernetes allows', () => {
     const requested = { requestedBytes: 60_000, resizeProblem: 'no such disk' };
     const claims = [claim(0, requested), claim(1, requested), claim(2, { ...requested, isLost: true })];
     const set = { ...version, replicas: 3, isObserved: true, claimBytes: 1000, createdMs: 0 };
@@ -77,7 +77,7 @@ describe('volumes', () => {
     expect(plan(observe(3, { claims: [larger, done, claim(2)] }))).toMatchObject({ steps: [], rejections: [] });
   });
 
-  it('are claimed again after a class or size change only if they were never provisioned', () => {
+  it('get a new claim after a storage class or size change only if they were never provisioned', () => {
     const wrong = { hadVolume: false, capacityBytes: undefined, nodeId: undefined, storageClass: 'wrong' };
     const statefulSet = { ...version, replicas: 1, isObserved: true, claimBytes: 1000, createdMs: 5 };
     const deleted = (change: Partial<ReturnType<typeof claim>>): string[] => {
@@ -90,7 +90,7 @@ describe('volumes', () => {
       expect(deleted(kept)).toEqual([]);
   });
 
-  it('created later get the new size, by recreating the StatefulSet without its pods', () => {
+  it('that are created later get the new size, because the StatefulSet is recreated without deleting its pods', () => {
     const grown = [0, 1, 2].map((i) => claim(i, { requestedBytes: 2000, capacityBytes: 2000 }));
     expect(actions(plan(observe(3, { claims: grown }), { volumeBytes: 2000 }))).toEqual(['recreateStatefulSet']);
     const between = observe(3, { claims: grown, statefulSet: undefined });

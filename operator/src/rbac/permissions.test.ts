@@ -24,7 +24,7 @@ async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   const certManager = { issuerRef: { name: 'ca' } };
   await scene.want({ replicas: 4, tls: { mode: 'CertManager', certManager } });
   for (let round = 0; round < 5; round++) await scene.round();
-  // The Secret of cert-manager, which is still empty.
+  // Create the Secret as cert-manager would, still without a certificate.
   const annotations = { 'cert-manager.io/certificate-name': 'links-nodes-tls' };
   const metadata = { name: 'links-nodes-tls', namespace: 'default', annotations };
   await scene.kubectl.create(resources.secret, { apiVersion: 'v1', kind: 'Secret', metadata }, never);
@@ -39,7 +39,7 @@ async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   await scene.kubectl.delete(claims, { namespace: 'default', name: 'data-links-1' }, {}, never);
   await scene.kubectl.delete(pods, { namespace: 'default', name: 'links-1' }, {}, never);
   await scene.settle();
-  // Events are read while a pod is refused.
+  // The operator reads Events while the API server rejects a pod.
   scene.double.core.admission = ({ kind }) => (kind === 'Pod' ? 'exceeded quota' : undefined);
   await scene.kubectl.delete(pods, { namespace: 'default', name: 'links-1' }, {}, never);
   for (let round = 0; round < 5; round++) await scene.round();
@@ -131,7 +131,7 @@ describe('the permissions of the operator', () => {
     expect([...new Set(requested)].toSorted()).toEqual([...allowed].toSorted());
   });
 
-  it('are enforced in the tests as by the API server', async () => {
+  it('are enforced by the test double as the API server would enforce them', async () => {
     const { api } = withPermissions(machinePermissions);
     await expect(api.get(pods, { namespace: 'default', name: 'links-0' }, never)).rejects.toThrow(
       'forbidden: the operator cannot get pods',

@@ -55,7 +55,7 @@ describe('the status names the cause', () => {
     });
   });
 
-  it('when a pod mounts a missing Secret, and recovers with another Secret', async () => {
+  it('when a pod mounts a missing Secret, and clears the error once the spec names an existing Secret', async () => {
     await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'bucket' } } });
     await rounds(35);
     const { degraded, waitingFor } = await reported();
@@ -71,7 +71,7 @@ describe('the status names the cause', () => {
   it.each([
     ['shortlink/node:0.2.0', {}, 'push it to a registry and set spec.image'],
     ['example.com/node:1', { imagePullPolicy: 'Never' }, 'set spec.imagePullPolicy to IfNotPresent'],
-  ])('and a fix when the image %s is absent and never pulled', async (image, more, otherwise) => {
+  ])('and suggests a fix when the image %s is absent and the pull policy is Never', async (image, more, otherwise) => {
     scene.nodes.scripted.badImages.add(image);
     await scene.want({ image, ...more });
     await rounds(20);
@@ -81,7 +81,7 @@ describe('the status names the cause', () => {
     );
     expect(degraded).toMatchObject({ status: 'True', reason: 'PodNotReady', message: expect.stringMatching(cause) });
     expect(waitingFor).toMatch(cause);
-    // The image was loaded.
+    // Simulate loading the image onto the machine.
     scene.nodes.scripted.badImages.clear();
     await scene.settle();
     expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
@@ -117,7 +117,7 @@ describe('the status names the cause', () => {
     expect((await reported()).degraded?.message).toContain(cause);
   });
 
-  it('as far as possible without permission to read events', async () => {
+  it('only in general terms if the operator has no permission to read events', async () => {
     reject('links-1');
     scene.operator.gateway.fail({ verb: 'list', plural: 'events', error: errors.forbidden(), times: Infinity });
     await scene.want({});
@@ -142,7 +142,7 @@ it('a write throttled by the API server is not reported as a failure', async () 
   expect(scene.operator.reported.join()).not.toContain('too many requests');
 });
 
-describe('a StatefulSet update rejected', () => {
+describe('a StatefulSet update that is rejected', () => {
   // The API server responds with 500 to a field of the wrong type, and when a webhook fails.
   it.each([
     [
@@ -150,7 +150,7 @@ describe('a StatefulSet update rejected', () => {
       'failed to create typed patch object: .value: expected string, got &value.valueUnstructured{Value:1}',
     ],
     ['a webhook', 'failed calling webhook "policy.example.com": connection refused'],
-  ])('because of %s is reported and does not block volume growth', async (_by, words) => {
+  ])('because of %s is reported, and does not block volume expansion', async (_by, words) => {
     await scene.want({});
     await scene.settle();
     const error = new KubeError(words, { status: 500, reason: 'InternalError' });
@@ -176,22 +176,26 @@ describe('a deleted Secret', () => {
   });
 });
 
-describe('a quota that is raised', () => {
-  it('is noticed within a minute, however long the pods were rejected', { tags: ['slow'] }, async () => {
-    reject('links-2');
-    await scene.want({});
-    await rounds(20);
-    const pod = async () => scene.kubectl.get(pods, { namespace: 'default', name: 'links-2' }, never);
-    await rounds(200);
-    expect(await pod()).toBeUndefined();
-    scene.double.core.admission = () => undefined;
-    await rounds(60);
-    expect(await pod()).toBeDefined();
-    await scene.settle();
-    expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
-  });
+describe('raising a resource quota', () => {
+  it(
+    'lets a rejected pod be created within a minute, however long it had been rejected',
+    { tags: ['slow'] },
+    async () => {
+      reject('links-2');
+      await scene.want({});
+      await rounds(20);
+      const pod = async () => scene.kubectl.get(pods, { namespace: 'default', name: 'links-2' }, never);
+      await rounds(200);
+      expect(await pod()).toBeUndefined();
+      scene.double.core.admission = () => undefined;
+      await rounds(60);
+      expect(await pod()).toBeDefined();
+      await scene.settle();
+      expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
+    },
+  );
 
-  it('changes nothing while the cluster is paused', async () => {
+  it('is not checked for by writing to the StatefulSet while the cluster is paused', async () => {
     reject('links-2');
     await scene.want({});
     await rounds(20);

@@ -24,7 +24,7 @@ async function condition(type: string) {
 const statusWrites = () => scene.operator.gateway.writes.filter(({ subresource }) => subresource === 'status').length;
 
 describe('a failed read that blocks planning', () => {
-  it("is reported in a new cluster's status: Secrets", async () => {
+  it("is reported in a new cluster's status if Secrets cannot be read", async () => {
     scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
     await scene.want({});
     await rounds(5);
@@ -44,7 +44,7 @@ describe('a failed read that blocks planning', () => {
     expect(await condition('Degraded')).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
-  it('leaves the rest of the status unchanged: the admin token', { tags: ['slow'] }, async () => {
+  it('leaves the rest of the status unchanged if the nodes cannot be queried', { tags: ['slow'] }, async () => {
     await scene.want({});
     const { status: before } = await scene.settle();
     const report = scene.nodes.report.bind(scene.nodes);
@@ -64,7 +64,7 @@ describe('a failed read that blocks planning', () => {
     expect(after?.conditions?.map(({ type }) => type)).toEqual(before?.conditions?.map(({ type }) => type));
   });
 
-  it('is the error thrown, even if the status write also fails', async () => {
+  it('throws the read error, even if writing the status also fails', async () => {
     await scene.want({});
     scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
     scene.operator.gateway.fail({ verb: 'apply', error: errors.internal(), times: Infinity });

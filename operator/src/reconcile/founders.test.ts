@@ -16,8 +16,8 @@ async function degradedAfter(change: Readonly<Record<string, unknown>>) {
   return (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
 }
 
-describe('fewer replicas before the cluster has formed', () => {
-  it('are rejected with a suggested fix, and take effect after formation', { tags: ['slow'] }, async () => {
+describe('reducing spec.replicas before the cluster has formed', () => {
+  it('is rejected with a suggested fix, and takes effect after formation', { tags: ['slow'] }, async () => {
     await degradedAfter({ replicas: 5, image });
     expect(await degradedAfter({ replicas: 3 })).toMatchObject({
       reason: 'Refused',
@@ -27,7 +27,7 @@ describe('fewer replicas before the cluster has formed', () => {
     expect((await scene.settle()).status?.replicas).toBe(3);
   });
 
-  it('are accepted if all initial nodes remain', { tags: ['slow'] }, async () => {
+  it('is accepted if all initial nodes remain', { tags: ['slow'] }, async () => {
     await degradedAfter({ replicas: 3, image });
     await degradedAfter({ replicas: 5 });
     expect(await degradedAfter({ replicas: 3 })).toMatchObject({ reason: 'PodNotReady' });

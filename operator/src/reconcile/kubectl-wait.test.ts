@@ -27,8 +27,8 @@ beforeEach(async () => {
 });
 
 /**
- * Runs rounds until `kubectl wait` would return for every condition. Returns the state observed at that moment for each
- * one.
+ * Runs rounds until `kubectl wait` would return for every condition. For each condition, returns the state observed at
+ * the moment its wait would have returned.
  */
 async function waitFor<T>(types: readonly string[], poll: () => Promise<T>): Promise<Record<string, T>> {
   const found: Record<string, T> = {};
@@ -156,7 +156,7 @@ describe('kubectl wait returns only when the work is done', () => {
     expect(found).toMatchObject({ Progressing: { ready: 3 }, Degraded: { ready: 3 } });
   });
 
-  it('not while the operator is paused', async () => {
+  it('does not return while the operator is paused', async () => {
     await scene.want({ paused: true });
     await restart('now');
     for (let i = 0; i < 5; i++) await scene.round();

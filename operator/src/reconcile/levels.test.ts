@@ -46,11 +46,15 @@ describe('the feature level of a cluster that is upgraded', () => {
   });
 });
 
-it('pods with an unversioned tag get TLS ports once the level excludes release 0.1', { tags: ['slow'] }, async () => {
-  const scene = await released();
-  const lacksPorts = async () => JSON.stringify((await scene.settle()).status).includes('no ports for TLS');
-  await scene.want({ image: 'shortlink/node:dev' });
-  expect(await lacksPorts()).toBe(true);
-  await scene.want({ level: 2 });
-  expect(await lacksPorts()).toBe(false);
-});
+it(
+  'pods with an unversioned image tag get TLS ports once the feature level rules out release 0.1',
+  { tags: ['slow'] },
+  async () => {
+    const scene = await released();
+    const lacksPorts = async () => JSON.stringify((await scene.settle()).status).includes('no ports for TLS');
+    await scene.want({ image: 'shortlink/node:dev' });
+    expect(await lacksPorts()).toBe(true);
+    await scene.want({ level: 2 });
+    expect(await lacksPorts()).toBe(false);
+  },
+);

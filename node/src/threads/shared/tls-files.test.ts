@@ -101,8 +101,8 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
   });
 
   it.each<[string, () => Contents]>([
-    ['two CAs without a line end between them', () => ({ ca: text('old.pem').trim() + text('new.pem') })],
-    ['a comment right behind a CA', () => ({ ca: `${text('old.pem').trim()}# new\n${text('new.pem')}` })],
+    ['two CAs without a newline between them', () => ({ ca: text('old.pem').trim() + text('new.pem') })],
+    ['a comment directly after a CA', () => ({ ca: `${text('old.pem').trim()}# new\n${text('new.pem')}` })],
     ['comments', () => ({ ca: `${text('old.pem').replaceAll(/^/gm, '# ')}\n${text('new.pem')}the end` })],
     ['byte-order marks', () => ({ ca: `\uFEFF${text('old.pem')}\n\uFEFF${text('new.pem')}` })],
     ['CRLF', () => ({ ca: (text('old.pem') + text('new.pem')).replaceAll('\n', '\r\n') })],

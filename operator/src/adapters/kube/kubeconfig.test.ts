@@ -121,13 +121,13 @@ describe('rejects with an actionable message', () => {
       'context b not found; available contexts: a',
     ],
     [
-      'a name that a file has twice',
+      'a file that defines the same name twice',
       () => loadKubeconfig({ file: write('twice', { ...configOf('a'), users: [{ name: 'u' }, { name: 'u' }] }) }),
       'twice has two users named u',
     ],
     ['no current context', () => loadKubeconfig({ file: write('none', {}) }), 'kubectl config use-context'],
     [
-      'a server that is no address',
+      'an invalid server URL',
       () => loadKubeconfig({ file: write('a', configOf('a', { cluster: { server: 'https://a b' } })) }),
       'context a has an invalid server URL: https://a b',
     ],

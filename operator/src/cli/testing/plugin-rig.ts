@@ -30,7 +30,7 @@ export class FakePodAccess implements PodAccess {
   }
 
   forward(): Promise<never> {
-    return Promise.reject(new Error('the store double needs no port'));
+    return Promise.reject(new Error('the fake cluster does not support port forwarding'));
   }
 }
 
@@ -40,11 +40,11 @@ const unexpected = async (): Promise<never> => Promise.reject(new Error('the tes
 export class PluginRig {
   readonly pods = new FakePodAccess();
   readonly targets: KubeTarget[] = [];
-  /** Standard output is closed after this many lines, as by `head`. */
+  /** Standard output closes after this many lines, as if it were piped to `head`. */
   readerLines = Infinity;
   kube: KubeApi;
   clusterApi: ClusterApi;
-  /** The calls that only the plugin makes; a test sets those that it expects. */
+  /** The API calls that only the plugin makes. Each call fails unless the test overrides it. */
   recovery: RecoveryApi = { listBackups: unexpected, queueBackupJob: unexpected, salvage: unexpected };
   readonly #scene: Scene;
 
@@ -67,7 +67,7 @@ export class PluginRig {
         kube: this.kube,
         pods: this.pods,
         namespace: target.namespace ?? 'default',
-        // Timers run in real time, since the clock of the scene stands still while a command waits.
+        // Timers use real time, because the scene's clock does not advance while a command waits.
         clock: { ...systemClock, nowMs: () => this.#scene.double.clock.nowMs() },
         random: new SeededRandom(3),
         digest: sha256,

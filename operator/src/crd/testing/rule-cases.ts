@@ -64,7 +64,7 @@ function merge(target: unknown, patch: unknown): unknown {
 }
 
 /**
- * Describes how the judge's verdict differs from the expected one, or returns undefined if it matches. A rejected
+ * Describes how the validator's result differs from the expected result, or returns undefined if they match. A rejected
  * object must violate only the rule under test.
  */
 export async function caseProblem(one: RuleCase, validate: RuleValidator): Promise<string | undefined> {

@@ -30,7 +30,7 @@ afterAll(async () => {
 });
 
 describe('the rules of the CustomResourceDefinition, on the cluster of KUBECONFIG', () => {
-  test.each(readRuleCases(root))('$isAccepted $name', async (one) => {
+  test.each(readRuleCases(root))('accepted=$isAccepted for $name', async (one) => {
     expect(await caseProblem(one, validate)).toBeUndefined();
   });
 });

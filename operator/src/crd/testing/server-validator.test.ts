@@ -51,7 +51,7 @@ function invalid(message: string): KubeError {
   });
 }
 
-describe('serverJudge', () => {
+describe('serverValidator', () => {
   test('checks a new object with only a dry run', async () => {
     const { problem, calls } = await request(created, invalid(created.message));
     expect(problem).toBeUndefined();
@@ -64,7 +64,7 @@ describe('serverJudge', () => {
     expect(calls).toEqual(['apply rules/links', 'dry run rules/links', 'delete rules/links']);
   });
 
-  test('detects acceptance and rejection for another reason', async () => {
+  test('reports a problem if an invalid object is accepted, or is rejected for the wrong reason', async () => {
     expect((await request(created)).problem).toContain('is accepted');
     expect((await request(created, invalid('something else'))).problem).toContain('another reason');
   });

@@ -14,7 +14,7 @@ export const clusterResource: Resource = {
 const fieldManager = 'shortlink-rule-cases';
 
 /**
- * Validates objects against a real API server, using dry runs in a namespace without clusters. To check an update it
+ * Validates objects against a real API server, using dry runs in a namespace without clusters. To check an update, it
  * briefly creates the old object, so no operator should be running.
  */
 export function serverValidator(api: KubeApi, namespace: string, signal: AbortSignal): RuleValidator {
@@ -42,7 +42,7 @@ export function serverValidator(api: KubeApi, namespace: string, signal: AbortSi
   };
 }
 
-/** The server reports all problems in one sentence. */
+/** Returns at most one message, because the API server combines all problems into one. */
 async function verdictsOf(operation: () => Promise<void>): Promise<readonly string[]> {
   try {
     await operation();

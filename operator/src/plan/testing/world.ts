@@ -100,7 +100,7 @@ export class World {
     else if (action.kind === 'cancelRemoveNode') this.cluster.node(action.nodeId).isDraining = false;
     else if (action.kind === 'transferLeadership')
       defined(this.cluster.shards[action.shard], 'shard').leader = action.toNodeId;
-    else throw new Error(`the world knows no ${action.kind}`);
+    else throw new Error(`the model does not support the action ${action.kind}`);
   }
 
   /** Makes one random change. */

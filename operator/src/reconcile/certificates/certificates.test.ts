@@ -37,7 +37,7 @@ async function formed(spec: object = {}): Promise<Scene> {
 }
 
 describe('operator-managed certificates', () => {
-  it('precede the StatefulSet, are owned by the cluster, and hide the CA key from pods', async () => {
+  it('are created before the StatefulSet and owned by the cluster, and pods do not get the CA key', async () => {
     const scene = await formed();
     const written = scene.operator.gateway.writes.map(({ resource, key }) => `${resource.kind} ${key.name}`);
     const order = ['Secret links-ca', 'Secret links-nodes-tls', 'StatefulSet links'].map((one) => written.indexOf(one));
@@ -160,7 +160,7 @@ describe('a Secret that the operator did not create', () => {
 });
 
 describe('a damaged operator-managed Secret', () => {
-  it('is replaced, and the CA stays', async () => {
+  it('is replaced with a new certificate from the same CA', async () => {
     const scene = await formed();
     const before = await mounted(scene);
     const metadata = { name: 'links-nodes-tls', namespace };
@@ -189,7 +189,7 @@ describe('a write to a concurrently changed Secret', () => {
   });
 });
 
-describe('a cluster that was deleted without its objects', () => {
+describe('a cluster that was deleted with its objects orphaned', () => {
   it('adopts its Secrets when recreated, and keeps its certificates', async () => {
     const scene = await formed();
     const before = await mounted(scene);

@@ -84,33 +84,37 @@ async function seen(scene: Scene) {
 }
 
 describe('cert-manager certificates', () => {
-  it('are requested, awaited and validated; the operator writes no CA or Secret', { tags: ['slow'] }, async () => {
-    const scene = new Scene();
-    await scene.want({ tls: byCertManager });
-    for (let i = 0; i < 10; i++) await scene.round();
-    expect(await seen(scene)).toMatchObject({
-      isStarted: false,
-      waitingFor: 'Secret links-nodes-tls, which cert-manager creates',
-    });
-    const request = defined(await scene.kubectl.get(resources.certificate, nodesTls, never), 'the request');
-    expect(request).toMatchObject({
-      metadata: { ownerReferences: [{ kind: 'ShortLinkCluster', name: 'links' }] },
-      spec: {
-        secretName: 'links-nodes-tls',
-        issuerRef: { name: 'ca', kind: 'Issuer', group: 'cert-manager.io' },
-        usages: ['digital signature', 'server auth', 'client auth'],
-        duration: '2160h',
-        renewBefore: '720h',
-      },
-    });
-    await rounds(scene, 30);
-    expect(await seen(scene)).toEqual({ reason: 'Issued', isStarted: true, waitingFor: undefined });
-    expect(await scene.kubectl.get(resources.secret, { namespace, name: 'links-ca' }, never)).toBeUndefined();
-    const writes = scene.operator.gateway.writes.length;
-    await rounds(scene, 20);
-    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
-    expect(scene.errors).toEqual([]);
-  });
+  it(
+    'are requested, awaited and validated, and the operator writes no CA or Secret itself',
+    { tags: ['slow'] },
+    async () => {
+      const scene = new Scene();
+      await scene.want({ tls: byCertManager });
+      for (let i = 0; i < 10; i++) await scene.round();
+      expect(await seen(scene)).toMatchObject({
+        isStarted: false,
+        waitingFor: 'Secret links-nodes-tls, which cert-manager creates',
+      });
+      const request = defined(await scene.kubectl.get(resources.certificate, nodesTls, never), 'the request');
+      expect(request).toMatchObject({
+        metadata: { ownerReferences: [{ kind: 'ShortLinkCluster', name: 'links' }] },
+        spec: {
+          secretName: 'links-nodes-tls',
+          issuerRef: { name: 'ca', kind: 'Issuer', group: 'cert-manager.io' },
+          usages: ['digital signature', 'server auth', 'client auth'],
+          duration: '2160h',
+          renewBefore: '720h',
+        },
+      });
+      await rounds(scene, 30);
+      expect(await seen(scene)).toEqual({ reason: 'Issued', isStarted: true, waitingFor: undefined });
+      expect(await scene.kubectl.get(resources.secret, { namespace, name: 'links-ca' }, never)).toBeUndefined();
+      const writes = scene.operator.gateway.writes.length;
+      await rounds(scene, 20);
+      expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
+      expect(scene.errors).toEqual([]);
+    },
+  );
 
   it('are taken over by the operator on a mode change, with both CAs trusted', async () => {
     const scene = new Scene();

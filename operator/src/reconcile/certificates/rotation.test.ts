@@ -35,8 +35,8 @@ const tls: TlsIntent = {
 };
 
 /**
- * Simulates operators that renew one cluster's certificates and may crash at any time, and nodes that see Secret
- * changes late.
+ * Simulates the renewal of one cluster's certificates by operators that may crash at any time, while nodes see Secret
+ * changes with a delay.
  */
 class Rotation {
   readonly #double = new KubeDouble({ seed: 1 });
@@ -136,7 +136,7 @@ class Rotation {
       for (const b of held)
         assert(
           a.trusted.includes(b.issuer),
-          `K-I11: a node that believes ${a.trusted.join()} meets one of ${b.issuer}`,
+          `K-I11: a node that trusts only ${a.trusted.join()} may get a certificate issued by ${b.issuer}`,
         );
   }
 }
@@ -164,23 +164,26 @@ describe('CA rotation (K-I11)', () => {
     for (const crash of allCrashPoints(points.passed.length)) await expect(play(crash)).resolves.toBeDefined();
   });
 
-  it.each([1, 2, 3])('may restart at any time while operators crash: seed %i', async (seed) => {
-    let state = seed;
-    const chance = (): number => {
-      state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-      return state / 2 ** 32;
-    };
-    const rotation = new Rotation();
-    await rotation.settle();
-    for (let i = 0; i < 240; i++) {
-      if (chance() < 0.05) await rotation.loseAuthority();
-      if (chance() < 0.1)
-        rotation.replaceOperator({ index: Math.floor(chance() * 3), when: chance() < 0.5 ? 'before' : 'after' });
-      await rotation.round();
-    }
-    const { trusted, issuer } = await rotation.settle();
-    expect(trusted).toEqual([issuer]);
-  });
+  it.each([1, 2, 3])(
+    'completes even if it is restarted at random times while operators crash: seed %i',
+    async (seed) => {
+      let state = seed;
+      const chance = (): number => {
+        state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+        return state / 2 ** 32;
+      };
+      const rotation = new Rotation();
+      await rotation.settle();
+      for (let i = 0; i < 240; i++) {
+        if (chance() < 0.05) await rotation.loseAuthority();
+        if (chance() < 0.1)
+          rotation.replaceOperator({ index: Math.floor(chance() * 3), when: chance() < 0.5 ? 'before' : 'after' });
+        await rotation.round();
+      }
+      const { trusted, issuer } = await rotation.settle();
+      expect(trusted).toEqual([issuer]);
+    },
+  );
 });
 
 describe('an operator whose clock is wrong', () => {
@@ -198,7 +201,7 @@ describe('an operator whose clock is wrong', () => {
     expect(rotation.verdict).toMatchObject({ reason: 'Issued' });
   });
 
-  it('issues only once while its clock is behind, without shortening the expiry', async () => {
+  it('issues only one certificate while its clock is behind, and does not move the expiry earlier', async () => {
     const rotation = new Rotation();
     await rotation.settle();
     for (let i = 0; i < 5 * 60; i++) await rotation.round();
@@ -212,7 +215,7 @@ describe('an operator whose clock is wrong', () => {
     expect(rotation.points.passed).toEqual(['apply secrets links-nodes-tls']);
   });
 
-  it("writes nothing while its clock is before the CA's start, and reports the clock", async () => {
+  it("writes nothing while its clock is earlier than the CA's notBefore, and reports the clock as the cause", async () => {
     const rotation = new Rotation();
     await rotation.settle();
     rotation.replaceOperator();

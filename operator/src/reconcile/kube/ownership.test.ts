@@ -93,7 +93,7 @@ describe('an object that does not belong to the cluster', () => {
 });
 
 describe('an object of the cluster', () => {
-  it('gets its label back if it is removed', async () => {
+  it('gets its cluster label back if the label is removed', async () => {
     await scene.want({});
     await scene.settle();
     const found = defined(await read(service, 'links-api'), 'Service');
@@ -123,7 +123,7 @@ describe('an object of the cluster', () => {
   });
 });
 
-it("waits for the deletion of an earlier same-named cluster's object instead of adopting it", async () => {
+it('waits for an object of an earlier cluster with the same name to be deleted, instead of adopting it', async () => {
   const labels = { [clusterLabel]: 'links' };
   // The finalizer prevents the garbage collector from deleting the object immediately.
   const metadata = { name: 'links-config', labels, ownerReferences: [earlier], finalizers: ['test.dev/keep'] };

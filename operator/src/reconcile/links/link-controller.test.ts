@@ -76,7 +76,7 @@ describe('a ShortLink', () => {
     expect(Object.keys(untidy).filter((name) => Reflect.get(link, name) !== undefined)).toEqual(['url']);
   });
 
-  it('corrects drift, but keeps restrictions that it cannot express', async () => {
+  it('corrects drift, but keeps restrictions such as maxVisits that the ShortLink spec cannot express', async () => {
     await apply('docs');
     await rig.node.links.update('docs', { url: `${url}/x`, disabled: true, title: 'x', maxVisits: 5 }, call);
     await rig.settle(resyncMs);
@@ -121,7 +121,7 @@ describe('a ShortLink', () => {
     await expect(stored()).rejects.toThrow('not found');
   });
 
-  it('is synced only while the cluster admits its namespace', async () => {
+  it('is synced only while the cluster allows its namespace', async () => {
     expect(await apply('docs', {}, 'other')).toMatchObject({ reason: 'NamespaceNotAllowed' });
     await expect(stored()).rejects.toThrow('not found');
     expect(await apply('own', { code: 'own', clusterRef: { name: 'links' } }, 'platform')).toMatchObject({
@@ -132,7 +132,7 @@ describe('a ShortLink', () => {
     expect(rig.kubectl.ready('docs', 'other')).toMatchObject({ reason: 'Synced' });
   });
 
-  it('avoids failed nodes, and waits out an outage with one status write', async () => {
+  it('skips failed nodes, and writes its status only once during a full outage', async () => {
     rig.faults.down = new Set(allPods.slice(0, 2));
     expect(await apply('docs')).toMatchObject({ reason: 'Synced' });
     rig.faults.down = new Set(allPods);
@@ -161,8 +161,8 @@ describe('a ShortLink', () => {
   });
 });
 
-describe('ownership', () => {
-  it('stays with the first of two resources, and deleting the second changes nothing', async () => {
+describe('ownership of a link', () => {
+  it('stays with the first of two resources that use the same code, and deleting the second changes nothing', async () => {
     await apply('docs');
     const before = await stored();
     const second = await apply('copy', { url: `${url}/copy`, deletionPolicy: 'Delete' });
@@ -174,7 +174,7 @@ describe('ownership', () => {
     expect(await stored()).toEqual(before);
   });
 
-  it('follows a transfer to the resource, and away from it', async () => {
+  it('changes when the link is transferred to the resource or away from it', async () => {
     await rig.node.links.create({ code: 'docs', url: `${url}/old`, creatorId: 'ann' }, call);
     expect(await apply('docs')).toMatchObject({ reason: 'Conflict' });
     await rig.node.links.transfer('docs', 'k8s:web/docs', call);
@@ -198,7 +198,7 @@ describe('ownership', () => {
     expect(await stored()).toMatchObject({ url });
   });
 
-  it('yields to a block without attempting a write, and resumes when it is lifted', async () => {
+  it('does not allow writes to a blocked link, and syncing resumes when the link is unblocked', async () => {
     await apply('docs');
     await rig.node.links.setBlocked('docs', true, call);
     rig.faults.wrap = (links) => ({ ...links, update: fail, delete: fail });
@@ -222,22 +222,25 @@ describe('ownership', () => {
     expect(await stored()).toMatchObject({ disabled: false });
   });
 
-  it('does not extend beneath the go link of another owner', async () => {
+  it("is denied for a code beneath another owner's go link", async () => {
     await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
     expect((await apply('ticket', { code: 'jira/ABC-1' }))?.message).toContain('beneath jira');
     expect(await apply('ticket', { code: 'jira/ABC-1' }, 'platform')).toMatchObject({ reason: 'Synced' });
   });
 
-  it.each(['Jira', 'Jira/ABC-1'])('does not take %s from the go link jira on a go-link domain', async (code) => {
-    await rig.kubectl.applyCluster({ redirect: { goLinkDomains: ['Default'] } });
-    await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
-    expect((await apply('ticket', { code }))?.message).toContain('beneath jira');
-    await rig.kubectl.applyCluster();
-    await rig.settle(60_000);
-    expect(rig.kubectl.ready('ticket')).toMatchObject({ reason: 'Synced' });
-  });
+  it.each(['Jira', 'Jira/ABC-1'])(
+    'is denied for %s on a go-link domain if another owner has the go link jira',
+    async (code) => {
+      await rig.kubectl.applyCluster({ redirect: { goLinkDomains: ['Default'] } });
+      await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
+      expect((await apply('ticket', { code }))?.message).toContain('beneath jira');
+      await rig.kubectl.applyCluster();
+      await rig.settle(60_000);
+      expect(rig.kubectl.ready('ticket')).toMatchObject({ reason: 'Synced' });
+    },
+  );
 
-  it('does not bring back a link that was deleted through the API', async () => {
+  it('does not let the resource recreate a link that was deleted through the API', async () => {
     await apply('docs');
     await rig.node.links.delete('docs', call);
     await rig.settle(resyncMs);
@@ -271,7 +274,7 @@ describe('deleting a ShortLink', () => {
     expect(await stored()).toMatchObject({ disabled: false });
   });
 
-  it('leaves the link alone once the namespace is no longer admitted', async () => {
+  it('leaves the link unchanged if the cluster no longer allows the namespace', async () => {
     await apply('docs', { deletionPolicy: 'Delete' });
     await rig.kubectl.applyCluster({ linkResources: {} });
     await remove('docs');
