@@ -13,7 +13,7 @@ const heapMaxBytes = 64 * 1024 * 1024;
 
 export interface Fault {
   readonly target: string;
-  /** Reproduces the input. */
+  /** The seed that reproduces the input. */
   readonly seed: number;
   readonly message: string;
   readonly input: Uint8Array;

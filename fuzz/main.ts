@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzzes the project's parsers (`npm run -s fuzz`). They are imported only after the loop instrumentation is installed.
+// Fuzzes the project's parsers (`npm run -s fuzz`). The parsers are imported only after the loop instrumentation is
+// installed.
 import { mutants } from './planted-faults.ts';
 import { countSteps } from './steps.ts';
 

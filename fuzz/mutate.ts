@@ -107,7 +107,7 @@ const values: readonly unknown[] = [
   { toString: 1 },
 ];
 
-/** Replaces or removes one JSON value. Returns text that is not JSON unchanged. */
+/** Replaces or removes one JSON value. If the text is not JSON, returns it unchanged. */
 function changedJson(text: string, random: SimRandom): Uint8Array {
   let left = random.int(40);
   const change = (_key: string, value: unknown): unknown => {

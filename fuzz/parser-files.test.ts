@@ -11,7 +11,7 @@ const byEngine = 'the target `engine` sends requests to a whole node';
 const byShape = 'accepts a response only if it has the shape that response-shapes.ts requires';
 const ownState = 'parses only JSON that this node wrote to its own checksummed database';
 
-/** Parsers that no target imports, each with the reason. */
+/** Parsers that no fuzz target imports, each with the reason for its exemption. */
 const exempt: Readonly<Record<string, string>> = {
   'node/src/cli/output/chunk-file-text.ts': 'only prints data whose decoders the chunk targets cover',
   'node/src/engine/cluster/admin-requests.ts': byShape,

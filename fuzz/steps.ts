@@ -19,7 +19,10 @@ export function allowSteps(count: number): void {
   stepsLeft = count;
 }
 
-/** Returns whether the budget ran out. A parser may have caught that error and reported a different one. */
+/**
+ * Returns whether the step budget ran out. The thrown error is not reliable evidence, because a parser may catch it and
+ * throw a different error.
+ */
 export function ranOutOfSteps(): boolean {
   return stepsLeft < 0;
 }

@@ -25,7 +25,7 @@ async function runManualExample(cluster: TestCluster): Promise<string> {
 }
 
 it(
-  'teams, transfers and blocks survive uploads, a split and a rebuild',
+  'teams, link transfers and link blocks survive uploads, a shard split and a cluster rebuild',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using store = directoryStore();
@@ -48,7 +48,7 @@ it(
     await run('shard', 'split', '1', '--at', 'm', '--force', '--wait', '--token', token);
     await run('shard', 'upload', '--all', '--wait', '--token', token);
 
-    // The former owner's index entry is now in a chunk, and the tombstone that hides it only in the hot tier.
+    // The former owner's index entry is now in a chunk, so the tombstone that hides it will exist only in the hot tier.
     for (let i = 0; i < 2; i++) {
       await links.transfer('zoo', team);
       await links.block('scam');

@@ -47,7 +47,7 @@ it('shard upload --wait returns once all rows are cold, and the links still redi
   expect(again).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^2 +in the object store$/m) });
 });
 
-it('shard upload reports an object store outage, and completes after it', async () => {
+it('shard upload reports an object store outage, and completes once the store is back', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set });
   await create(cluster, 'a');
   const directory = join(cluster.data, 'objects');

@@ -50,7 +50,7 @@ it(
     const annKeys = [await ann.createKey('laptop'), await ann.createKey('desktop')] as const;
     const bobKey = await bob.createKey('laptop');
     await run('shard', 'upload', '--all', '--wait');
-    // The boundary separates Ann's two keys, whose IDs have the same prefix.
+    // Split the shard between Ann's two keys, whose IDs have the same prefix.
     const boundary = annKeys.map(({ id }) => id).toSorted()[1] ?? '';
     await run('shard', 'split', '1', '--at', boundary, '--force', '--wait');
     await run('user', 'disable', (await bob.session()).userId ?? '');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every receiver and destination here is a loopback server of the test.
+// Every webhook receiver and checked destination in this file is a loopback server that the test starts.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,8 @@ test('every event arrives in order when the delivering node is killed', { timeou
   for (const code of codes) await api.createLink({ body: { code, url: 'https://example.com/' } });
   await eventually('the first events', () => healthy.deliveries.length >= codes.length, patienceMs);
 
-  // Only the delivering node reports the lag. It is killed while it waits for a response in the middle of a page.
+  // Find the delivering node, which is the only node that reports lag. It is killed partway through a page of events,
+  // while it waits for a response.
   const lagging = async () =>
     (await Promise.all(cluster.nodes.map(async (node) => metric(node, lag)))).findIndex((seconds) => seconds > 0);
   await eventually('the lag metric', async () => (await lagging()) !== -1, patienceMs);
@@ -63,7 +64,7 @@ test('every event arrives in order when the delivering node is killed', { timeou
     }),
   );
 
-  // A map keeps the position of the first arrival.
+  // Removes duplicate deliveries. A Map keeps each event at the position of its first arrival.
   const distinct = () => [...new Map(healthy.deliveries.map((one) => [one.id, one.data])).values()];
   await eventually('all events', () => distinct().length >= codes.length * (urls.length + 1), patienceMs);
   expect(deliverer.isRunning()).toBe(false);
@@ -80,46 +81,50 @@ test('every event arrives in order when the delivering node is killed', { timeou
   expect((await api.getWebhook({ id: hangingId })).lagSeconds).toBeGreaterThan(0);
 });
 
-test('an HTTPS webhook survives an upload and a split, and a restore pauses it', { timeout }, async ({ skip }) => {
-  if (!hasOpenssl()) return skip('openssl is required');
-  const folder = mkdtempSync(join(tmpdir(), 'shortlink-webhooks-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  using receiver = await startReceiver(makePair(folder, 'trusted'));
-  using untrusted = await startReceiver(makePair(folder, 'untrusted'));
-  const env = { NODE_EXTRA_CA_CERTS: join(folder, 'trusted.pem') };
-  const store = (name: string): string => pathToFileURL(join(folder, name)).href;
-  const stored = [`objectStore.url=${store('objects')}`, 'chunks.checkpointEveryMs=1000'];
-  await using cluster = await TestCluster.start({ nodes: 1, shards: 1, env, set: [...set, ...stored] });
-  const api = clientOf(cluster);
-  const [id, untrustedId] = [await subscribe(api, receiver), await subscribe(api, untrusted)];
-  expect((await api.testWebhook({ id: untrustedId })).message).toContain('certificate');
-  const subjects = (): string => receiver.deliveries.map(({ data }) => data.subject).join(' ');
+test(
+  'an HTTPS webhook delivers events after an upload and a shard split, and is paused after a restore',
+  { timeout },
+  async ({ skip }) => {
+    if (!hasOpenssl()) return skip('openssl is required');
+    const folder = mkdtempSync(join(tmpdir(), 'shortlink-webhooks-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    using receiver = await startReceiver(makePair(folder, 'trusted'));
+    using untrusted = await startReceiver(makePair(folder, 'untrusted'));
+    const env = { NODE_EXTRA_CA_CERTS: join(folder, 'trusted.pem') };
+    const store = (name: string): string => pathToFileURL(join(folder, name)).href;
+    const stored = [`objectStore.url=${store('objects')}`, 'chunks.checkpointEveryMs=1000'];
+    await using cluster = await TestCluster.start({ nodes: 1, shards: 1, env, set: [...set, ...stored] });
+    const api = clientOf(cluster);
+    const [id, untrustedId] = [await subscribe(api, receiver), await subscribe(api, untrusted)];
+    expect((await api.testWebhook({ id: untrustedId })).message).toContain('certificate');
+    const subjects = (): string => receiver.deliveries.map(({ data }) => data.subject).join(' ');
 
-  await api.updateWebhook({ id, body: { paused: true } });
-  for (const code of ['a', 'z']) await api.createLink({ body: { code, url: 'https://example.com/' } });
-  expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
-  expect(await cli(cluster, 'shard', 'split', '1', '--at', 'm', '--force', '--wait')).toMatchObject({ exitCode: 0 });
-  await api.updateWebhook({ id, body: { paused: false } });
-  await eventually('the uploaded events', async () => (await api.getWebhook({ id })).lagSeconds === 0, patienceMs);
-  await checkpointed(cluster, (await api.listShards()).shards.length);
-  await cluster.kill();
+    await api.updateWebhook({ id, body: { paused: true } });
+    for (const code of ['a', 'z']) await api.createLink({ body: { code, url: 'https://example.com/' } });
+    expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
+    expect(await cli(cluster, 'shard', 'split', '1', '--at', 'm', '--force', '--wait')).toMatchObject({ exitCode: 0 });
+    await api.updateWebhook({ id, body: { paused: false } });
+    await eventually('the uploaded events', async () => (await api.getWebhook({ id })).lagSeconds === 0, patienceMs);
+    await checkpointed(cluster, (await api.listShards()).shards.length);
+    await cluster.kill();
 
-  const [data, { basePort }] = [join(folder, 'restored'), cluster];
-  const options = [...set, `objectStore.url=${store('copy')}`].flatMap((one) => ['--set', one]);
-  const target = ['--copy', '--data', data, '--nodes', '1', '--base-port', String(basePort), ...options];
-  expect(await runProgram(['cluster', 'rebuild', '--from', store('objects'), ...target])).toMatchObject({
-    exitCode: 0,
-  });
-  await using copy = await TestCluster.start({ data, basePort, nodes: 1, env });
-  await clientOf(copy).createLink({ body: { code: 'later', url: 'https://example.com/' } });
-  expect(await clientOf(copy).getWebhook({ id })).toMatchObject({ status: 'paused', pauseReason: 'restored' });
-  await staysTrueFor(4000, 'the copy sends nothing', () => subjects() === 'a z');
-  await clientOf(copy).updateWebhook({ id, body: { paused: false } });
-  await eventually('the new event', () => subjects() === 'a z later', patienceMs);
-  expect([...untrusted.deliveries, ...untrusted.errors]).toEqual([]);
-});
+    const [data, { basePort }] = [join(folder, 'restored'), cluster];
+    const options = [...set, `objectStore.url=${store('copy')}`].flatMap((one) => ['--set', one]);
+    const target = ['--copy', '--data', data, '--nodes', '1', '--base-port', String(basePort), ...options];
+    expect(await runProgram(['cluster', 'rebuild', '--from', store('objects'), ...target])).toMatchObject({
+      exitCode: 0,
+    });
+    await using copy = await TestCluster.start({ data, basePort, nodes: 1, env });
+    await clientOf(copy).createLink({ body: { code: 'later', url: 'https://example.com/' } });
+    expect(await clientOf(copy).getWebhook({ id })).toMatchObject({ status: 'paused', pauseReason: 'restored' });
+    await staysTrueFor(4000, 'the copy sends nothing', () => subjects() === 'a z');
+    await clientOf(copy).updateWebhook({ id, body: { paused: false } });
+    await eventually('the new event', () => subjects() === 'a z later', patienceMs);
+    expect([...untrusted.deliveries, ...untrusted.errors]).toEqual([]);
+  },
+);
 
-test('the examples of the manual work', { timeout }, async () => {
+test('the documented examples of webhooks, destination lists and link blocking work', { timeout }, async () => {
   const lists = ['links.allowedDestinations=example.com,127.0.0.1', 'links.blockedDestinations=uploads.example.com'];
   await using cluster = await TestCluster.start({ nodes: 1, set: [...set, ...lists] });
   const port = String(await freePort());

@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 
-/** One of the project's parsers, and its valid inputs. */
+/** A parser of the project, together with valid sample inputs. */
 export interface Target {
   readonly name: string;
-  /** Valid inputs, from which malformed ones are made. */
+  /** Valid inputs, which the fuzzer mutates into malformed inputs. */
   readonly samples: readonly Uint8Array[];
   readonly parse: (bytes: Uint8Array) => unknown;
   /** Names of the errors that the parser may throw. Empty if it returns errors as values. */
@@ -22,7 +22,7 @@ export interface Target {
 
 const sampleCount = 24;
 
-/** Returns the same values in every run. */
+/** Returns sample values of an arbitrary. The seed is fixed, so every run gets the same values. */
 export function sampled<T>(arbitrary: fc.Arbitrary<T>): readonly T[] {
   return fc.sample(arbitrary, { seed: 1, numRuns: sampleCount });
 }

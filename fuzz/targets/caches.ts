@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The commands of Redis clients, and what cache threads send each other.
+// Fuzz targets for the commands of Redis clients and for the messages between cache threads.
 import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { matchesGlob } from '@shortlink/common/glob.ts';
@@ -42,7 +42,7 @@ function readAll(bytes: Uint8Array, chunkBytes: number): readonly (RespRequest |
   }
 }
 
-/** Also executes the commands, none of which may throw. */
+/** Parses the commands and then executes them. Execution must not throw. */
 function parseCommands(bytes: Uint8Array): void {
   const requests = readAll(bytes, Infinity);
   if (!isDeepStrictEqual(readAll(bytes, 7), requests)) throw new Error('the result depends on fragmentation');

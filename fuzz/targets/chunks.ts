@@ -25,7 +25,7 @@ const blocks = Array.from({ length: tail.index.blockCount }, (_, i) => ({
   namespace: tail.namespaceOf(i),
 }));
 
-/** Sections are contiguous. */
+/** Returns the section of the chunk's tail that starts at offset `before`. The sections are contiguous. */
 function section(before: number, length: number): Uint8Array {
   const start = bytes.length - summary.tailBytes + before;
   return bytes.subarray(start, start + length);

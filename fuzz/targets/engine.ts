@@ -14,7 +14,7 @@ import type { Target } from '../base/target.ts';
 const kinds = ['write', 'read', 'control', 'map', 'copy', 'search'] as const;
 const node = nodeInfo('n7');
 
-/** Kind and shard, then the payload. */
+/** Encodes a request as its kind, its shard and its payload. */
 function request(kind: (typeof kinds)[number], shard: number, payload: Uint8Array): Uint8Array {
   return concatBytes(Uint8Array.of(kinds.indexOf(kind), shard), payload);
 }

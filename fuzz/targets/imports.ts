@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files that users import.
+// Fuzz targets for the files that users import.
 import { parse as parseToml } from 'smol-toml';
 import { apacheRows } from '../../client/src/transfer/apache.ts';
 import { cellsOf } from '../../client/src/transfer/csv.ts';

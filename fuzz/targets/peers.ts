@@ -42,7 +42,7 @@ const record = { clusterId: 'c', founders, initialShards: 4, policy: { shardRepl
 const confState = { voters: [1, 2], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 const row = { key: new Uint8Array(14).fill(1), value: utf8('value') };
 
-/** Short frames, because a mutation of a long frame rarely hits only one particular field. */
+/** Include short frames, because a random mutation of a long frame rarely changes just one particular field. */
 const shortFrames = (['MsgApp', 'MsgAppResp', 'MsgHeartbeat', 'MsgVote', 'MsgVoteResp', 'MsgReadIndex'] as const).map(
   (type): PeerFrame => ({
     clockMs: 1,

@@ -85,7 +85,8 @@ function scanLog(bytes: Uint8Array): unknown {
 }
 
 export const targets: readonly Target[] = [
-  // No round trip here: the decoder leaves expensive validation to the proposer, but `encodeEntry` would repeat it.
+  // This target skips the round trip. The decoder leaves expensive validation to the proposer, so it accepts entries
+  // that `encodeEntry` would reject.
   { name: 'entry', samples: sampled(entry).map(encodeEntry), parse: decodeEntry, errors: ['DecodeError'] },
   codecTarget(
     'log-entry',

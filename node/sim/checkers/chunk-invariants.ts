@@ -27,7 +27,10 @@ import type { Violations } from './violations.ts';
 
 export interface ChunkPromises {
   readonly redundancy: number;
-  /** The minimum time between unlinking and deleting an object. It holds even if the clocks of nodes are wrong. */
+  /**
+   * The minimum time between unlinking an object and deleting it. This minimum applies even if the nodes' clocks are
+   * wrong.
+   */
   readonly minAgeUs: number;
 }
 
@@ -36,14 +39,14 @@ interface ShardHistory {
   /** The applied index of the replica that was furthest ahead. */
   appliedIndex: number;
   records: LifecycleRecords;
-  /** For each name, the index and the time at which the object became garbage. */
+  /** The log index and the time at which each object became garbage, keyed by object name. */
   readonly garbage: Map<string, { readonly index: number; readonly atUs: number }>;
   readonly referred: Set<string>;
   /** Sealed generations, as stored on the first replica that was about to retire them. */
   readonly sealed: Map<number, { readonly digest: string; readonly nodes: number | undefined }>;
   /**
-   * Members of the chunk set that were checked, and the number of nodes in the placement of the newest `replace`
-   * command.
+   * The members of the chunk set that have been checked. `replaceNodes` is the number of nodes in the placement of the
+   * newest `replace` command.
    */
   readonly joined: Set<string>;
   replaceNodes: number | undefined;
@@ -66,8 +69,8 @@ const noRecords: LifecycleRecords = { generations: [], chunks: [], garbage: [] }
 
 /**
  * Checks the chunk lifecycle against the actual contents of the bucket and the disks. Rows may leave the hot tier only
- * if an object contains all of them and the required copies exist. Each generation has one object, and objects are
- * never deleted while referenced or too soon afterwards.
+ * if an object contains all of them and the required copies exist. Each generation has one object. An object must not
+ * be deleted while it is referenced, or during the grace period after its last reference.
  */
 export class ChunkInvariants {
   readonly #world: World;
@@ -79,7 +82,7 @@ export class ChunkInvariants {
   readonly #shards = new Map<ShardId, ShardHistory>();
   /** The slot and lifecycle version that were last checked, by replica. */
   readonly #seen = new WeakMap<Replica, string>();
-  /** The node and name of every copy that was ever complete. */
+  /** Every copy that was ever complete, identified by its node and object name. */
   readonly #copies = new Set<string>();
 
   constructor(world: World, options: ChunkInvariantsOptions) {
@@ -152,7 +155,7 @@ export class ChunkInvariants {
   deleting(name: string): void {
     const published = this.#map()?.retired === undefined ? undefined : newestPublishedMap(this.#bucket, name);
     for (const [shard, { records, garbage }] of this.#shards) {
-      // Neither the cluster nor a restore needs this shard any more.
+      // Skip a shard that was replaced by a split or merge, because neither the cluster nor a restore needs it.
       if (shard < (published?.nextShardId ?? 0) && isReplaced(published, shard)) continue;
       const place = `shard ${shard}: ${name}`;
       if (namesOf(records).has(name))
@@ -181,7 +184,7 @@ export class ChunkInvariants {
   }
 
   #check(shard: ShardId, index: number, records: LifecycleRecords): void {
-    // Garbage that a restored cluster starts with counts as infinitely old.
+    // Garbage that already exists when a restored cluster starts is treated as infinitely old.
     const atUs = this.#shards.has(shard) ? this.#world.nowUs : Number.NEGATIVE_INFINITY;
     const history = this.#historyOf(shard);
     const names = namesOf(records);
@@ -231,7 +234,7 @@ export class ChunkInvariants {
     if (known !== undefined)
       this.#violations.add(
         'one object per generation',
-        `shard ${shard}: generation ${generation} is ${known} and ${object.name}`,
+        `shard ${shard}: generation ${generation} was retired to two objects, ${known} and ${object.name}`,
       );
     retired.set(generation, object.name);
     const rows = sealed.get(generation);
@@ -250,7 +253,7 @@ export class ChunkInvariants {
     await verifyObject(atOnce, object, source).catch((error: unknown) =>
       this.#violations.add(
         'rows survive',
-        `shard ${shard}: ${object.name} is added to the chunk set: ${String(error)}`,
+        `shard ${shard}: ${object.name} was added to the chunk set but fails verification: ${String(error)}`,
       ),
     );
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks reads of series against what was added. Each process adds to sums of its own, so every sum has known bounds:
-// at most what the process accepted, and at least what it reported as committed. Only a crash may lose the difference.
+// Checks series reads against the additions that were made. Each process adds to its own sums, so every sum has known
+// bounds. A sum is at most what the process accepted, and at least what the process reported as committed. Accepted but
+// uncommitted additions may be lost only in a crash.
 import type { Sums } from '../../src/core/statemachine/rows/series-row.ts';
 import type { SeriesValues } from '../../src/services/series/series-reader.ts';
 import type { Violations } from './violations.ts';
@@ -8,7 +9,7 @@ import type { Violations } from './violations.ts';
 /** The additions of one process to one series. */
 export interface Account {
   readonly process: number;
-  /** Includes requests in progress. */
+  /** The total of all submitted additions, including requests in progress. */
   offered: number;
   accepted: number;
   committed: number;
@@ -34,7 +35,10 @@ export class CountLedger {
     return account;
   }
 
-  /** Returns what a confirmed read that starts now must include. `isComplete` selects processes that may lack nothing. */
+  /**
+   * Returns the lower bounds for a confirmed read that starts now. If `isComplete` is true for a process, the read must
+   * include all of its accepted additions. Otherwise, it must include only the committed additions.
+   */
   floors(isComplete: (process: number) => boolean): Floors {
     return new Map(
       [...this.#accounts].map(([process, { accepted, committed }]) => [
@@ -53,11 +57,11 @@ export class CountLedger {
       const floor = isConfirmed ? (floors.get(process) ?? 0) : 0;
       if (sum < floor) this.#violations.add('counts converge', `${read}, but at least ${floor} was added`);
       if (sum + (totals.get(`down${process}`) ?? 0) !== 0)
-        this.#violations.add('counts converge', `${read}, but not its negative counterpart`);
+        this.#violations.add('counts converge', `${read}, but the negative sum that was added with it does not match`);
     }
   }
 
-  /** After healing, all reads are equal, and the buckets add up to the totals. */
+  /** Checks that all reads after healing are equal, and that the buckets add up to the totals. */
   checkConverged(node: string, { totals, buckets }: SeriesValues): void {
     const added = new Map<string, number>();
     for (const { sums } of buckets) for (const [name, sum] of sums) added.set(name, (added.get(name) ?? 0) + sum);

@@ -5,7 +5,7 @@ import type { StreamPage } from '../../src/services/streams/stream-page.ts';
 
 export const reshardingMarks = ['a shard is split', 'two shards are merged'] as const;
 
-/** Important but rarely taken branches, keyed by part of the message that the engine logs in each. */
+/** Important but rarely taken branches, keyed by a fragment of the message that the engine logs in that branch. */
 const branchesByText = new Map([
   ['became leader at term', 'a replica becomes leader'],
   ['found conflict at index', 'entries that were never committed are replaced'],
@@ -27,7 +27,7 @@ const branchesByText = new Map([
   ['formation is refused', 'the formation guard blocks a new cluster'],
 ]);
 
-/** Marked branches, keyed by chunk event. */
+/** The tracked branches that are detected by a chunk event. */
 const branchesByEvent = new Map<ChunkEvent, string>([
   ['exported', 'a generation is uploaded'],
   ['exportLost', 'an upload loses a race'],
@@ -39,7 +39,7 @@ const branchesByEvent = new Map<ChunkEvent, string>([
   ['diskFull', 'a copy does not fit on the disk'],
 ]);
 
-/** Marked branches, keyed by the verdict on a stream write. */
+/** The tracked branches that are detected by the verdict on a stream write. */
 const branchesByVerdict = new Map<StreamVerdict, string>([
   ['repeated', 'a producer repeats a batch'],
   ['gap', 'a producer’s batch arrives out of order'],
@@ -62,7 +62,7 @@ export const allMarks: readonly string[] = [
 ];
 
 /**
- * Counts how often a run took each marked branch. It observes the engine's logs and metrics, so production code needs
+ * Counts how often a run took each tracked branch. It observes the engine's logs and metrics, so production code needs
  * no instrumentation.
  */
 export class Coverage {

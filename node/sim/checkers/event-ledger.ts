@@ -31,14 +31,14 @@ export class EventLedger {
     const eventsByCode = Map.groupBy(events, ({ subject }) => subject);
     const textOf = (code: string): string =>
       (eventsByCode.get(code) ?? []).map(({ type, revision }) => `${type}@${revision}`).join(' ');
-    // This also covers the links of other clients, whose changes are not all known.
+    // Check the order for all links, including those of other clients, whose changes the ledger does not fully know.
     for (const [code, some] of eventsByCode)
       if (some.some(({ revision }, i) => revision <= (some[i - 1]?.revision ?? 0)))
         return report(`the events of ${code} are repeated or out of order: ${textOf(code)}`);
     for (const [code, changes] of this.#changesByCode) {
       const expected = [...changes].join(' ');
       if (textOf(code) !== expected)
-        return report(`${code} has the changes [${expected}], but the events [${textOf(code)}]`);
+        return report(`${code} should have the events [${expected}], but the audit log has [${textOf(code)}]`);
     }
     if (new Set(events.map(({ id }) => id)).size < events.length) report('two events have the same ID');
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * The invariants of every simulated run. Checkers can report only these, and each needs a mutant that violates it
- * (`node/sim/mutants/all.test.ts`).
+ * The invariants of every simulated run. Checkers can report only these invariants, and each invariant needs a mutant
+ * that violates it (`node/sim/mutants/all.test.ts`).
  */
 export const invariants = {
   // Raft
@@ -25,7 +25,7 @@ export const invariants = {
   'unique codes': 'a code is assigned to only one link',
   batches: 'each link of a batch is created at most once, and every acknowledged link exists',
   'bounded staleness': 'a stale read reflects every write that is older than its reported age',
-  acknowledgements: 'after a write with the level all, a stale read on any replica returns it',
+  acknowledgements: 'after a write with the acknowledgement level all, a stale read on any replica returns it',
   expiry: 'a link expires on time, within the allowed clock error',
   deadlines: 'a running node responds to each request by its deadline',
   watches: 'at each bookmark, a watcher has exactly the state at that index',
@@ -33,7 +33,7 @@ export const invariants = {
   'link owners': 'after a transfer, reads, listings and the watches of both owners show the new owner',
   'blocked links': 'a blocked link neither redirects nor changes until it is unblocked',
   'stream numbers': 'a message number permanently identifies one message of a stream',
-  'messages once': 'a message is in its stream once, however often it was sent',
+  'messages once': 'a message is stored in its stream only once, even if it was sent several times',
   'stream order': 'messages are stored in the order they were sent, and no response is older than an earlier one',
   'retained messages': 'a reader misses no message, unless it was deleted, trimmed or is beyond a retention limit',
   'deleted messages': 'a message that was deleted, trimmed or is beyond a retention limit is never read again',
@@ -49,7 +49,7 @@ export const invariants = {
   'no defects': 'no process exits unexpectedly',
   // Chunks
   'rows survive': 'a chunk has all rows of its generation',
-  'promised copies': 'as many nodes as promised hold a chunk before its rows leave the hot tier',
+  'promised copies': 'the promised number of nodes hold a copy of a chunk before its rows leave the hot tier',
   'referenced objects exist': 'an object is in the store before a record refers to it',
   'referenced objects are retained': 'no object is deleted while a record refers to it',
   'one object per generation': 'a generation becomes one object, which is never reused after it is abandoned',
@@ -59,8 +59,8 @@ export const invariants = {
   // Scrub, backup and restore
   scrub: 'a scrub finds each damaged copy, and repairs those for which an intact copy exists',
   rebuild: 'a cluster whose disks are all lost is rebuilt from the object store',
-  'complete backups': 'a backup is in the backup store only while all of its objects are',
-  'formation guard': 'no new cluster is formed where the object store holds another one',
+  'complete backups': 'every backup in the backup store has all of its objects',
+  'formation guard': 'no new cluster forms on an object store that holds the data of another cluster',
 } as const;
 
 export type Invariant = keyof typeof invariants;

@@ -28,7 +28,7 @@ const ok: OperationOutput = { result: 'ok' };
 const read = (value: string): OperationOutput => ({ result: 'ok', value });
 
 describe('judgeKey', () => {
-  it('accepts a read that overlaps a write and sees either state', () => {
+  it('accepts a read that overlaps a write and returns either the old or the new value', () => {
     for (const seen of [read('b'), read('a')]) {
       const history = operations('kv', [
         [0, 1, put('a'), ok],
@@ -56,7 +56,7 @@ describe('judgeKey', () => {
     expect(checkKey(history)).toBe('impossible');
   });
 
-  it('lets an unacknowledged write take effect late or never, but not twice', () => {
+  it('accepts an unacknowledged write that takes effect late, but rejects one that takes effect twice', () => {
     const late = operations('kv', [
       [0, undefined, put('a')],
       [1, 2, get, { result: 'absent' }],
@@ -72,7 +72,7 @@ describe('judgeKey', () => {
     expect(checkKey(twice)).toBe('impossible');
   });
 
-  it('permits only one of two creators of a code to succeed', () => {
+  it('accepts only one success among two concurrent creates of the same code', () => {
     const create = (value: string): OperationInput => ({ f: 'create', key: 'k', value });
     const steps: readonly Step[] = [[0, 2, create('a'), ok]];
     expect(checkKey(operations('link', [...steps, [1, 3, create('b'), { result: 'conflict' }]]))).toBe('linearizable');
@@ -98,7 +98,7 @@ describe('judgeKey', () => {
     expect(checkKey(key)).toBe('linearizable');
   });
 
-  it('rejects two swaps from the same value', () => {
+  it('rejects two successful compare-and-swap operations that expect the same value', () => {
     const history = operations('kv', [
       [0, 1, put('a'), ok],
       [2, 4, { f: 'cas', key: 'k', from: 'a', to: 'b' }, ok],

@@ -4,7 +4,7 @@ import type { Violations } from './violations.ts';
 
 /** The state of one key: null if absent, `dead` for a deleted link, otherwise its value. */
 type KeyState = string | null;
-/** Workloads never write an empty value. */
+/** The empty string marks a deleted link. This is unambiguous, because workloads never write an empty value. */
 const dead = '';
 
 /** The maximum number of states that the search visits for one key. */
@@ -54,7 +54,7 @@ class Search {
     this.#open = operations.filter(({ output }) => output !== undefined).length;
   }
 
-  /** Searches depth-first. The recursion is as deep as the key has operations. */
+  /** Searches depth-first. The recursion depth is at most the number of operations on the key. */
   explore(state: KeyState): boolean {
     if (this.#open === 0) return true;
     if (++this.#steps > maxSteps) this.isExhausted = true;

@@ -13,7 +13,7 @@ const shardPattern = /\/chunks\/(\d+)\//;
 
 /**
  * Returns the newest readable manifest of the shard to which a chunk belongs, or undefined if there is none.
- * @param clusterId the cluster that uses the chunk, if it has adopted it from another one.
+ * @param clusterId the cluster that uses the chunk. Pass it if the chunk was adopted from another cluster.
  */
 export function newestManifest(
   bucket: MemoryBucket,

@@ -11,12 +11,12 @@ import type { Violations } from './violations.ts';
 
 interface ShardHistory {
   readonly info: ShardInfo;
-  /** Of the replica that is furthest ahead. */
+  /** The applied index of the replica that is furthest ahead. */
   appliedIndex: number;
   isOpen: boolean;
 }
 
-/** A command of a split or merge that was applied, and that a slow network might deliver again. */
+/** An applied command of a split or merge, which a slow network might deliver again. */
 export interface SentCommand {
   readonly shard: ShardId;
   readonly command: Command;

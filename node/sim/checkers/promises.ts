@@ -7,7 +7,7 @@ import type { Violations } from './violations.ts';
 
 interface Promised {
   term: number;
-  /** The replica that got the vote in `term`, or 0. */
+  /** The replica that this replica voted for in `term`, or 0 if it has not voted. */
   vote: number;
   /** The last log index that was acknowledged to a leader and has not been replaced since. */
   index: number;
@@ -31,8 +31,8 @@ export class PromiseChecker {
   }
 
   /**
-   * Forgets acknowledgements to an older leader whose entries a newer one replaces. Must be called before the messages
-   * of the turn are sent.
+   * Forgets the acknowledgements of entries that a newer leader is replacing. Must be called before the turn's messages
+   * are sent.
    */
   stepped(work: TurnWork): void {
     for (const { replica, message } of work.appends) {
@@ -50,18 +50,21 @@ export class PromiseChecker {
     if (promised === undefined) return;
     const { hardState, lastIndex } = replica.raw.basicStatus();
     if (hardState.term < promised.term) {
-      this.#violations.add('durable term', `${name} announced term ${promised.term} and restarts in ${hardState.term}`);
+      this.#violations.add(
+        'durable term',
+        `${name} announced term ${promised.term} but restarted in the earlier term ${hardState.term}`,
+      );
     }
     if (hardState.term === promised.term && promised.vote !== 0 && hardState.vote !== promised.vote) {
       this.#violations.add(
         'durable vote',
-        `${name} voted for ${promised.vote} in term ${promised.term} and remembers ${hardState.vote}`,
+        `${name} voted for ${promised.vote} in term ${promised.term} but has the vote ${hardState.vote} after a restart`,
       );
     }
     if (lastIndex < promised.index) {
       this.#violations.add(
         'durable log',
-        `${name} acknowledged entry ${promised.index} and restarts with ${lastIndex}`,
+        `${name} acknowledged entry ${promised.index} but its log ends at ${lastIndex} after a restart`,
       );
     }
   }

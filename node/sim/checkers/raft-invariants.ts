@@ -49,7 +49,7 @@ export class RaftInvariants {
     }
   }
 
-  /** Compares the state of replicas at the same index, also after snapshots and restarts. */
+  /** Compares the states of replicas at the same applied index, including after snapshots and restarts. */
   #compareState(replica: Replica): void {
     const { appliedIndex, appliedTerm, confState } = replica.machine;
     const { revision, timeMs, stateHash } = replica.machine.status();
@@ -60,7 +60,7 @@ export class RaftInvariants {
     if (known !== state)
       this.#violations.add(
         'equal states',
-        `${place}: replica ${replica.key.replicaId} has ${state}, another one ${known}`,
+        `${place}: replica ${replica.key.replicaId} has ${state}, but another replica has ${known}`,
       );
     if (!replica.healthy && replica.shard !== metaShardId) {
       this.#violations.add(
@@ -78,7 +78,7 @@ export class RaftInvariants {
     const place = `shard ${replica.shard}, entry ${entry.index} of term ${entry.term}`;
     const hash = hashBytes(entry.data);
     const known = remember(this.#entries, place, hash);
-    if (known !== hash) this.#violations.add('log matching', `${place}: two different contents`);
+    if (known !== hash) this.#violations.add('log matching', `${place}: replicas appended different contents`);
   }
 
   #applied(replica: Replica, entry: Entry): void {
@@ -88,7 +88,7 @@ export class RaftInvariants {
     if (known === content) return;
     this.#violations.add(
       'state machine safety',
-      `${place}: replica ${replica.key.replicaId} applies ${content}, another one applied ${known}`,
+      `${place}: replica ${replica.key.replicaId} applies ${content}, but another replica applied ${known}`,
     );
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks RM-I1: a subscriber receives each publisher's messages once and in order. It is interrupted after any message that it
-// misses was published, and before the same publisher's next message arrives.
+// Checks RM-I1: a subscriber receives each publisher's messages once and in order. If a subscriber misses a message, it
+// must receive an interruption after that message was published and before the same publisher's next message arrives.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { RoomEvent } from '../../src/ports/rooms.ts';
@@ -16,7 +16,10 @@ export interface Publisher {
 export interface Subscriber {
   readonly name: string;
   readonly rooms: readonly string[];
-  /** The step of the latest `subscribed` or `interrupted`. Every later message is due. */
+  /**
+   * The step of the latest `subscribed` or `interrupted` event. The subscriber must receive every message published
+   * after that step.
+   */
   sinceStep: number;
   isComplete: boolean;
   /** The index of each publisher's next message. */
@@ -26,7 +29,7 @@ export interface Subscriber {
 export class RoomChecker {
   readonly #violations: Violations;
   readonly #publishers: Publisher[] = [];
-  /** Orders events that have the same simulated time. */
+  /** A counter that orders events with the same simulated time. */
   #step = 0;
 
   constructor(violations: Violations) {
@@ -58,14 +61,20 @@ export class RoomChecker {
     const publisher = this.#publishers[id];
     const isExpected = publisher?.messages[index]?.room === event.room && subscriber.rooms.includes(event.room);
     if (publisher === undefined || !isExpected || index < (subscriber.next.get(publisher) ?? 0)) {
-      this.#violations.add('rooms', `${subscriber.name} received message ${id}/${index} twice, late or by mistake`);
+      this.#violations.add(
+        'rooms',
+        `${subscriber.name} received message ${id}/${index} twice, out of order or in the wrong room`,
+      );
       return;
     }
     this.#checkSkipped(subscriber, publisher, index);
     subscriber.next.set(publisher, index + 1);
   }
 
-  /** Call this when nothing is in flight. A node that was removed from the cluster reaches no subscriber. */
+  /**
+   * Checks that a subscriber has missed no message. Call it when no messages are in flight. Publishers on nodes that
+   * were removed from the cluster are skipped, because they cannot reach any subscriber.
+   */
   checkEnd(subscriber: Subscriber, members: readonly NodeId[]): void {
     if (subscriber.sinceStep === Infinity) this.#violations.add('rooms', `${subscriber.name} was never subscribed`);
     for (const publisher of this.#publishers)

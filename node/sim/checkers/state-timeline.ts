@@ -16,7 +16,7 @@ import { stateReader } from '../../src/engine/storage/state-reader.ts';
 import type { KvReader } from '../../src/ports/kv-engine.ts';
 
 interface Value {
-  /** The row changed between this index and `index`. Its value in that interval is unknown. */
+  /** The row changed between index `from` and index `index`. Its value within that interval is unknown. */
   readonly from: number;
   readonly index: number;
   /** The URL of a link or the value of a key; undefined when there is none. */
