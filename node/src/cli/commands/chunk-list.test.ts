@@ -38,7 +38,7 @@ const shard = (id: number, ...names: readonly string[]) => ({
 
 const cluster = { clusterId: 'c', self: {}, nodes: [{ id: 'aa', name: 'node0' }], meta: [], shards: [] };
 
-test('shows what generations wait for, a page of chunks, and the next cursor', async () => {
+test('shows the pending steps of generations, a page of chunks, and the next cursor', async () => {
   const api = await apiWithBodies({ shards: [shard(1, 'chunk-1')], cursor: 'next' }, cluster);
   const result = await runCli(['chunk', 'list', '--shard', '1', '--limit', '1', '--api', api.url]);
   expect(result).toMatchObject({ exitCode: 0, err: '' });
@@ -49,7 +49,7 @@ test('shows what generations wait for, a page of chunks, and the next cursor', a
   expect(api.seen[0]?.url).toBe('/api/v1/chunks?shard=1&limit=1');
 });
 
-test('merges the pages of a shard', async () => {
+test('merges the pages of a shard with --all', async () => {
   const api = await apiWithBodies(
     { shards: [shard(1, 'a')], cursor: 'x' },
     { shards: [shard(1, 'b'), shard(2)], cursor: null },

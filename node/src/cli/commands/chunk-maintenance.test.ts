@@ -30,7 +30,7 @@ describe('chunk gc', () => {
   ];
 
   test(
-    'waits for the job on the node that has it, and shows what was deleted and what stays',
+    'polls the node that runs the job, and shows which objects were deleted and which were kept',
     { tags: ['slow'] },
     async () => {
       const unavailable = 'http://127.0.0.1:1';
@@ -49,14 +49,14 @@ describe('chunk gc', () => {
     },
   );
 
-  test('starts on one node only when that is slow', { tags: ['slow'] }, async () => {
+  test('does not retry on a second node when the first is slow', { tags: ['slow'] }, async () => {
     const slow = await apiWith({ status: 200, body: job({ collections }), afterMs: 4000 });
     const next = await apiWith(done({ collections }));
     expect(await runCli(['chunk', 'gc', '--api', `${slow.url},${next.url}`])).toMatchObject({ exitCode: 0, err: '' });
     expect([slow.seen.length, next.seen.length]).toEqual([1, 0]);
   });
 
-  test('only looks with --dry-run, and prints JSON', async () => {
+  test('requests a dry run with --dry-run, and prints JSON', async () => {
     const api = await apiWith(done({ collections }));
     const result = await runCli(['chunk', 'gc', '--dry-run', '--output', 'json', '--api', api.url]);
     expect(result.exitCode).toBe(0);
@@ -64,7 +64,7 @@ describe('chunk gc', () => {
     expect(api.seen[0]?.body).toEqual({ dryRun: true });
   });
 
-  test('fails in words: another job, a failure, a restart, the end of the time', { tags: ['slow'] }, async () => {
+  test('prints an error for a conflicting job, a failed job, a restart and a timeout', { tags: ['slow'] }, async () => {
     const problem = { title: 'Name already in use', detail: 'this node has such a job already' };
     const busy = await apiWith({ status: 409, body: problem });
     expect(await runCli(['chunk', 'gc', '--api', busy.url])).toMatchObject({ exitCode: 4, out: '' });
@@ -96,7 +96,7 @@ describe('chunk scrub', () => {
     return runCli(['chunk', 'scrub', ...flags, '--api', api.url]);
   };
 
-  test('ends well when nothing is wrong, or nothing is any more', async () => {
+  test('exits with 0 if no damage is found, or if all damage was repaired', async () => {
     expect(await scrubbed([])).toMatchObject({
       exitCode: 0,
       err: '',
@@ -107,7 +107,7 @@ describe('chunk scrub', () => {
     expect(repaired.out).toMatch(/^1 +a missing one +missing +repaired +x$/m);
   });
 
-  test('fails when something is missing or wrong, lost, or could not be read', async () => {
+  test('fails if an object is corrupt, cannot be repaired, or cannot be read', async () => {
     expect(await scrubbed([finding('corrupt', null)])).toMatchObject({
       exitCode: 1,
       err: expect.stringContaining('--repair'),
@@ -119,7 +119,7 @@ describe('chunk scrub', () => {
     expect(await scrubbed([finding('unreadable', null)])).toMatchObject({ exitCode: 5 });
   });
 
-  test('prints JSON, also when it fails', async () => {
+  test('prints the JSON report even if the scrub finds damage', async () => {
     const result = await scrubbed([finding('missing', null)], '--output', 'json');
     expect(result.exitCode).toBe(1);
     expect(JSON.parse(result.out)).toEqual({ repair: false, shards: scrub(finding('missing', null)) });

@@ -107,19 +107,23 @@ describe('cluster rebuild', () => {
     expect(again.err).toContain('already contains nodes');
   });
 
-  it('rejects a second restore into another object store, and names the first one', { tags: ['slow'] }, async () => {
-    const base = join(directory, 'moved');
-    cpSync(untouched, join(base, 'old'), { recursive: true });
-    const urlOf = (name: string): string => pathToFileURL(join(base, name)).href;
-    const into = async (name: string) => {
-      const target = ['--data', join(base, `${name}-nodes`), '--set', `objectStore.url=${urlOf(name)}`];
-      return runCli(['cluster', 'rebuild', '--from', urlOf('old'), '--nodes', '1', ...target]);
-    };
-    expect(await into('first')).toMatchObject({ exitCode: 0 });
-    const second = await into('second');
-    expect(second.exitCode).toBe(1);
-    expect(second.err).toContain(`already started in ${urlOf('first')}`);
-  });
+  it(
+    'rejects a second restore into a different object store, and names the store of the first restore',
+    { tags: ['slow'] },
+    async () => {
+      const base = join(directory, 'moved');
+      cpSync(untouched, join(base, 'old'), { recursive: true });
+      const urlOf = (name: string): string => pathToFileURL(join(base, name)).href;
+      const into = async (name: string) => {
+        const target = ['--data', join(base, `${name}-nodes`), '--set', `objectStore.url=${urlOf(name)}`];
+        return runCli(['cluster', 'rebuild', '--from', urlOf('old'), '--nodes', '1', ...target]);
+      };
+      expect(await into('first')).toMatchObject({ exitCode: 0 });
+      const second = await into('second');
+      expect(second.exitCode).toBe(1);
+      expect(second.err).toContain(`already started in ${urlOf('first')}`);
+    },
+  );
 
   it('warns unless the saved configuration has authentication and backups', async () => {
     const run = async (name: string, set: readonly string[], env = {}) => {
@@ -147,7 +151,7 @@ describe('cluster rebuild', () => {
     expect(err).not.toContain(' --');
   });
 
-  it('creates the volume of the only initial node, idempotently', async () => {
+  it('creates a volume only on the sole initial node, and does nothing if the volume exists', async () => {
     const dataDir = join(directory, 'pod', 'data');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const target = pathToFileURL(join(directory, 'pod', 'objects')).href;
@@ -181,7 +185,8 @@ describe('cluster rebuild', () => {
     expect((await run()).out).toMatch(/was rebuilt as cluster .* on the volume of links-0/);
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8').trim()).not.toBe(nodeId);
 
-    // An initial node that has made its promise may belong to a cluster that the others have started.
+    // The volume of an initial node that has promised to join a cluster is kept, because the other nodes may have
+    // started that cluster.
     const promised = join(directory, 'promised');
     const other = await RocksKvEngine.open({ path: join(promised, 'store') });
     const policy = { shardReplicas: 1, reuseDeadCodes: false };
@@ -217,7 +222,7 @@ describe('cluster rebuild', () => {
     await kept.close();
   });
 
-  it('resumes after being killed, from the lost cluster or a completed volume', async () => {
+  it('restarts an interrupted restore from the lost cluster, or installs the volume if it was complete', async () => {
     const dataDir = join(directory, 'killed');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const founder = '--cluster.initialNodes=links-0=links-0.example:8083';
@@ -240,7 +245,7 @@ describe('cluster rebuild', () => {
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8')).toBe(nodeId);
   });
 
-  it('prints what was restored and as of when, and reports an earlier restore', async () => {
+  it('requires --again after an earlier restore, and prints what was restored and as of when', async () => {
     const data = join(directory, 'again');
     const first = ['cluster', 'rebuild', '--from', from, '--cluster', clusterId, '--data', data, '--nodes', '1'];
     const rejected = await runCli(first);

@@ -87,7 +87,7 @@ describe('remove-node', () => {
     expect(result.err).toContain('a still has 2 replicas');
   });
 
-  test('can be undone', async () => {
+  test('cancels a removal with --cancel', async () => {
     const api = await apiWithBodies(both, {});
     const result = await runCli(['remove-node', 'a', '--cancel', '--api', api.url]);
     expect(result).toMatchObject({ exitCode: 0, out: 'a stays' });
@@ -102,7 +102,7 @@ describe('remove-node', () => {
   });
 });
 
-test('transfer sends the id of the node', async () => {
+test("transfer resolves a node name to the node's ID", async () => {
   const api = await apiWithBodies(both, {});
   expect(await runCli(['transfer', '1', 'b', '--api', api.url])).toMatchObject({ exitCode: 0 });
   expect(api.seen[1]).toMatchObject({ url: '/api/v1/admin/shards/1:transfer', body: { toNodeId: 'bb' } });

@@ -37,7 +37,7 @@ async function start(level: number) {
 
 const matching = (...patterns: string[]): unknown[] => patterns.map((text) => expect.stringMatching(text) as unknown);
 
-test('below level 5, golink’s links are imported without their paths, and reported again after the upgrade', async () => {
+test('below level 5, golink links are imported without path forwarding, and a reimport at level 5 reports the gap', async () => {
   const { origin, shards, get } = await start(4);
   const file = golinks({ alias: '/docs', docs: `${url}docs`, app: `${url}#/app` });
   const rows = matching(...[2, 3, 1].map((line) => `^${line} created: .*${notForwarded}`));
@@ -49,7 +49,7 @@ test('below level 5, golink’s links are imported without their paths, and repo
   expect((await importTo(origin, file)).rows).toEqual(matching('^2 exists: .*forwardPath', '^3 exists: .*urlTemplate'));
 });
 
-test('below level 5, a row that states a template or an option is invalid', async () => {
+test('below level 5, a row with an explicit URL template or forwardPath is invalid', async () => {
   const { origin } = await start(4);
   for (const file of [golinks({ bug: `${url}{{.Path}}` }), JSON.stringify({ code: 'a', url, forwardPath: true })])
     expect(await importTo(origin, file)).toEqual({ exitCode: 2, rows: matching('^1 invalid: .*level 5') });
@@ -83,7 +83,7 @@ test('a golink alias with a query or a fragment is imported without its template
   ]);
 });
 
-test('a node of release 0.3 gets the links again without the field that it does not know', async () => {
+test('retries without forwardPath if a node of release 0.3 rejects that field as unknown', async () => {
   const created = (code: string) => ({ status: 'created', code });
   const api = await startFakeApi([
     { status: 200, body: { domains: [{ name: 'default', aliases: [] }] } },

@@ -66,7 +66,7 @@ test('imports the valid rows, reports the others, and changes nothing when it is
   expect(ranking.links[0]).toMatchObject({ code: 'tea', clicks: 7 });
 });
 
-test('a conflict stops the import, or gets the same new code in every run', async () => {
+test('--on-conflict fail stops the import, and --on-conflict rename picks the same new code in every run', async () => {
   const { importText, report, get, request } = await start();
   await request('POST', '/api/v1/links', { body: { code: 'gone', url: 'https://example.com/' } });
   await request('DELETE', '/api/v1/links/gone');
@@ -90,7 +90,7 @@ test.each(['ndjson', 'csv'])('%s round-trips through another cluster', async (fo
   expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
 });
 
-test('CSV has no formulas, and the format for Shlink omits links that it cannot restrict', async () => {
+test('CSV exports escape formulas, and Shlink CSV exports omit links whose restrictions they cannot express', async () => {
   const { importText, exported } = await start();
   await importText(csv);
   await importText('code,url\n-dash,https://example.com/');
@@ -102,7 +102,7 @@ test('CSV has no formulas, and the format for Shlink omits links that it cannot 
   ]);
 });
 
-test('descriptive values beyond their limits are reported, but do not block the link', async () => {
+test('oversized titles, notes and tags are shortened or dropped with a report, and the link is still imported', async () => {
   const { report, get } = await start();
   const tags = ['x'.repeat(65), ...Array.from({ length: 21 }, (_, i) => `t${i}`)];
   const link = {
@@ -121,7 +121,7 @@ test('descriptive values beyond their limits are reported, but do not block the 
   expect((await get('tea')).body).toMatchObject({ title: 'é'.repeat(256), tags: tags.slice(1, 21) });
 });
 
-test('a row does not count as imported if the existing link lacks its restriction', async () => {
+test("a row is a conflict if the existing link lacks one of the row's access restrictions", async () => {
   const { report } = await start();
   await report('code,url\na,https://example.com/');
   const restricted = 'code,url,banned\na,https://example.com/,yes\nb,https://example.com/,yes\n';
@@ -189,7 +189,7 @@ const options = {
   rules: [{ countries: ['DE'], url }],
 };
 
-test.each(['ndjson', 'csv'])('%s carries domains, Unicode codes and options', async (format) => {
+test.each(['ndjson', 'csv'])('%s exports preserve domains, Unicode codes and options', async (format) => {
   const [source, target] = [await start(adminToken), await start(adminToken)];
   for (const { request } of [source, target])
     await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: {} });
@@ -207,7 +207,7 @@ test.each(['ndjson', 'csv'])('%s carries domains, Unicode codes and options', as
   expect((await source.exported('shlink-csv')).split('\r\n')).toHaveLength(2);
 });
 
-test('NDJSON carries history and tombstones, which can be restored afterwards', async () => {
+test('NDJSON exports preserve history and tombstones, so imported changes and deletions can be undone', async () => {
   const [source, target] = [await start(), await start()];
   const expiring = { expiresAt: '2030-01-01T00:00:01Z', expiredUrl: `${url}late` };
   for (const body of [{ code: 'changed' }, { code: 'deleted' }, { code: 'expired', ...expiring }])
@@ -229,7 +229,7 @@ test('NDJSON carries history and tombstones, which can be restored afterwards', 
   expect(await source.exported('csv')).not.toContain('deleted');
 });
 
-test('rows go to the domain of their host, and a malformed rule fails only its row', async () => {
+test('each row is imported into the domain of its short URL, and a malformed rule fails only its own row', async () => {
   const { request, report, get } = await start();
   await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { aliases: ['www.a.example'] } });
   const text = `short url,url,rules\nWWW.a.example/caf%C3%A9,${url}a,\nb.example/bad,${url},[1]\nb.example/café,${url}b,`;
@@ -249,7 +249,7 @@ test('rows go to the domain of their host, and a malformed rule fails only its r
   expect((await get('kutt@a.example')).status).toBe(200);
 });
 
-test('a golink alias passes its path to the link that it names', async () => {
+test('a golink alias inherits the URL template of its target link', async () => {
   const { report, get } = await start();
   const rows = [
     { Short: 'b', Long: '/bug' },
@@ -261,7 +261,7 @@ test('a golink alias passes its path to the link that it names', async () => {
 });
 
 test.each([[], ['--dry-run']])(
-  'aliases get the destination of their link, and loops are rejected %s',
+  'aliases get the destination of their target link, and alias loops are rejected %s',
   async (...flags) => {
     const { request, report, get } = await start();
     await request('PUT', '/api/v1/domains/go.example', { token: adminToken, body: {} });
@@ -298,14 +298,14 @@ about,/team,`;
   },
 );
 
-test('an alias does not follow a code that another link holds', async () => {
+test("an alias is invalid if its target's code already belongs to an unrelated link", async () => {
   const { report, request } = await start();
   await request('POST', '/api/v1/links', { body: { code: 'taken', url: `${url}unrelated` } });
   const text = `code,url\ntaken,${url}\nalias,https://go.example.com/taken`;
   expect(await report(text, '--on-conflict', 'rename')).toMatchObject({ created: 0, renamed: 1, invalid: 1 });
 });
 
-test('a code that starts with a configured host goes to that domain', async () => {
+test('a code that starts with the host of a configured domain is imported into that domain', async () => {
   const { request, report, get } = await start();
   await request('PUT', '/api/v1/domains/s.example', { token: adminToken, body: {} });
   expect(
@@ -317,7 +317,7 @@ test('a code that starts with a configured host goes to that domain', async () =
 });
 
 test.each(['ndjson', 'csv', 'shlink-csv'])(
-  '%s preserves texts that other files use for absent values',
+  '%s exports preserve the literal text "null" in codes, titles and tags',
   async (format) => {
     const [source, target] = [await start(), await start()];
     const link = { code: 'null', url, title: 'null', tags: ['null'] };
@@ -327,7 +327,7 @@ test.each(['ndjson', 'csv', 'shlink-csv'])(
   },
 );
 
-test('notices are printed, and a doubt names the flags that resolve it', async () => {
+test('prints notices, and suggests the flags that resolve ambiguous or unknown columns', async () => {
   const { importText, exported, get } = await start();
   const ambiguous = `${url}menu,menu,Menu`;
   expect(await importText(ambiguous)).toMatchObject({

@@ -72,7 +72,7 @@ test('tries the next node when one accepts the connection but never responds', {
   expect(silent.connections()).toBe(1);
 });
 
-test('reports a node that is silent until the timeout as unavailable', async () => {
+test('reports a node as unavailable if it does not respond before the timeout', async () => {
   const silent = await silentAddress();
   // The gRPC deadline and the command's deadline can expire in either order.
   const all = Array.from({ length: 20 }, async () => run(['get', 'a', '--timeout', '100ms'], silent.host));
@@ -83,7 +83,7 @@ test('reports a node that is silent until the timeout as unavailable', async () 
 });
 
 test.each([0, 2000])(
-  'a scan stays with its node while rows arrive, with a stall of %i ms',
+  'a scan does not fail over while rows keep arriving, even after a stall of %i ms',
   { tags: ['slow'] },
   async (stallMs) => {
     const server = new Server();
@@ -140,7 +140,7 @@ test('ignores http_proxy, as the other commands do', async () => {
 });
 
 describe('a token', () => {
-  test.each(['\r', '\r\n', '\n', ' '])('from a file may end with %j', async (end) => {
+  test.each(['\r', '\r\n', '\n', ' '])('may end with %j, as it does when read from a file', async (end) => {
     expect(await run(['set', 'a', 'b'], address, `${apiToken}${end}`)).toMatchObject({ exitCode: 0, err: '' });
   });
 

@@ -42,7 +42,7 @@ describe('level', () => {
     expect(JSON.parse(out)).toEqual(level);
   });
 
-  test('is 1 while a node of release 0.1 leads', async () => {
+  test('reports level 1 while a node of release 0.1 leads the meta group', async () => {
     const { level: _, ...ring } = cluster.ring;
     const api = await apiWithBodies({ ...cluster, ring });
     expect((await runCli(['level', '--api', api.url])).err).toContain('the cluster is at level 1');

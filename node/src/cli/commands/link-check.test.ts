@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every destination here is a loopback server of the test.
+// Every destination here is a loopback server that the test starts.
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startLoopback } from '../../adapters/outbound/testing/loopback.ts';
 import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
@@ -54,7 +54,7 @@ test('contacts no private address without --allow-network', async () => {
   expect(server.connections()).toBe(0);
 });
 
-test('reports an existing link that the host lists reject, without contacting it', async () => {
+test('reports an existing link whose destination is on the blocklist, without contacting the destination', async () => {
   const server = await startLoopback();
   await api.links.create({ code: 'older', url: server.origin }, options);
   Object.assign(api.links, { hostLists: new HostLists({ allowed: [], blocked: ['127.0.0.1'] }) });

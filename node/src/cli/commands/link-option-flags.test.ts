@@ -14,13 +14,13 @@ async function update(...flags: readonly string[]) {
   return { ...(await runCli(['link', 'update', 'a', ...flags, '--api', api.url])), body: api.seen[0]?.body };
 }
 
-test('parses rules as they are typed, and prints them in the same form', async () => {
+test('parses --rule with irregular case and spacing, and prints rules in the same syntax', async () => {
   const { body, out } = await update('--rule', ` Device = ios  country=AT, CH ${url}`, '--max-visits', '3');
   expect(body).toEqual({ rules, maxVisits: 3 });
   expect(out).toContain(`device=ios country=AT,CH ${url}`);
 });
 
-test('removes options', async () => {
+test('empty values and --no-* flags remove options', async () => {
   const empty = ['--valid-from', '--expired-url', '--max-visits', '--rule'].flatMap((flag) => [flag, '']);
   const { body } = await update(...empty, '--no-password', '--no-forward-query');
   const nulls = { validFrom: null, expiredUrl: null, maxVisits: null, password: null };

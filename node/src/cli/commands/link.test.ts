@@ -28,7 +28,7 @@ describe('link create', () => {
   const hintOffer = { status: 412, headers: { 'x-shortlink-near': '0123abcd' } };
 
   test.each([[[committed]], [[hintOffer, committed]]])(
-    'prints the flags that repeat a failed create (%#)',
+    'prints the flags needed to safely retry a failed create (%#)',
     async (replies) => {
       const api = await apiWith(...replies);
       const argv = ['link', 'create', link.url, '--ack', 'all', '--api', api.url];
@@ -68,7 +68,7 @@ describe('link create', () => {
     expect(busy.seen).toHaveLength(1);
   });
 
-  test('names a node that hangs when no other one is left', async () => {
+  test("reports a timeout with the node's address if the only node hangs", async () => {
     const hung = await apiWith('hang');
     const result = await runCli(['link', 'get', 'a', '--api', hung.url, '--timeout', '50ms']);
     expect(result).toMatchObject({ exitCode: 5, out: '' });
@@ -91,7 +91,7 @@ describe('link create', () => {
   });
 });
 
-test('reads choose their consistency', async () => {
+test('reads send the consistency level given by --consistency', async () => {
   const api = await apiWith({ status: 200, body: { ...link, links: [] } });
   await runCli(['link', 'get', 'abc', '--api', api.url]);
   await runCli(['link', 'get', 'abc', '--consistency', 'stale', '--api', api.url]);
@@ -137,7 +137,7 @@ test('a creator ID is used verbatim, including a byte-order mark and line ending
 test.each([
   ['date --rfc-3339=seconds', '2031-01-31 00:00:00+01:00', '2031-01-31T00:00:00+01:00'],
   ['date -Ins', '2031-01-31T00:00:00,5+01:00', '2031-01-31T00:00:00.5+01:00'],
-])('an expiry may be written as %s prints it', async (_, text, expiresAt) => {
+])('accepts an expiry time in the output format of %s', async (_, text, expiresAt) => {
   const api = await apiWith({ status: 201, body: link });
   const at = ['--expires-at', text];
   await runCli(['link', 'create', link.url, '--api', api.url, ...at]);

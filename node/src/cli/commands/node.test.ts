@@ -37,7 +37,7 @@ test('all invalid files are reported at once', async () => {
   for (const words of ['not a CA in PEM', 'tokens file: line 1', 'EISDIR']) expect(result.err).toContain(words);
 });
 
-test.skipIf(!hasOpenssl())('a certificate passes with its own key only', async () => {
+test.skipIf(!hasOpenssl())('a certificate is accepted only with its matching key', async () => {
   for (const name of ['a', 'b']) makePair(directory, name);
   expect(await check(peer('a.pem', 'a.pem', 'a.key'))).toMatchObject({ exitCode: 0, err: '' });
   expect(await check(peer('a.pem', 'a.pem', 'b.key'))).toMatchObject({ exitCode: 2 });

@@ -31,7 +31,10 @@ test.each([
   ['DOWN', true, 'not responding: node1'],
   ['ALIVE', false, 'not responding: node1'],
   ['ALIVE', true, null],
-])('a node that is %s, and whose reader responds (%s), has the problem %s', async (liveness, isResponding, problem) => {
-  const out = await regionList({ readers: [{ nodeId: 'b', isResponding }] }, liveness, '--output', 'json');
-  expect(JSON.parse(out)).toMatchObject({ list: [{ problem: null }, { problem }] });
-});
+])(
+  "for a %s node whose reader has isResponding=%s, the region's problem is %s",
+  async (liveness, isResponding, problem) => {
+    const out = await regionList({ readers: [{ nodeId: 'b', isResponding }] }, liveness, '--output', 'json');
+    expect(JSON.parse(out)).toMatchObject({ list: [{ problem: null }, { problem }] });
+  },
+);

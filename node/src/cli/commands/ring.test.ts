@@ -65,7 +65,7 @@ describe('ring status', () => {
     });
   });
 
-  test('shows what moved and why, using node names', async () => {
+  test('shows the last ring change and its cause, using node names', async () => {
     const api = await apiWithBodies(cluster);
     const { out } = await runCli(['ring', 'status', '--api', api.url]);
     expect(out).toMatch(/^brake +off$/m);

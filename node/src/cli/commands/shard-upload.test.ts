@@ -11,7 +11,10 @@ const upload = (shard: number, sealed: number | null, waitFor: number | null) =>
   return { shard, sealedGeneration: sealed, waitForGeneration: waitFor };
 };
 
-/** A page of one shard with these sealed generations, the oldest first, and what each waits for. */
+/**
+ * Builds the response of the chunk list for one shard. `sealed` maps the ID of each sealed generation to the steps that
+ * the generation is waiting for.
+ */
 function page(shard: number, sealed: Readonly<Record<number, readonly [string, number][]>>): unknown {
   const generations = Object.entries(sealed).map(([id, waits]) => {
     return { id: Number(id), state: 'sealed', waitsFor: waits.map(([step, missing]) => ({ step, missing })) };
@@ -33,7 +36,7 @@ describe('shard upload', () => {
     expect(requests(api)).toEqual(['POST /api/v1/admin/shards/3:upload']);
   });
 
-  test('seals all shards, and reports which had nothing new', async () => {
+  test('seals all shards, and reports which shards had no new rows', async () => {
     const api = await apiWith(ok({ results: [upload(1, 7, 7), upload(2, null, 4), upload(3, null, null)] }));
     const result = await runCli(['shard', 'upload', '--all', '--api', api.url]);
     expect(result.exitCode).toBe(0);
@@ -42,7 +45,7 @@ describe('shard upload', () => {
     expect(requests(api)).toEqual(['POST /api/v1/admin/shards:upload']);
   });
 
-  test('fails with the reason of each shard that failed, and still shows the others', async () => {
+  test('exits with an error for each failed shard, and still shows the other shards', async () => {
     const error = { title: 'Node overloaded', detail: '16 generations already wait for the object store' };
     const api = await apiWith(ok({ results: [upload(1, 7, 7), { shard: 2, error }] }));
     const result = await runCli(['shard', 'upload', '--all', '--api', api.url]);
@@ -69,7 +72,7 @@ describe('shard upload', () => {
 });
 
 describe('shard upload --wait', () => {
-  test('returns when its own generations are retired, ignoring newer ones', async () => {
+  test('returns when the generations that it sealed are retired, without waiting for newer generations', async () => {
     const api = await apiWith(
       ok({ results: [upload(1, 7, 7), upload(2, null, null)] }),
       ok(page(1, { 6: [['readback', 1]], 7: [['export', 1]] })),

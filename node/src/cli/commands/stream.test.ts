@@ -105,7 +105,7 @@ describe('read', () => {
     expect((await stream('read', 'news', '--from', '3')).err).toBe('');
   });
 
-  test('prints page by page, as one table or one array', async () => {
+  test('prints each page as it arrives, and the output forms one table or one JSON array', async () => {
     for (let i = 0; i < 8; i++) await stream('append', 'news', 'x'.repeat(200_000), '--create');
     const table = startCli(['stream', 'read', 'news', '--grpc', `127.0.0.1:${grpc.port}`], {
       SHORTLINK_TOKEN: apiToken,
@@ -120,7 +120,7 @@ describe('read', () => {
   });
 });
 
-test('an append can have conditions', async () => {
+test('an append fails if --if-number or --fence does not match, or if the stream is closed', async () => {
   await stream('append', 'news', 'one', '--create');
   expect((await stream('append', 'news', 'two', '--if-number', '1')).exitCode).toBe(4);
   expect((await stream('append', 'news', 'two', '--if-number', '2')).exitCode).toBe(0);
@@ -235,7 +235,7 @@ test('suggests --grpc if the token may not list the nodes', async () => {
   expect(result).toMatchObject({ exitCode: 1, err: expect.stringMatching(/Permission denied.*--grpc/) });
 });
 
-test('a JSON stream accepts files with a byte order mark, and other streams keep it', async () => {
+test('appending a file strips its byte order mark for a JSON stream, but keeps it for other streams', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-bom-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'a.json');

@@ -22,7 +22,7 @@ async function codesOf(creatorId: string): Promise<readonly string[]> {
   return (await api.links.list({ creatorId, limit: 100 }, options)).links.map(({ code }) => code);
 }
 
-test('team set keeps the list that is not given, and shows people by name', async () => {
+test('team set keeps the members when only groups are given, and team list shows people by name', async () => {
   await signedIn(api, 'ann', ['members']);
   await run('team set ops --member Ann@example.com');
   await run('team set team:ops --group cn=ops,dc=example');
@@ -31,14 +31,14 @@ test('team set keeps the list that is not given, and shows people by name', asyn
   expect((await run('team delete ops')).exitCode).toBe(exitCodes.notFound.code);
 });
 
-test('team set names the flag that confirms existing links', async () => {
+test("team set requires --adopt if links already belong to the new team's ID", async () => {
   await api.links.create({ url, creatorId: 'team:ops' }, options);
   const { err, exitCode } = await run('team set ops');
   expect([err, exitCode]).toEqual([expect.stringContaining('confirm with --adopt'), exitCodes.conflict.code]);
   expect((await run('team set ops --adopt')).exitCode).toBe(0);
 });
 
-test('an interrupted transfer of all links can be repeated, and reports blocked links', async () => {
+test('a bulk link transfer can be rerun after an interruption, and reports the blocked links that it skips', async () => {
   const from = `user:${(await signedIn(api, 'ann', ['members'])).id}`;
   await run('team set ops');
   for (let i = 0; i < 20; i++) await api.links.create({ url, code: `a${i}`, creatorId: from }, options);
@@ -63,7 +63,7 @@ test('link transfer rejects incomplete arguments, and warns about a likely mista
   expect((await run('link transfer a --to typo@example.com')).err).toContain('used as a creator ID');
 });
 
-test('--from with an email address also covers the creator ID with that text', async () => {
+test("--from EMAIL transfers the user's links and the links whose creator ID is that email address", async () => {
   const [email, ann] = ['ann@example.com', `user:${(await signedIn(api, 'ann', ['members'])).id}`];
   await api.links.create({ url, code: 'a', creatorId: email }, options);
   expect((await run(`link transfer --from ${email} --to ${email}`)).out).toBe('transferred 1 link to ann');
@@ -72,7 +72,7 @@ test('--from with an email address also covers the creator ID with that text', a
   expect((await run(`link transfer --from ${email} --to bob`)).out).toBe('transferred 2 links to bob');
 });
 
-test('an unverified email address gets neither a membership nor links', async () => {
+test('an unverified email address cannot be used to add a team member or to receive links', async () => {
   const profile = { issuer: userPolicy.issuer, subject: 'eve', name: 'Boss', groups: ['members'] };
   const { user } = await signIn(api, { ...profile, email: 'boss@example.com', isEmailUnverified: true }, 1000);
   await api.links.create({ url, code: 'a' }, options);
@@ -81,7 +81,7 @@ test('an unverified email address gets neither a membership nor links', async ()
   expect([await api.teams.list(options), await codesOf(`user:${user.id}`)]).toEqual([[], []]);
 });
 
-test('team set does not bring back a member whom another administrator has just removed', async () => {
+test('team set does not restore a member whom another administrator has just removed', async () => {
   await run('team set ops --member ann');
   const list = api.teams.list.bind(api.teams);
   vi.spyOn(api.teams, 'list').mockImplementationOnce(async () => {

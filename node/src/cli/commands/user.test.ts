@@ -27,7 +27,7 @@ test('lists, disables, enables and deletes a user by email address, ID or creato
   expect((await run('user disable ann@example.com')).exitCode).toBe(exitCodes.notFound.code);
 });
 
-test('an email address that two users share selects neither', async () => {
+test('an email address is rejected as ambiguous if two users share it', async () => {
   await signedIn(api, 'ann', ['editors']);
   await signIn(
     api,
@@ -47,7 +47,7 @@ test('lists and revokes personal keys', async () => {
   expect((await run('whoami', token)).exitCode).toBe(exitCodes.failed.code);
 });
 
-test('creating a personal key prints the page that confirms it', async () => {
+test('creating a personal key prints the URL of the console page where the user confirms it', async () => {
   const fake = await apiWithBodies({ oidc: { consoleUrl: 'https://links.example.com/console/' } });
   const { out } = await runCli(
     ['api-key', 'create', 'my laptop', '--personal', '--team', 'sales', '--api', fake.url],

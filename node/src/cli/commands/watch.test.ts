@@ -39,7 +39,7 @@ function events(lines: readonly string[]): unknown[] {
   return lines.map((line) => JSON.parse(line) as unknown);
 }
 
-test('prints one line for each state of a link or key', async () => {
+test('prints a line for the initial state and each change of a link or key', async () => {
   await grpc.links.create({ code: 'spring', url: 'https://example.org/a', creatorId: 'ann' }, now);
   const { out, err, stop } = watch(['spring', 'summer', '--key', 'colour', '--key', ' a,b', '--prefix', 'st']);
   const time = /^\d{4}-\d\d-\d\dT[\d:.]+Z {2}/;
@@ -143,8 +143,8 @@ test('control characters in user data do not reach the terminal', async () => {
   await Promise.all([texts.stop(), lines.stop()]);
 });
 
-describe('when its node fails', () => {
-  test('it resumes on another node, reports the switch and misses nothing', async () => {
+describe('a watch whose node fails', () => {
+  test('resumes on another node, reports the switch and misses no changes', async () => {
     const { links, kv, watches } = grpc;
     const failing = await startGrpc({ links, kv, watches });
     await put('st', '1');
@@ -162,7 +162,7 @@ describe('when its node fails', () => {
     expect(await stop()).toBe(0);
   });
 
-  test('it retries when only the watch has failed', async () => {
+  test('is retried if only the watch call has failed', async () => {
     const failing = grpc.watches.open({ codes: ['cold'], keys: [], ranges: [] });
     vi.spyOn(failing, 'step').mockRejectedValue(new ServiceError('unavailable', 'the chunk is unavailable'));
     vi.spyOn(grpc.watches, 'open').mockReturnValueOnce(failing);
@@ -172,7 +172,7 @@ describe('when its node fails', () => {
     expect(await stop()).toBe(0);
   });
 
-  test('it retries indefinitely at startup', async () => {
+  test('is retried indefinitely, even at startup', async () => {
     const { port } = grpc;
     await grpc.close();
     const { out, err, stop } = watch(['--prefix', 'st', '--json'], `127.0.0.1:${port}`);
@@ -207,7 +207,7 @@ test('an oversized watch is a usage error', async () => {
   expect(result.err).toContain('the codes and keys watched by one call must total at most');
 });
 
-test('an invalid token ends the command', async () => {
+test('exits with 1 if the token is invalid', async () => {
   const result = await runCli(['watch', 'a', '--grpc', `127.0.0.1:${grpc.port}`], { SHORTLINK_TOKEN: 'wrong' });
   expect(result).toMatchObject({ exitCode: 1, out: '' });
   expect(result.err).toContain('valid token');

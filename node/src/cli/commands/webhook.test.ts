@@ -49,7 +49,7 @@ test('creates, tests, changes, pauses and deletes a webhook, and shows its secre
   expect((await run(`test ${id}`)).exitCode).toBe(exitCodes.notFound.code);
 });
 
-test('a test explains that a private address is not allowed', async () => {
+test('webhook test reports that a private address is not allowed', async () => {
   const { run, create } = await start({ allowed: [] });
   const receiver = await startLoopback();
   expect((await run(`test ${(await create(receiver.origin)).id}`)).err).toContain('127.0.0.1 is not a public address');
@@ -68,7 +68,7 @@ test('a retried create returns the same webhook, but only for ten minutes', asyn
 });
 
 test(
-  'concurrent creates cannot exceed the limit, and the largest webhooks fit in their record',
+  'concurrent creates cannot exceed the webhook limit, and webhooks of the maximum size fit in their record',
   { tags: ['slow'] },
   async () => {
     const { webhooks } = await start();

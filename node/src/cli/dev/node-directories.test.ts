@@ -28,7 +28,7 @@ function plan(indexes: readonly number[], more: Partial<NodesToCreate> = {}): No
   return { data, indexes, basePort: undefined, settings: new Map(), ...more };
 }
 
-test('node i listens at its offsets from the base port, counted from 0', () => {
+test("the ports of node i are the base port plus i plus each listener's offset", () => {
   expect(devAddresses(7400, 1)).toEqual({
     redirect: '127.0.0.1:7401',
     api: '127.0.0.1:7501',
@@ -103,7 +103,7 @@ test('the nodes share an object directory that can be moved with them', async ()
   }
 });
 
-test('a later node inherits the object store settings, or their absence', () => {
+test('a later node inherits the object store settings, and has no object store if the existing nodes have none', () => {
   const settings = new Map([
     ['objectStore.url', 's3://chunks/dev'],
     ['objectStore.endpoint', 'http://127.0.0.1:9000'],
@@ -131,7 +131,7 @@ test('a wildcard listener is reached through the loopback address', () => {
   expect(connectable('[::1]:80')).toBe('[::1]:80');
 });
 
-test('the first region forms the cluster, the others join, and later nodes inherit the delay', () => {
+test('the first region forms the cluster, the other regions join, and later nodes inherit the simulated delay', () => {
   const settings = new Map([['peer.simulatedRoundTripMs', 80]]);
   const [, second, third] = createNodes([], plan([0, 1, 2], { regions: ['eu', 'eu', 'us'], settings }), io);
   expect(second?.config).toMatchObject({
