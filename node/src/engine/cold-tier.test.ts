@@ -64,7 +64,7 @@ async function coldCluster(nodes = 3): Promise<{ cluster: TestCluster; chunks: T
   return { cluster, chunks };
 }
 
-it('reads, reserves and deletes a cold link as if it were hot, through every node', async () => {
+it('through every node, a cold link can be read and deleted, and keeps its code reserved, like a hot link', async () => {
   const { cluster, chunks } = await coldCluster();
   for (const code of ['a', 'b', 'c']) await write(cluster, engineAt(cluster, 0), create(code, `https://${code}/`));
   await chunks.retire(cluster, 1);
@@ -98,7 +98,7 @@ it('returns unavailable instead of notFound while chunks are unreachable', async
   expect(await read(cluster, engineAt(cluster, 0), 'a')).toMatchObject({ kind: 'link' });
 });
 
-it('redraws only those codes of a batch that a chunk may contain', async () => {
+it('regenerates only those codes of a batch create that a chunk may contain', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);
@@ -117,7 +117,7 @@ it('redraws only those codes of a batch that a chunk may contain', async () => {
   expect(await read(cluster, engineAt(cluster, 2), second?.[2] ?? '')).toMatchObject({ kind: 'link' });
 });
 
-it('applies batched writes while chunks are unavailable, except for keys that need them', async () => {
+it('applies batched key writes while chunks are unavailable, except those whose condition needs a cold row', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), kvPut('cold', 'x'.repeat(100_000)));
   await chunks.retire(cluster, 1);
@@ -137,7 +137,7 @@ it('applies batched writes while chunks are unavailable, except for keys that ne
   expect(replica?.log.sizeBytes).toBeLessThan(105_000);
 });
 
-it('a hot-only read reports rows as cold, on nodes with and without a replica', async () => {
+it('a hot-only read returns "cold" for a link in a chunk, on nodes with and without a replica', async () => {
   const { cluster, chunks } = await coldCluster(4);
   await write(cluster, engineAt(cluster, 0), create('cold', 'https://cold/'));
   await chunks.retire(cluster, 1);
@@ -167,7 +167,7 @@ it('retries a read when the chunk set has changed', async () => {
   expect(chunks.queries.length).toBe(requestCount + 3);
 });
 
-it('redraws a code that a chunk may contain, and reads the row after eight draws', async () => {
+it('regenerates a code that a chunk filter may contain, and reads the row from the chunk after eight attempts', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);

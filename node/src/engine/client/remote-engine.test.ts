@@ -47,7 +47,7 @@ test('requests without a response time out on one shared timer', () => {
   expect([responses, due]).toEqual([['failed', false, 'timeout'], []]);
 });
 
-test('a stall of any length fires one timer and fails no request', () => {
+test('a stall of the calling thread counts as one timer interval, whatever its length, and fails no request', () => {
   const { responses, due, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(1);

@@ -11,16 +11,19 @@ it.each([
   { homes: undefined, own: 'eu', joining: 'us', isAdmitted: true },
   { homes: undefined, own: undefined, joining: 'us', isAdmitted: true },
   { homes: undefined, own: undefined, joining: undefined, isAdmitted: true },
-])('a node joins the first home only after a member has named it: %j', async ({ homes, own, joining, isAdmitted }) => {
-  const founded = mapOf(formed({ nodes: 1, shards: 1 }));
-  const map = { ...founded, level: regionLevel, ...(homes && { regions: { homes, readers: 2 } }) };
-  const propose = vi.fn<AdmissionDeps['driver']['propose']>(async () => ({ ok: true, epoch: 1 }));
-  const peers = { isConnected: () => true };
-  const parts = { volume: { map, nodeId: 'n0' }, peers, driver: { propose }, config: { region: own } };
-  const node = { ...nodeInfo('b'), ...(joining && { region: joining }) };
+])(
+  'a node cannot join in the region of the admitting member until the map lists that region as a home: %j',
+  async ({ homes, own, joining, isAdmitted }) => {
+    const founded = mapOf(formed({ nodes: 1, shards: 1 }));
+    const map = { ...founded, level: regionLevel, ...(homes && { regions: { homes, readers: 2 } }) };
+    const propose = vi.fn<AdmissionDeps['driver']['propose']>(async () => ({ ok: true, epoch: 1 }));
+    const peers = { isConnected: () => true };
+    const parts = { volume: { map, nodeId: 'n0' }, peers, driver: { propose }, config: { region: own } };
+    const node = { ...nodeInfo('b'), ...(joining && { region: joining }) };
 
-  const response = await admitNode(node, regionLevel, parts);
+    const response = await admitNode(node, regionLevel, parts);
 
-  expect(response.kind).toBe(isAdmitted ? 'joined' : 'refused');
-  expect(propose).toHaveBeenCalledTimes(isAdmitted ? 1 : 0);
-});
+    expect(response.kind).toBe(isAdmitted ? 'joined' : 'refused');
+    expect(propose).toHaveBeenCalledTimes(isAdmitted ? 1 : 0);
+  },
+);

@@ -34,7 +34,7 @@ function remove(chunks: ChunkCluster): string {
 }
 
 describe('before a node is removed', () => {
-  it('its shards are uploaded before their replicas move to other nodes', async () => {
+  it('the hot rows of its shards are uploaded before its replicas move to other nodes', async () => {
     const chunks = await loaded();
     const before = replicas(chunks).map(({ nodeId }) => nodeId);
     const removal = remove(chunks);
@@ -52,7 +52,7 @@ describe('before a node is removed', () => {
       expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
   });
 
-  it('a shard is sealed once, however much is written after that', async () => {
+  it('each of its shards is sealed only once, even if writes continue', async () => {
     const chunks = await loaded();
     const removal = remove(chunks);
     let written = 0;
@@ -86,7 +86,7 @@ describe('before a node is removed', () => {
     expect(retired(chunks)).toBe(0);
   });
 
-  it('an unresponsive node does not wait for uploads', async () => {
+  it('the removal does not wait for uploads if the node is unresponsive', async () => {
     const faults = { next: () => ({ delayMs: 0, fault: 'torn' as const }) };
     const ring = { suspectAfterMs: 1000, downAfterMs: 2000, outAfterMs: 600_000, brakePercent: 34 };
     const chunks = await loaded({ faults, config: { drainUploadMs: 10_000_000, ring } });

@@ -84,7 +84,7 @@ describe('the failure detector', () => {
     expect(detector.assess(joined, 1).nodes.find(({ id }) => id === 'n9')?.state).toBe('ALIVE');
   });
 
-  it("keeps a node's last heartbeat until it is stale, and drops those of non-members", () => {
+  it("keeps a member's last heartbeat until it is stale, and discards the heartbeats of non-members", () => {
     detector.onHeartbeat('n1', facts);
     detector.onHeartbeat('gone', facts);
     expect(detector.lastHeartbeatOf('n1')?.chunksHeld).toBe(3);

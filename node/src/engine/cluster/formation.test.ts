@@ -25,7 +25,7 @@ describe("when the bucket holds another cluster's manifests", () => {
       expect(engine.health().waitingFor).toMatch('confirmation that the object store');
   });
 
-  it('a cluster forms once the bucket is free', async () => {
+  it('a cluster forms once the bucket no longer holds them', async () => {
     const cluster = new TestCluster(3);
     cluster.rejection = reason;
     await cluster.run(30);
@@ -45,7 +45,10 @@ describe("when the bucket holds another cluster's manifests", () => {
 });
 
 describe('an initial node that lost its disk', () => {
-  /** One node that formed a cluster alone, and two that joined it. */
+  /**
+   * Returns a cluster that node 0 formed alone and two other nodes joined. Node 0 is then stopped and its disk is
+   * erased.
+   */
   async function grown(): Promise<TestCluster> {
     const cluster = await formedCluster(1);
     cluster.start(1);

@@ -13,7 +13,7 @@ const tickMs = 50;
 /** Twenty ticks. Some tests override it. */
 const suspectAfterMs = 1000;
 
-/** A node whose disk and clock the test controls. */
+/** Sends the heartbeats of one node, whose disk and clock the test controls. */
 class Bench {
   nowMs = 0;
   /** Duration of a durable write; undefined when it hangs. */
@@ -98,7 +98,7 @@ beforeEach(() => {
 });
 
 describe('heartbeats', () => {
-  it('go only to the other meta group nodes, about five times per suspect timeout', () => {
+  it('are sent only to the nodes of the meta group, about five times per suspect timeout', () => {
     bench.run(10 * suspectAfterMs);
     expect(bench.count('b')).toBeGreaterThanOrEqual(38);
     expect(bench.count('b')).toBeLessThanOrEqual(50);
@@ -123,7 +123,7 @@ describe('heartbeats', () => {
     expect([...bench.sent.keys()].toSorted()).toEqual(['b', 'c', 'd']);
   });
 
-  it("carry the storage status, falling back to the disk's free bytes", () => {
+  it("carry the storage status, with the disk's free bytes as a fallback if the status has none", () => {
     const facts = {
       chunksHeld: 7,
       chunkBytes: 1234,
@@ -142,7 +142,7 @@ describe('heartbeats', () => {
     expect(bench.sent.get('b')?.at(-1)?.diskFreeBytes).toBe(99);
   });
 
-  it('notify nodes that share a shard during a disk shortage and when it ends', () => {
+  it('are also sent to nodes that share a shard, during a disk space shortage and when it ends', () => {
     bench = new Bench(['a', 'b']);
     bench.run(suspectAfterMs);
     expect(bench.count('c')).toBe(0);

@@ -6,7 +6,7 @@ import { LevelWatch } from './level-watch.ts';
 const map = mapOf(formed({ nodes: 3, shards: 1 }));
 const [a = '', b = '', c = ''] = map.nodes.map((node) => node.id);
 
-/** Three nodes, of which the last one began to support level 2 at second 5. */
+/** Returns a watch of three nodes. Two support level 2 from the start, and the third from second 5. */
 function watched(): LevelWatch {
   const levels = new LevelWatch();
   for (const node of [a, b]) levels.onHeartbeat(node, 2, 0);
@@ -20,18 +20,18 @@ const possible = (levels: LevelWatch, second: number, of = map): readonly number
   return [report.possible, report.possibleForMs / 1000];
 };
 
-it('counts from when the last node supports the next level', () => {
+it('measures how long a level raise has been possible from when the last node began to support that level', () => {
   expect(possible(watched(), 9)).toEqual([2, 4]);
 });
 
-it('keeps counting when a node upgrades to a later release', () => {
+it('keeps its timer running when a node upgrades to an even later release', () => {
   const levels = watched();
   levels.onDisconnect(a);
   levels.onHeartbeat(a, 3, 8_000);
   expect(possible(levels, 9)).toEqual([2, 4]);
 });
 
-it('allows no raise while a node is unavailable, and resumes if the same release returns', () => {
+it('allows no raise while a node is unavailable, and keeps its timer if the node returns with the same release', () => {
   const levels = watched();
   levels.onDisconnect(b);
   expect(possible(levels, 8)).toEqual([1, 0]);
@@ -39,7 +39,7 @@ it('allows no raise while a node is unavailable, and resumes if the same release
   expect(possible(levels, 9)).toEqual([2, 4]);
 });
 
-it('restarts the count when a node returns with the old release', () => {
+it('restarts its timer when a node returns with the old release', () => {
   const levels = watched();
   levels.onDisconnect(b);
   levels.onHeartbeat(b, 1, 9_000);

@@ -2,14 +2,14 @@
 import { expect, it } from 'vitest';
 import { engineAt, formedCluster } from '../testing/engine-client.ts';
 
-it('fetches a newer map although a node that it cannot reach announced one first', async () => {
+it('a node fetches a newer cluster map even if an unreachable node announced a higher map epoch first', async () => {
   const cluster = await formedCluster(3);
   const follower = cluster.start(3);
   const nodesKnownTo = (i: number) => engineAt(cluster, i).volume.map?.nodes.length;
   await cluster.until('the fourth node to join', () => nodesKnownTo(3) === 4);
   await cluster.run(5);
 
-  // The sender is missing from the map of this node, which therefore cannot send it a request.
+  // The sender is not in this node's map, so this node cannot request the newer map from it.
   const frame = { raft: [], requests: [], replies: [], clockMs: cluster.nowMs, mapEpoch: 1000 };
   follower.onFrame('unknown', frame);
   cluster.start(4);

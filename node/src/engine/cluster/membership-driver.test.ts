@@ -59,14 +59,16 @@ function growing(): FakeGroups {
   return groups;
 }
 
-/** Returns groups for each of which the next step is `removeReplica`. */
+/**
+ * Returns groups whose new replica is on an unresponsive node, so that the next step for each group is `removeReplica`.
+ */
 function givingUp(): FakeGroups {
   const groups = growing();
   groups.silent.add('n1');
   return groups;
 }
 
-it('sends each change with the configuration that its group has reported (P-I11)', async () => {
+it('sends each configuration change together with the configuration that the group last reported (P-I11)', async () => {
   const groups = growing();
   const { driver, sent } = new Driven(groups);
   await driver.attempt();
@@ -78,9 +80,9 @@ it('sends each change with the configuration that its group has reported (P-I11)
 
 it.each([
   ['continues while it leads', 1, 3],
-  ['ends its round when it no longer leads (P-I12)', undefined, 1],
-  ['ends its round when it leads in a later term (P-I12)', 3, 1],
-])('%s', async (_name, term, count) => {
+  ['stops its round when the node loses meta group leadership (P-I12)', undefined, 1],
+  ['stops its round when the node is leader again in a later term (P-I12)', 3, 1],
+])('the membership driver %s', async (_name, term, count) => {
   const driven = new Driven(givingUp());
   driven.onSend = () => void (driven.term = term);
   await driven.driver.attempt();
@@ -94,7 +96,7 @@ it('does not act on observations from an earlier term (P-I12)', async () => {
   expect(driven.sent).toEqual([]);
 });
 
-it('changes no group while the log of the meta group may hold the removal of a replica (P-I12)', async () => {
+it('changes no group while the meta group has unapplied entries, which may remove a replica (P-I12)', async () => {
   const driven = new Driven(growing());
   driven.hasUnapplied = true;
   await driven.driver.attempt();
@@ -120,7 +122,7 @@ function needsQuorum(command: GroupCommand): boolean {
 }
 
 it.each(['its successor', 'nobody'])(
-  'removes no voter if a deposed leader reports first and %s confirms a report (P-I13)',
+  "removes no voter on a deposed leader's report when %s returns a quorum-confirmed report (P-I13)",
   async (who) => {
     const groups = growing();
     const early = groups.observe();
@@ -134,7 +136,7 @@ it.each(['its successor', 'nobody'])(
   },
 );
 
-it('removes no replica when its term ends while it waits for a quorum (P-I12)', async () => {
+it('removes no replica if its term as meta group leader ends while it waits for a quorum (P-I12)', async () => {
   const driven = new Driven(givingUp());
   driven.onObserve = (command) => void (driven.term = needsQuorum(command) ? 3 : driven.term);
   await driven.driver.attempt();
@@ -154,7 +156,7 @@ it('requests no quorum confirmation while there is nothing to remove', async () 
 it.each([
   [{ type: 'denyTokens', ids: ['aaaaaaaaaaaaaaaa.1.2.aaaaaaaaaaaa'], nowMs: 0 }, 3],
   [{ type: 'putNode', node: nodeInfo('n2'), supportedLevel: signedTokenLevel }, 0],
-] as const)('a new map ends a round only if its members have changed: %#', async (command, count) => {
+] as const)('a new cluster map interrupts a round only if the membership has changed: %#', async (command, count) => {
   const groups = growing();
   groups.state = run(groups.state, { type: 'raiseLevel', to: signedTokenLevel, members: ['n0', 'n1'] });
   const { epoch } = groups.map;

@@ -48,7 +48,7 @@ describe('nodes whose addresses have changed', () => {
     await expectConverged(cluster, moved);
   });
 
-  it('find each other by cluster.join, even if it names one node only', async () => {
+  it('find each other through cluster.join, even if it lists only one node', async () => {
     const cluster = await clusterWithLink(5);
     const places = [0, 1, 2, 3, 4].map((i) => `n${i}:2`);
     for (const i of places.keys()) await cluster.stop(i);
@@ -66,13 +66,16 @@ describe('nodes whose addresses have changed', () => {
     await expectConverged(cluster, places);
   });
 
-  it.each([0, 1, 2])('notify other nodes that keep running with their old configuration (n%i)', async (mover) => {
-    const cluster = await clusterWithLink(3);
-    const places = moved.map((peer, i) => (i === mover ? peer : `n${i}:1`));
-    await cluster.stop(mover);
-    cluster.start(mover, configured(places[mover] ?? '', places));
-    await expectConverged(cluster, places);
-  });
+  it.each([0, 1, 2])(
+    'announce the new address to nodes that keep running with their old configuration (n%i moves)',
+    async (mover) => {
+      const cluster = await clusterWithLink(3);
+      const places = moved.map((peer, i) => (i === mover ? peer : `n${i}:1`));
+      await cluster.stop(mover);
+      cluster.start(mover, configured(places[mover] ?? '', places));
+      await expectConverged(cluster, places);
+    },
+  );
 
   it('are identified by ID after swapping addresses', async () => {
     const cluster = await clusterWithLink(3);
@@ -103,7 +106,7 @@ describe('nodes whose addresses have changed', () => {
     await expectConverged(cluster, moved);
   });
 
-  it('keep the address in the map when a request claims an older one', async () => {
+  it('keep their new address in the map when a request claims the old address', async () => {
     const cluster = await clusterWithLink(3);
     await cluster.stop(1);
     const places = ['n0:1', 'n1:2', 'n2:1'];

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { formedCluster } from '../testing/engine-client.ts';
 import { FailureDetector } from './failure-detector.ts';
 
-it('assesses the nodes at most once per tick, however many send heartbeats', async () => {
+it('assesses node liveness at most once per tick, regardless of how many nodes send heartbeats', async () => {
   const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
   const cluster = await formedCluster(5, { ring });
   await cluster.run(30);

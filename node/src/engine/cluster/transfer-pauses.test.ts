@@ -17,13 +17,13 @@ function pausesOf(replica: number, count: number): number[] {
   });
 }
 
-it('doubles the pause of a replica that does not lead, up to ten minutes (P-I17)', () => {
+it('doubles the pause between leadership transfers to a replica that fails to lead, up to ten minutes (P-I17)', () => {
   expect(pausesOf(2, 9)).toEqual([5, 10, 20, 40, 80, 160, 320, 600, 600]);
 });
 
 it.each([
   ['leads after its pause', 1],
   ['is not in the map', 99],
-])('forgets a replica that %s', (_name, replica) => {
+])('resets the transfer pause of a replica that %s', (_name, replica) => {
   expect(pausesOf(replica, 3)).toEqual([5, 5, 5]);
 });

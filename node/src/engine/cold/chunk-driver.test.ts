@@ -75,7 +75,7 @@ describe('nodes with an object store', () => {
     await bare.until('copies again', () => bare.nodes.reduce((sum, { files }) => sum + files.files.size, 0) === 2);
   });
 
-  it('use filters instead of block reads to draw codes', async () => {
+  it('check generated codes against chunk filters instead of reading blocks', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3 });
     const drawn = async (count: number): Promise<readonly string[]> => {
       const draws = Array.from({ length: count }, () => undefined);
@@ -86,7 +86,7 @@ describe('nodes with an object store', () => {
     const before = await drawn(300);
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
     for (const node of chunks.nodes) node.tiers.length = 0;
-    // Some codes pass a filter although they are not in the chunk (false positives).
+    // Some of these codes are false positives: a filter reports them although they are not in the chunk.
     const after = await drawn(1000);
     expect(new Set([...before, ...after]).size).toBe(1300);
     expect(chunks.nodes.flatMap(({ tiers }) => tiers).length).toBe(1);
@@ -104,7 +104,7 @@ describe('nodes with an object store', () => {
     await load(chunks, 0, 30);
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
     expect(chunks.nodes.flatMap(({ events }) => events)).toContain('corrupt');
-    expect(chunks.objects('/chunks/'), 'the wrong object waits for the collector').toHaveLength(2);
+    expect(chunks.objects('/chunks/'), 'the corrupt object remains until garbage collection').toHaveLength(2);
     await readAll(chunks, 30);
   });
 
@@ -161,7 +161,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('vote and report waiting generations, but write nothing, until the store is confirmed', async () => {
+  it('vote on sealed generations, but write nothing to the object store until it has passed its safety check', async () => {
     const chunks = await ChunkCluster.start({
       nodes: 3,
       checkpointEveryMs: 1,

@@ -6,7 +6,10 @@ import type { ChunkNode } from './testing/chunk-cluster.ts';
 import { LifecycleCluster, stages } from './testing/lifecycle-stages.ts';
 import type { Stage } from './testing/lifecycle-stages.ts';
 
-/** Checks that the node has the same rows as its leader and no others, and finds every link, in RocksDB or in chunks. */
+/**
+ * Checks that the node has exactly the same rows as its leader, and that it can read every link from RocksDB or from
+ * chunks.
+ */
 async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
   await lifecycle.caughtUp(node);
   expect(lifecycle.rows(node)).toEqual(lifecycle.rows(lifecycle.leader));
@@ -20,7 +23,10 @@ async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Pr
   expect(lifecycle.chunks.cluster.fatal).toEqual([]);
 }
 
-/** Checks that the generations in progress retire, and that the next one also retires, which needs the vote of this node. */
+/**
+ * Checks that the node takes part in the lifecycle: the generations in progress retire, and so does a further
+ * generation that needs this node's vote.
+ */
 async function expectDuties(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
   const replica = lifecycle.replica(node)?.key.replicaId;
   await lifecycle.chunks.until('its votes', () =>
@@ -63,10 +69,10 @@ const absences: readonly Absence[] = [
   { across: 'MERGED', from: 'merging', to: 'merged' },
   { across: 'REPLACE', from: 'merged', to: 'replaced' },
   { across: 'all of them', from: 'active', to: 'replaced', config },
-  { across: 'all of them, as their leader before,', from: 'active', to: 'replaced', leads: true, config },
-  { across: 'all of them, while it continued its own work,', from: 'sealed', to: 'replaced', works: true, config },
+  { across: 'all of them as the former leader', from: 'active', to: 'replaced', leads: true, config },
+  { across: 'all of them with its drivers running', from: 'sealed', to: 'replaced', works: true, config },
   {
-    across: 'all of them, while it continued its work as their leader,',
+    across: 'all of them as leader, with its drivers running',
     from: 'sealed',
     to: 'replaced',
     leads: true,
@@ -75,8 +81,8 @@ const absences: readonly Absence[] = [
   },
 ];
 
-describe('C9 and CL-I15: a replica that was unavailable', () => {
-  it.each(absences)('across $across catches up by snapshot and resumes its work', async (absence) => {
+describe('C9 and CL-I15: a replica that misses lifecycle commands while it is unavailable', () => {
+  it.each(absences)('catches up by snapshot and resumes its work after missing $across', async (absence) => {
     const lifecycle = await LifecycleCluster.start(absence.config);
     await lifecycle.advance(absence.from);
     const node = absence.leads === true ? lifecycle.leader : lifecycle.follower;

@@ -32,7 +32,7 @@ it('returns a cached entry until the version of its code is incremented', () => 
   expect(cache.find('a', view)).toEqual(found('https://a.example/2'));
 });
 
-it('ignores an entry whose code changed after the stamp was taken', () => {
+it('ignores an entry if the link changed between reading its version stamp and caching it', () => {
   const { versions, cache } = cached();
   const stamp = cache.stamp(shard, 'a');
   versions.increment(shard, utf8('a'));
@@ -66,7 +66,7 @@ it('stays within its byte limit and keeps frequently used entries', () => {
   expect(cache.find('cold9999', view)?.kind).toBe('found');
 });
 
-it('caches an absent code until it is created, or the slot or chunk set changes', () => {
+it('caches a "not found" result until the link is created, or until the slot or chunk set changes', () => {
   const { versions, cache } = cached();
   cache.putAbsent('none', cache.stamp(shard, 'none'), view);
   expect(cache.find('none', view)).toEqual({ kind: 'notFound' });
@@ -76,7 +76,7 @@ it('caches an absent code until it is created, or the slot or chunk set changes'
   expect(cache.find('none', view)).toBeUndefined();
 });
 
-it('does not evict links to cache absent codes', () => {
+it('does not evict cached links to make space for "not found" results', () => {
   const maxBytes = 30_000;
   const { cache, keep } = cached(maxBytes);
   keep('a', found('https://a.example/'));

@@ -24,7 +24,7 @@ function queue() {
   return { begun, start, end };
 }
 
-it('runs work in the order in which it was started, and each name once', async () => {
+it('runs tasks in the order in which they were queued, and ignores a name that is already queued or running', async () => {
   const { begun, start, end } = queue();
   for (const name of 'abacb') start(name);
   for (let i = 0; i < 5; i++) await end();

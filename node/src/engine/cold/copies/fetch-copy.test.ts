@@ -7,7 +7,7 @@ import { objectOf } from '../object-store/chunk-object.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { fetchChunk } from './fetch-copy.ts';
 
-it('starts a copy only if the disk has space for all of it', async () => {
+it('starts copying a chunk only if the disk has space for the whole chunk', async () => {
   const { bucket, nodes } = await ChunkCluster.start({ nodes: 1 });
   const { context, events, files } = defined(nodes[0], 'node');
   const { bytes, summary } = exampleChunk();
@@ -24,8 +24,8 @@ it('starts a copy only if the disk has space for all of it', async () => {
   await fetchWith(bytes.length);
   expect(files.files.has('one')).toBe(true);
   await files.remove('one');
-  // Without this exception a full disk could never recover, because hot rows are deleted only once their chunk has all
-  // its copies.
+  // A copy that lets a generation retire is exempt. Otherwise a full disk could never recover, because hot rows are
+  // deleted only once their chunk has all its copies.
   await fetchWith(0, { freesRows: true });
   expect(files.files.has('one')).toBe(true);
 });

@@ -19,7 +19,7 @@ function recordsOf(chunks: ChunkCluster): LifecycleRecords {
   return watched?.records ?? { generations: [], chunks: [], garbage: [] };
 }
 
-/** Names of chunks. Manifests and checkpoints are in the same bucket. */
+/** Returns the object names in the bucket, without manifests and checkpoints. */
 const namesIn = (chunks: ChunkCluster): string[] => {
   const { objects } = chunks.bucket.list({ prefix: '', limit: 1000 });
   return objects.map(({ name }) => name).filter((name) => name.includes('/chunks/') || name.includes('elsewhere'));
@@ -32,7 +32,9 @@ async function load(chunks: ChunkCluster, from: number, to: number): Promise<voi
   }
 }
 
-/** Returns whether no generation, merge or garbage is left. */
+/**
+ * Returns whether at least `generations` generations have retired, no merge is due or running, and no garbage is left.
+ */
 function isClean(chunks: ChunkCluster, generations: number): boolean {
   const { chunks: set, merge, garbage } = recordsOf(chunks);
   const newest = Math.max(0, ...set.map(({ lastGeneration }) => lastGeneration));
@@ -87,22 +89,26 @@ describe('unreferenced objects', () => {
     await chunks.until('nothing left to do', () => isClean(chunks, 4), 600);
   });
 
-  it('are overdue from the time at which they are old enough until they are deleted', { tags: ['slow'] }, async () => {
-    const minAgeMs = 500_000;
-    const chunks = await ChunkCluster.start({ nodes: 3, merges, collector: { ...collector, minAgeMs } });
-    const { observer } = chunks.nodes[0]?.context ?? expect.fail('no node');
-    const overdue = vi.spyOn(observer, 'garbageOverdue');
-    await load(chunks, 0, 120);
-    await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
-    await chunks.round();
-    expect(overdue).toHaveBeenLastCalledWith(0);
-    const rejections = chunks.nodes.map(({ driver }) => vi.spyOn(driver.collector, 'collect').mockResolvedValue([]));
-    chunks.cluster.nowMs += minAgeMs + 60_000;
-    await chunks.until('overdue garbage', () => (overdue.mock.lastCall?.[0] ?? 0) >= 60_000);
-    expect(overdue.mock.lastCall?.[0]).toBeLessThan(minAgeMs);
-    for (const rejection of rejections) rejection.mockRestore();
-    await chunks.until('its deletion', () => overdue.mock.lastCall?.[0] === 0);
-  });
+  it(
+    'are reported as overdue from when they reach the minimum age until they are deleted',
+    { tags: ['slow'] },
+    async () => {
+      const minAgeMs = 500_000;
+      const chunks = await ChunkCluster.start({ nodes: 3, merges, collector: { ...collector, minAgeMs } });
+      const { observer } = chunks.nodes[0]?.context ?? expect.fail('no node');
+      const overdue = vi.spyOn(observer, 'garbageOverdue');
+      await load(chunks, 0, 120);
+      await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
+      await chunks.round();
+      expect(overdue).toHaveBeenLastCalledWith(0);
+      const rejections = chunks.nodes.map(({ driver }) => vi.spyOn(driver.collector, 'collect').mockResolvedValue([]));
+      chunks.cluster.nowMs += minAgeMs + 60_000;
+      await chunks.until('overdue garbage', () => (overdue.mock.lastCall?.[0] ?? 0) >= 60_000);
+      expect(overdue.mock.lastCall?.[0]).toBeLessThan(minAgeMs);
+      for (const rejection of rejections) rejection.mockRestore();
+      await chunks.until('its deletion', () => overdue.mock.lastCall?.[0] === 0);
+    },
+  );
 
   it('are kept once another cluster has been rebuilt from them', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector });
@@ -140,7 +146,7 @@ describe('unreferenced objects', () => {
 });
 
 it(
-  'lost responses lose no data, because an object that was recorded twice is not abandoned',
+  'lost responses cause no data loss, because an object that a retry records again is not abandoned',
   { tags: ['slow'] },
   async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesResponses: true });
@@ -160,7 +166,7 @@ it(
   },
 );
 
-it('outputs of a merge that were recorded without a response get the usual grace period (CL-I13)', async () => {
+it('merge outputs get the usual grace period if MERGED was applied but its response was lost (CL-I13)', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, merges });
   chunks.isHeld = (command) => {
     if (command.type !== 'merged') return false;

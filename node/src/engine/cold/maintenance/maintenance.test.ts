@@ -68,7 +68,7 @@ function flip(chunks: ChunkCluster, name: string): void {
   chunks.bucket.put(name, bytes, chunks.cluster.nowMs);
 }
 
-it('changes nothing in a store that has not been checked yet, and reports why', async () => {
+it('garbage collection and repair fail with a reason until the object store has passed its safety check', async () => {
   const chunks = await clusterWithChunks();
   nodeOf(chunks).mayWrite = false;
   for (const request of [
@@ -135,41 +135,44 @@ describe('a scrub', () => {
     },
   );
 
-  it.each(['retire', 'replace'] as const)('repairs an object that %s makes a chunk meanwhile', async (step) => {
-    const merges = { maxCandidates: 2, targetBytes: 1e6 };
-    const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: step === 'retire' ? 1 : 1e9, merges });
-    let isReady = false;
-    chunks.isHeld = ({ type }) => {
-      isReady ||= type === step;
-      return type === step;
-    };
-    for (const code of step === 'retire' ? ['a'] : ['a', 'b']) {
-      await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, 'https://example.com/'));
-      if (step === 'replace') await retire(chunks);
-    }
-    await chunks.until('the last step', () => isReady);
-    const { generations, merge } = recordsOf(chunks);
-    const { name } = merge?.result?.outputs[0]?.object ?? generations[0]?.object ?? expect.fail('no object');
-    const { objects } = nodeOf(chunks).context;
-    const getRange = objects.getRange.bind(objects);
-    const isChunk = Promise.withResolvers<void>();
-    vi.spyOn(objects, 'getRange').mockImplementation(async (objectName, ...rest) => {
-      if (objectName === name) {
-        chunks.isHeld = () => false;
-        await isChunk.promise;
+  it.each(['retire', 'replace'] as const)(
+    'repairs a corrupt object that the %s command adds to the chunk set during the scrub',
+    async (step) => {
+      const merges = { maxCandidates: 2, targetBytes: 1e6 };
+      const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: step === 'retire' ? 1 : 1e9, merges });
+      let isReady = false;
+      chunks.isHeld = ({ type }) => {
+        isReady ||= type === step;
+        return type === step;
+      };
+      for (const code of step === 'retire' ? ['a'] : ['a', 'b']) {
+        await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, 'https://example.com/'));
+        if (step === 'replace') await retire(chunks);
       }
-      return getRange(objectName, ...rest);
-    });
-    await nodeOf(chunks).maintenance.start({ kind: 'scrub', repair: true });
-    await chunks.until('a chunk', () => recordsOf(chunks).chunks.some(({ object }) => object.name === name));
-    flip(chunks, name);
-    isChunk.resolve();
-    await chunks.until('its repair', () => recordsOf(chunks).garbage.some((one) => one.name === name));
-    for (let round = 0; round < 20; round++) await chunks.round();
-    expect(await scrub(chunks, false)).toEqual([]);
-  });
+      await chunks.until('the last step', () => isReady);
+      const { generations, merge } = recordsOf(chunks);
+      const { name } = merge?.result?.outputs[0]?.object ?? generations[0]?.object ?? expect.fail('no object');
+      const { objects } = nodeOf(chunks).context;
+      const getRange = objects.getRange.bind(objects);
+      const isChunk = Promise.withResolvers<void>();
+      vi.spyOn(objects, 'getRange').mockImplementation(async (objectName, ...rest) => {
+        if (objectName === name) {
+          chunks.isHeld = () => false;
+          await isChunk.promise;
+        }
+        return getRange(objectName, ...rest);
+      });
+      await nodeOf(chunks).maintenance.start({ kind: 'scrub', repair: true });
+      await chunks.until('a chunk', () => recordsOf(chunks).chunks.some(({ object }) => object.name === name));
+      flip(chunks, name);
+      isChunk.resolve();
+      await chunks.until('its repair', () => recordsOf(chunks).garbage.some((one) => one.name === name));
+      for (let round = 0; round < 20; round++) await chunks.round();
+      expect(await scrub(chunks, false)).toEqual([]);
+    },
+  );
 
-  it('reports when no intact copy is left', async () => {
+  it('reports a missing object as lost if no node has an intact copy', async () => {
     const chunks = await clusterWithChunks();
     const name = firstChunk(chunks);
     for (const node of chunks.nodes) node.isUnavailable = true;
@@ -179,7 +182,7 @@ describe('a scrub', () => {
     expect(recordsOf(chunks).chunks.map(({ object }) => object.name)).toContain(name);
   });
 
-  it('gives no verdict on unreadable objects', async () => {
+  it('reports an object that it cannot read as unreadable, not as corrupt, and does not repair it', async () => {
     let isUnavailable = false;
     const faults = {
       next: (operation: string) => ({
@@ -197,8 +200,8 @@ describe('a scrub', () => {
   });
 });
 
-describe('a collection on request', () => {
-  it('reports what it would delete and why the rest is kept, and then deletes it, on any node', async () => {
+describe('a manual garbage collection', () => {
+  it('runs on any node, keeps young garbage, lists old garbage in a dry run, and deletes it in a real run', async () => {
     const collector = { minAgeMs: 500_000, orphanMinAgeMs: 1_000_000 };
     const chunks = await clusterWithChunks({ merges: { maxCandidates: 2, targetBytes: 1200 }, collector });
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0 && recordsOf(chunks).merge === undefined);

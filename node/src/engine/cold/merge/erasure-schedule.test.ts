@@ -62,7 +62,7 @@ async function scheduleOf(
   };
 }
 
-it('a failed search is reported as overdue messages until a search succeeds', async () => {
+it('a failed search for deleted messages counts as an overdue erasure until a search succeeds', async () => {
   let isUnavailable = true;
   const faults: ObjectFaults = {
     next: (operation) => ({ delayMs: 0, fault: isUnavailable && operation === 'list' ? 'torn' : undefined }),
@@ -92,7 +92,7 @@ it('a chunk with deleted messages is merged once it is old enough', async () => 
   expect(await overdue(0)).toEqual([false, false, false, false, true, true]);
 });
 
-it('a chunk that the previous search did not flag waits for the next search', async () => {
+it('a chunk that appeared after the previous search is not merged before the next search', async () => {
   const [made, clean] = [chunk('1'), chunkOfRows(`${chunkPrefix(clusterId, 1)}2`, [batchRow('events', 2, 'here')])];
   const { schedule, watch, search } = await scheduleOf([made, clean], { ageMs: settings.rewriteAfterMs });
   watch.latest = [shardWith(1, clean)];
@@ -104,7 +104,7 @@ it('a chunk that the previous search did not flag waits for the next search', as
   expect(schedule.overdueChunk(1)).toBeDefined();
 });
 
-it('a chunk that was adopted from another cluster is merged, too', async () => {
+it('a chunk with deleted messages is merged even if it was adopted from another cluster', async () => {
   const adopted = chunkWithDeadMessage(`${chunkPrefix('00000000-0000-4000-8000-000000000002', 1)}1`, 'events');
   const { schedule, search } = await scheduleOf([adopted], { ageMs: settings.rewriteAfterMs });
   await search();
@@ -122,7 +122,7 @@ it('a process that runs for less than one search interval still finds deleted me
   expect(schedule.overdueChunk(1)).toBeDefined();
 });
 
-it('a node that leads only briefly, as in a rolling restart, does not search', async () => {
+it('a node that leads only briefly, as in a rolling restart, does not search for deleted messages', async () => {
   const { seen, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   for (let i = 0; i < 3; i++) {
     roundAfter(settings.searchEveryMs / 20);
@@ -146,7 +146,7 @@ it('a search that is interrupted by a loss of leadership is repeated', async () 
   expect(schedule.overdueChunk(1)).toBeDefined();
 });
 
-it('a chunk that has left the set is not merged', async () => {
+it('a chunk that is no longer in the chunk set is not merged', async () => {
   const { schedule, watch, search } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   await search();
   await search();

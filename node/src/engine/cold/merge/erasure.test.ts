@@ -72,7 +72,10 @@ async function contents(chunks: ChunkCluster): Promise<ReadonlyMap<string, strin
 const mentions = (objects: ReadonlyMap<string, string>, text: string): string[] =>
   [...objects].filter(([, content]) => content.includes(text)).map(([name]) => name);
 
-/** Also seals generations by age, and prevents nodes from being marked DOWN when the clock jumps. */
+/**
+ * Options that seal generations by age as well as by size, and that prevent nodes from being marked DOWN when the clock
+ * jumps.
+ */
 const longTimeout = {
   config: { ring: { suspectAfterMs: 1e12, downAfterMs: 2e12, outAfterMs: 3e12, brakePercent: 34 } },
   work: {
@@ -136,7 +139,7 @@ it(
   },
 );
 
-it('a purged link, its history and its events are erased from every object in time, but not other links', async () => {
+it('a purged link, its history and its events are erased from every object in time, and other links are kept', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
   const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const config = { eventsKeepMs: 10_000 * minuteMs };
@@ -226,11 +229,12 @@ it('a shard that is short of disk space erases deleted messages even from young 
 });
 
 /**
- * Starts a cluster with `streams.eraseWithinMs` of three hours, including ten minutes for sealing and an hour for
- * garbage collection.
+ * Starts a cluster with a `streams.eraseWithinMs` of three hours, of which ten minutes are for sealing and one hour is
+ * for garbage collection.
  */
 async function erasingWithinThreeHours(): Promise<ChunkCluster> {
-  // Checkpoints are needed for the whole idempotency window, because they contain its records.
+  // A long idempotency window would normally keep checkpoints for its whole length, because they contain the
+  // idempotency records.
   const config = { ...longTimeout.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
   const checkpointAges = checkpointAgesWithin(110 * minuteMs, 60 * minuteMs);
   return ChunkCluster.start({ nodes: 1, config, work: { ...longTimeout.work, checkpointAges } });

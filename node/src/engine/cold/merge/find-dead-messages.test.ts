@@ -17,8 +17,8 @@ async function nodeWith(copies: ReadonlyMap<string, Uint8Array>, onRead: (name: 
   return { bucket, context: { ...context, files: changedFiles(context.files, { read }) } };
 }
 
-it('a search resumes at its position when the chunk being read is merged and deleted', async () => {
-  // The rows of {a}… come before those of {b}….
+it('a search continues from its current key when the chunk that it is reading is merged and deleted', async () => {
+  // The rows of streams with the prefix `{a}` sort before those with the prefix `{b}`.
   const early = chunkWithDeadMessage('early', '{a}events');
   const last = chunkWithDeadMessage('last', '{b}events');
   const replaced = chunkWithDeadMessage('replaced', '{c}events');

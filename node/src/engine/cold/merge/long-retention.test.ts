@@ -107,7 +107,7 @@ it.each<{ names: readonly Name[] }>([
   { names: ['all'] },
   { names: ['count', 'age', 'bytes', 'all'] },
 ])(
-  'streams that keep $names stay readable, and chunks hold under twice the retained data',
+  'streams with the retention settings $names stay readable, and chunks hold under twice the retained data',
   { tags: ['slow'] },
   async ({ names }) => {
     const { chunks, sealed, merged } = await startShard(names);
@@ -121,8 +121,8 @@ it.each<{ names: readonly Name[] }>([
       const keptBytes = (sealed.bytes * kept) / (last * names.length);
       worstRatio = Math.max(worstRatio, bytesOf(watched(chunks).records) / keptBytes);
       await chunks.until('merges', () => runsOf(watched(chunks).records.chunks).length < maxCandidates);
-      // The unlimited stream is checked only at the end, because any message that a merge lost would still be missing
-      // then.
+      // The stream without a limit is checked only at the end, because any message that a merge had lost would still be
+      // missing then.
       for (const name of names)
         if (generation === generations || (name !== 'all' && generation % 5 === 0))
           await expectKept(chunks, name, last);
@@ -131,7 +131,7 @@ it.each<{ names: readonly Name[] }>([
     if (requestedGenerations !== undefined) process.stdout.write(`${names.join(', ')}: ${JSON.stringify(figures)}\n`);
     expect(chunks.nodes[0]?.failures).toEqual([]);
     expect(worstRatio).toBeLessThan(2);
-    // The estimate in ADR 0020 for three runs when no rows are deleted.
+    // The bound is the estimate in ADR 0020 for three runs when no rows are deleted.
     expect(figures.byteRewrites).toBeLessThan(0.75 * Math.cbrt(6 * generations));
   },
 );

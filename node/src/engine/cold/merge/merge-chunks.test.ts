@@ -37,7 +37,7 @@ async function generationsOfOutput(lastGeneration: number): Promise<readonly num
   return (await openBytes(output)).tail.properties.origin.generations;
 }
 
-it('an output lists all its generations, or only the first and last if there are too many', async () => {
+it('a merge output lists all of its generations, or only the first and last if there are too many', async () => {
   const { listMaxItems } = chunkLimits;
   expect(await generationsOfOutput(4)).toEqual([2, 3, 4]);
   expect((await generationsOfOutput(listMaxItems + 1)).length).toBe(listMaxItems);
