@@ -23,8 +23,8 @@ export const DEFAULT_LIMITS: SearchLimits = { maxSteps: 100_000_000, maxBytes: 5
 
 /**
  * The step budget of each partition in the first round. Later rounds restart the search with larger budgets. A
- * non-linearizable history often has violations in several partitions, and one may be found a thousand times faster
- * than another. The restarts add at most one seventh to the cost.
+ * non-linearizable history often has violations in several partitions, and one violation may be a thousand times
+ * cheaper to find than another. The restarts increase the total cost by at most one seventh.
  */
 const FIRST_ROUND_STEPS = 10_000;
 const ROUND_GROWTH = 8;

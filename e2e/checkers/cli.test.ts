@@ -34,7 +34,7 @@ function run(...args: readonly string[]): { readonly code: number; readonly out:
 }
 
 describe('the history checker CLI', () => {
-  it('prints a verdict for each history in a directory, and exits 0 despite violations', () => {
+  it('prints a verdict for each history in a directory, and exits with 0 even if a history is not linearizable', () => {
     mkdirSync(join(directory, 'deep'));
     const bad = write('deep/a.txt', BAD);
     const good = write('good', GOOD);

@@ -16,13 +16,13 @@ export const EXIT_INCOMPLETE = 1;
 export const EXIT_USAGE = 2;
 
 const USAGE = `usage: conformance:histories [--explain] [--max-steps N] [--max-memory-mib N] FILE|DIRECTORY…
-Checks whether recorded histories are linearizable. Exit code 0: all were decided; 1: one was not; 2: usage error.`;
+Checks whether recorded histories are linearizable. Exit code 0: every history got a verdict; 1: a history was undecided or malformed; 2: usage error.`;
 
 const MEBIBYTE = 1024 * 1024;
 const MAX_FILE_BYTES = 256 * MEBIBYTE;
 const MAX_FILES = 100_000;
 const MAX_DIRECTORY_DEPTH = 32;
-/** Matches the files in a history collection that are not histories. */
+/** Matches the names of files that accompany a collection of histories but are not histories themselves. */
 const NOT_A_HISTORY = /^(?:expected\.txt|LICEN[CS]E(?:\..*)?|README(?:\..*)?|\..*)$/;
 
 interface Options {

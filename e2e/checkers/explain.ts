@@ -7,8 +7,8 @@ import type { SearchLimits } from './wgl.ts';
 import { searchLinearization } from './wgl.ts';
 
 /**
- * Explains why a partition is not linearizable: the history up to the return of `operation` is not linearizable, but
- * the history before that return is. `prefix` may end earlier when the search has reached its limits.
+ * Explains why a partition is not linearizable: the history is linearizable until just before `operation` returns, but
+ * not once that return is included. `prefix` may end earlier if the search reached its limits.
  */
 export interface Contradiction<Input, Output> {
   /** The operation whose response is impossible. */
@@ -111,7 +111,8 @@ export function formatContradiction<Input, Output>(contradiction: Contradiction<
   }
   lines.push(`cannot be placed: ${formatOperation(operation)}`);
   lines.push(`  in state ${shorten(states.at(-1) ?? initialState)}`);
-  if (concurrent.length > 0) lines.push(`open at that time (${concurrent.length} operations), and of no help:`);
+  if (concurrent.length > 0)
+    lines.push(`concurrent operations (${concurrent.length}), none of which makes this response possible:`);
   for (const open of concurrent.slice(0, SHOWN_CONCURRENT)) lines.push(`  ${formatOperation(open)}`);
   if (concurrent.length > SHOWN_CONCURRENT) lines.push(`  … ${concurrent.length - SHOWN_CONCURRENT} operations`);
   return lines.join('\n');
@@ -124,7 +125,7 @@ function formatOperation(operation: Operation<unknown, unknown>): string {
   return `process ${operation.process} [${events}] ${shorten(JSON.stringify(operation.input))} → ${output}`;
 }
 
-/** Truncates the start of a long string, because appended values differ at the end. */
+/** Removes the start of a long string and keeps its end, because values built by appends differ at the end. */
 function shorten(text: string): string {
   return text.length <= SHOWN_CHARACTERS ? text : `…${text.slice(-SHOWN_CHARACTERS)}`;
 }

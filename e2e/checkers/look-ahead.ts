@@ -6,17 +6,17 @@ import type { OpenList } from './open-list.ts';
 import { nextOf, positionOf } from './open-list.ts';
 
 /**
- * The number of upcoming responses to check. The nearest ones are almost always decisive, and each one adds time to
- * every search step.
+ * The number of upcoming responses to check. The nearest responses are almost always decisive, and each additional
+ * response slows down every search step.
  */
 const MAX_ANSWERS = 8;
 const MAX_BASES = 16;
 
 /**
  * Returns true if some unplaced operation can no longer produce its recorded response from `state`. Only operations
- * that were called before that response can precede it. If any of them overwrites the state, the last overwrite
- * determines the base state for the operations after it. It is therefore enough to check `state` and the result of each
- * overwrite.
+ * that were called before that response can precede the operation. If any of them overwrite the state, the last such
+ * overwrite determines the base state for the operations that follow. It is therefore enough to check `state` and the
+ * result of each overwrite.
  */
 export function hasUnreachableResponse<State, Input, Output>(
   state: State,

@@ -59,8 +59,8 @@ function flip(words: Uint32Array, bit: number): void {
 }
 
 /**
- * Returns a pseudo-random number for an operation (finalizer of MurmurHash3). A set's hash is their XOR (Zobrist
- * hashing).
+ * Returns a pseudo-random number for an operation, using the MurmurHash3 finalizer. The hash of a set is the XOR of
+ * these numbers for all its operations (Zobrist hashing).
  */
 export function scramble(value: number): number {
   let hash = value | 0;

@@ -87,13 +87,13 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     expect(accepted.length).toBeGreaterThan(0);
   });
 
-  it('get the published verdicts', () => {
+  it('receive the same verdicts from this checker as the published ones', () => {
     const found = verdicts.map(([name]) => [name, verdictOf(readPublishedHistory(name))]);
     expect(found).toEqual(verdicts);
   });
 
   it.each(KV_NAMES)(
-    'of a key-value store (%s) fail if a read has an invented, repeated or unwritten value',
+    'of a key-value store (%s) become non-linearizable if a read returns invented or repeated data, or an append is removed',
     (name) => {
       const events = readKv(`kv/${name}-ok.txt`);
       const invented = withChangedGet(events, (value) => `${value}x 999 0 y`);
@@ -105,7 +105,7 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     60_000,
   );
 
-  it('of a register fail if a read or a swap observes a value that was never written', () => {
+  it('of a register become non-linearizable if a read or a swap observes a value that was never written', () => {
     const mutants = accepted.flatMap(([name]) => {
       const events = readRegister(name);
       const wrong = events.flatMap((event, index): RegisterEvent[][] => {
@@ -122,7 +122,7 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     expect(mutants.map(registerVerdict)).toEqual(mutants.map(() => 'not linearizable'));
   });
 
-  it('of a register fail if a stale read is appended', () => {
+  it('of a register become non-linearizable if a stale read is appended', () => {
     const write = (value: number): RegisterEvent[] => [
       { process: 9_999, type: 'invoke', input: { f: 'write', value } },
       { process: 9_999, type: 'ok', output: { result: 'ok' } },

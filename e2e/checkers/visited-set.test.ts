@@ -27,7 +27,7 @@ const operationSets = fc
   });
 
 describe('the visited set', () => {
-  it('matches equal states and completed sets whose pending set includes a visited one', () => {
+  it('treats a configuration as seen if a visited entry has the same state and completed set, and a subset of its pending set', () => {
     const small = fc.array(fc.tuple(operationSets, fc.integer({ min: 0, max: 2 })), { maxLength: 60 });
     fc.assert(
       fc.property(small, (configurations) => {

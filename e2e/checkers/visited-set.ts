@@ -9,11 +9,14 @@ const STATE = 2;
 const LOW_WORD = 3;
 const WORDS = 4;
 const HEADER_WORDS = 5;
-/** No entry has index 0, which marks the end of a chain. */
+/** Entries start at index 1, because index 0 marks the end of a bucket's chain. */
 const FIRST_ENTRY = 1;
 const INITIAL_ARENA_WORDS = 1 << 10;
 const INITIAL_BUCKETS = 1 << 8;
-/** 2^32 divided by the golden ratio spreads consecutive numbers (Knuth, multiplicative hashing). */
+/**
+ * The multiplier for hashing state IDs: 2^32 divided by the golden ratio, which spreads consecutive numbers evenly
+ * (Knuth, multiplicative hashing).
+ */
 export const STATE_FACTOR = 0x9e3779b1;
 /** A typed array's byte length must stay within what every supported engine can allocate. */
 const MAX_ARENA_WORDS = 1 << 29;

@@ -31,7 +31,10 @@ interface Frame {
   /** The state and the deadline before the operation was placed. */
   readonly state: number;
   readonly deadline: number;
-  /** True for a read-only operation. Placing it here is always optimal, so backtracking tries no alternative. */
+  /**
+   * True for a read-only operation. Placing such an operation as early as possible is always optimal, so backtracking
+   * tries no alternative to it.
+   */
   readonly forced: boolean;
 }
 
@@ -58,14 +61,13 @@ interface Search<State, Input, Output> {
  * operation is pending if its outcome is unknown.
  *
  * Besides the model's look-ahead, four rules prune the search:
- *
  * - Skip a configuration that was already visited with fewer pending operations placed (see `visit`).
  * - Do not place a pending operation whose effect the next operation overwrites.
  * - Among pending operations with the same input, place the oldest first.
  * - Place a read as soon as it is legal.
  *
- * These rules never change the verdict. Among the shortest linearizations, the search can always find the one that
- * places pending operations latest.
+ * These rules never change the verdict: if any linearization exists, the search can still find the shortest
+ * linearization that places pending operations as late as possible.
  */
 export function searchLinearization<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
@@ -170,9 +172,9 @@ function isTwinPlaced<State, Input, Output>(search: Search<State, Input, Output>
 }
 
 /**
- * Returns true if the last placed operation is pending and `candidate` reaches the same state without it. The search
- * also tries leaving that pending operation unplaced, which is at least as good. Without this check, it would try every
- * sequence of writes with unknown outcomes.
+ * Returns true if the last placed operation is pending, and `candidate` would reach the same state without that
+ * operation. The search also tries leaving that pending operation unplaced, which is at least as good. Without this
+ * check, the search would try every sequence of writes with unknown outcomes.
  */
 function isLastPendingWasted<State, Input, Output>(
   search: Search<State, Input, Output>,

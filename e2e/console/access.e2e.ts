@@ -15,7 +15,7 @@ async function openAs(role: 'viewer' | 'member' | 'editor' | 'admin', route?: st
   return { page, id };
 }
 
-test('signs in and out, and leaves no credential where scripts can read it', async () => {
+test('signs in and out, and stores no credential where scripts can read it', async () => {
   const page = await site.open();
   await field(page, 'API key or token').fill('wrong');
   await press(page, 'Sign in');
@@ -28,7 +28,7 @@ test('signs in and out, and leaves no credential where scripts can read it', asy
   expect(await page.context().cookies()).toEqual([]);
 });
 
-test('an admin creates, expires and revokes a key', async () => {
+test('an admin creates an API key, sets its expiry and revokes it', async () => {
   const { page } = await openAs('admin', '/api-keys');
   await press(page, 'New key');
   await page.keyboard.press('Escape');
@@ -87,7 +87,7 @@ test('a viewer has no controls that change links', async () => {
   expect(await controls.count()).toBe(0);
 });
 
-test("an editor changes someone else's link, and keeps the edit across a new sign-in", async () => {
+test("an editor can change another user's link, and an unsaved edit is preserved when they must sign in again", async () => {
   await site.api.createLink({ body: { url, code: 'edited' } });
   const { page, id } = await openAs('editor', '/links/edited?tab=settings');
   await field(page, 'Title').fill('Unsaved');
@@ -104,10 +104,10 @@ test("an editor changes someone else's link, and keeps the edit across a new sig
   await expectText(page, 'No matching links');
 });
 
-test('a submission that fails because the session has ended leaves no error after the next sign-in', async () => {
+test('the error from a submission with an expired session is cleared after the next sign-in', async () => {
   const { page, id } = await openAs('editor');
   await field(page, 'Long URL').fill(url);
-  // Revoking during the request keeps a poll from noticing it first.
+  // Revoke the key during the POST request, so that a background poll cannot detect the revocation first.
   const revokeFirst = async (route: Route): Promise<void> => {
     if (route.request().method() === 'POST') await site.api.revokeApiKey({ id });
     await route.continue();
@@ -146,7 +146,7 @@ test('a page on another port can neither use the session nor frame the console',
   expect(response.status()).toBe(401);
 });
 
-test('the browser rejects markup and inline scripts in the console', async () => {
+test('the browser blocks HTML injection and inline scripts in the console', async () => {
   const page = await (await site.open()).context().newPage();
   await page.goto('console/');
   await expect(page.evaluate(`document.body.innerHTML = '<b></b>'`)).rejects.toThrow('TrustedHTML');

@@ -59,7 +59,7 @@ test('dev --demo fills the overview with labelled sample data', async () => {
   );
 });
 
-test('shows a tag for a range of local days, and compares links', async () => {
+test("filters analytics by tag and by a date range in the browser's time zone, and compares links", async () => {
   for (const [code, at, count] of [
     ['poster', '2026-03-02T07:00:00Z', 5],
     ['banner', '2026-03-02T09:00:00Z', 2],
@@ -91,7 +91,9 @@ test('shows a tag for a range of local days, and compares links', async () => {
   );
 });
 
-test('a member sees and downloads their own clicks behind the documented nginx configuration', async ({ skip }) => {
+test('a member can view and download the clicks of their own links through the documented nginx configuration', async ({
+  skip,
+}) => {
   if ('why' in program) return skip(program.why);
   skip(!hasOpenssl(), 'openssl is not installed');
   const { data, basePort } = site.cluster;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finding and managing many links in the link list and the trash.
+// Tests searching and bulk management of links in the link list and the trash.
 import { readFileSync } from 'node:fs';
 import type { Api } from '@shortlink/client';
 import type { Page } from 'playwright-core';
@@ -30,7 +30,7 @@ async function downloaded(page: Page, item: string): Promise<string> {
   return readFileSync(await download.path(), 'utf8');
 }
 
-test('a link that expires in a chunk keeps its row, statistics and export, and is restored with a new expiry', async () => {
+test('an expired link in the cold tier is still listed and exported with its clicks, and can be restored with a new expiry', async () => {
   const expiresAt = new Date(Date.now() + 8000).toISOString();
   await create('sale', { title: 'Spring sale', tags: ['spring'], expiresAt });
   const visits = [{ at: new Date().toISOString(), count: 37, userAgent: userAgents.chrome }];
@@ -57,7 +57,7 @@ test('a link that expires in a chunk keeps its row, statistics and export, and i
   expect((await site.api.getLink({ code: 'sale' })).expiresAt).toMatch(/^2090-01-0/);
 });
 
-test('ranks the exact code first, and returns from a link to the same filter, page and position', async () => {
+test('ranks an exact code match first, and restores the filter, page and scroll position on return from a link', async () => {
   await createMany('c', 130);
   const page = await site.open('/?q=c1');
   await expectText(page, '1–41 of 41');
@@ -103,7 +103,7 @@ test('rows show used visits, removed domains and right-to-left text', async () =
   await expectCodes(page, ['orphan']);
 });
 
-test('deletes everything that matches, stops, undoes, and restores in bulk from a search of the trash', async () => {
+test('a bulk delete of all matches can be stopped and undone, and a trash search can be restored in bulk', async () => {
   await createMany('mass', 60);
   await create('bystander');
   const page = await site.open('/?tag=mass');
@@ -150,7 +150,7 @@ test('renames and removes a tag on all of its links', async () => {
   expect((await site.api.getLink({ code: 't1' })).tags).toEqual(['keep']);
 });
 
-test('selects a range, offers to compare up to five links, and removes a tag from the selection', async () => {
+test('selects a range with Shift, offers to compare the selected links, and removes a tag from them', async () => {
   for (let i = 0; i < 6; i++) await create(`r${i}`, { tags: ['range'] });
   const page = await site.open('/?tag=range');
   const compare = page.getByRole('link', { name: 'Compare' });
@@ -164,7 +164,7 @@ test('selects a range, offers to compare up to five links, and removes a tag fro
   await expectCodes(page, ['r5', 'r1', 'r0']);
 });
 
-test('filters by owner, transfers the matches and undoes that', async () => {
+test('filters by owner, transfers the matching links and undoes the transfer', async () => {
   for (const code of ['left1', 'left2']) await create(code, { creatorId: 'leaver' });
   const page = await site.open();
   for (const name of ['Owner', 'leaver 2']) await press(page, name);
@@ -180,7 +180,7 @@ test('filters by owner, transfers the matches and undoes that', async () => {
   await expectCodes(page, ['left2', 'left1']);
 });
 
-test('a phone deletes a link from the menu of its row', async () => {
+test('on a phone-sized screen, a link can be deleted from its row menu', async () => {
   await create('phone');
   const page = await site.open('/?q=phone', { viewport: { width: 390, height: 844 } });
   await press(page, 'Actions for /phone');
@@ -188,7 +188,7 @@ test('a phone deletes a link from the menu of its row', async () => {
   await expectText(page, 'Deleted /phone');
 });
 
-test('below feature level 5, lists links without totals, and reports a filter that it cannot apply', async () => {
+test('below feature level 5, lists links without totals, and shows an error for an unsupported status filter', async () => {
   for (const code of ['old1', 'old2']) await create(code);
   await site.api.updateLink({ code: 'old1', body: { disabled: true } });
   const page = await site.open('/trash');

@@ -56,7 +56,7 @@ test('sets and removes the options of a link', async () => {
   await expect.poll(async () => site.visit('a?b=c')).toBe(`${url}?b=c`);
 });
 
-test('creates a link that is protected from the start', async () => {
+test('creates a link with a password and a visit limit in one step', async () => {
   const page = await site.open();
   await signIn(page, adminToken);
   await field(page, 'Long URL').fill(url);
@@ -76,7 +76,7 @@ test('creates a link that is protected from the start', async () => {
 });
 
 test.each(['cleared', 'unsupported'])(
-  'creates a limited link without visit confirmation if that option is %s',
+  'creates a link with a visit limit but without visit confirmation if the confirmation option is %s',
   async (code) => {
     const page = await site.open();
     await signIn(page, adminToken);
@@ -122,7 +122,7 @@ test('a visitor enters a password in the browser', async () => {
   expect(await site.visit('locked')).toBe(410);
 });
 
-test('purges a link from the trash, and limits a key', async () => {
+test('purges a link from the trash, and sets a rate limit on an API key', async () => {
   await site.api.createLink({ body: { url, code: 'old' } });
   await site.api.deleteLink({ code: 'old' });
   const { id } = await site.api.createApiKey({ body: { name: 'ann', role: 'viewer' } });

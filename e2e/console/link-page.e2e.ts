@@ -14,7 +14,7 @@ async function submitForm(code: string, password = ''): Promise<number> {
   return (await fetch(`${site.cluster.node(0).redirect}/${code}`, { method: 'POST', body, redirect: 'manual' })).status;
 }
 
-test('an empty new password keeps the current one', async () => {
+test('leaving the new password field empty keeps the current password', async () => {
   await create('locked', { password: 'old' });
   const page = await site.open('/links/locked?tab=settings');
   await press(page, 'Change the password');
@@ -34,7 +34,7 @@ test('an empty new password keeps the current one', async () => {
   await expect.poll(async () => submitForm('locked', 'new')).toBe(303);
 });
 
-test('asks before it restores a version without the password', async () => {
+test('asks for confirmation before restoring a version that has no password', async () => {
   const { revision } = await create('versions');
   await site.api.updateLink({ code: 'versions', body: { password: 'secret' } });
   const page = await site.open('/links/versions?tab=history');
@@ -45,7 +45,7 @@ test('asks before it restores a version without the password', async () => {
   await expect.poll(async () => site.visit('versions')).toBe(url);
 });
 
-test('previews a limited link without using a visit, and shows how many are used', async () => {
+test('previews a link that has a visit limit without consuming a visit, and shows the number of visits used', async () => {
   await create('twice', { maxVisits: 2 });
   const page = await site.open('/links/twice');
   await expectText(page, '0 of 2 visits');
@@ -57,7 +57,7 @@ test('previews a limited link without using a visit, and shows how many are used
   await expectText(page, 'Used up');
 });
 
-test('an expired link keeps its statistics, and every way to restore it asks for a new expiry', async () => {
+test('an expired link keeps its statistics, and restoring the link or an old version asks for a new expiry', async () => {
   const { revision } = await create('over', { expiresAt: new Date(Date.now() + 3000).toISOString() });
   await site.api.importClicks({ body: { code: 'over', visits: [{ at: new Date().toISOString(), count: 7 }] } });
   await expect.poll(async () => site.visit('over'), { timeout: 30_000 }).toBe(410);
@@ -77,17 +77,20 @@ test('an expired link keeps its statistics, and every way to restore it asks for
   await expect.poll(async () => (await site.api.getLink({ code: 'over' })).expiresAt).toMatch(/^2091/);
 });
 
-test.each([1280, 390])('Edit opens the form focused and in view at a width of %i', async (width) => {
-  const code = `edit${width}`;
-  await create(code);
-  const page = await site.open(`/?q=${code}`, { viewport: { width, height: 800 } });
-  await (width > 900 ? press(page, `Edit /${code}`) : choose(page, `Actions for /${code}`, 'Edit'));
-  const destination = field(page, 'Destination').and(page.locator(':focus'));
-  const box = await destination.boundingBox();
-  expect(box?.y).toBeLessThan(600);
-  await page.waitForResponse(/links\/edit/);
-  expect(await destination.boundingBox()).toEqual(box);
-});
+test.each([1280, 390])(
+  'Edit opens the form with the destination field focused and visible, at a viewport width of %i',
+  async (width) => {
+    const code = `edit${width}`;
+    await create(code);
+    const page = await site.open(`/?q=${code}`, { viewport: { width, height: 800 } });
+    await (width > 900 ? press(page, `Edit /${code}`) : choose(page, `Actions for /${code}`, 'Edit'));
+    const destination = field(page, 'Destination').and(page.locator(':focus'));
+    const box = await destination.boundingBox();
+    expect(box?.y).toBeLessThan(600);
+    await page.waitForResponse(/links\/edit/);
+    expect(await destination.boundingBox()).toEqual(box);
+  },
+);
 
 test('edits the UTM parameters of a destination, and rejects a second URL', async () => {
   await create('utm', { url: `${url}?a=%2c&utm_source=old&utm_term=x#top` });
@@ -104,7 +107,7 @@ test('edits the UTM parameters of a destination, and rejects a second URL', asyn
   await expectAccessible(page);
 });
 
-test('shows right-to-left text in its direction, and paths decoded', async () => {
+test('displays right-to-left text in the correct direction, and shows URL paths percent-decoded', async () => {
   await create('rtl', { url: `${url}שלום`, title: 'שלום!', notes: 'הערה.' });
   const page = await site.open('/links/rtl?tab=settings');
   expect(await field(page, 'Destination').inputValue()).toBe(`${url}שלום`);

@@ -40,7 +40,7 @@ test('creates a link with options, and keeps rejected input for correction', asy
   expect(await field(page, 'Expires at').inputValue()).toBe('12:00');
 });
 
-test('pastes, searches, deletes and undoes by keyboard, without the Clipboard API', async () => {
+test('supports pasting, searching, deleting and undoing with the keyboard, even without the Clipboard API', async () => {
   const page = await site.open();
   await field(page, 'Long URL').waitFor();
   await page.evaluate(`navigator.clipboard.writeText('${url}pasted').then(() => delete Navigator.prototype.clipboard)`);
@@ -103,21 +103,24 @@ test('tags, disables and deletes in bulk, and restores from the trash', async ()
   expect(await site.api.getLink({ code: 'b1' })).toMatchObject({ disabled: true });
 });
 
-test.each(['Disable', 'Delete'])('undoing "%s" skips a link that someone else has changed since', async (action) => {
-  const [mine, theirs] = [`${action}1`, `${action}2`];
-  for (const code of [mine, theirs]) await create(code);
-  const page = await site.open(`/?q=${action}`);
-  await field(page, 'Select all').check();
-  await press(page, action);
-  await expectText(page, `${action}d 2 links`);
-  await site.api.restoreLink({ body: { code: theirs } });
-  await update(theirs, { url: `${url}theirs` });
-  await press(page, 'Undo');
-  await expectText(page, `Restored /${mine}. Could not change /${theirs}: Someone else`);
-  expect([await site.visit(mine), await site.visit(theirs)]).toEqual([url, `${url}theirs`]);
-});
+test.each(['Disable', 'Delete'])(
+  'undoing "%s" skips a link that another user changed in the meantime',
+  async (action) => {
+    const [mine, theirs] = [`${action}1`, `${action}2`];
+    for (const code of [mine, theirs]) await create(code);
+    const page = await site.open(`/?q=${action}`);
+    await field(page, 'Select all').check();
+    await press(page, action);
+    await expectText(page, `${action}d 2 links`);
+    await site.api.restoreLink({ body: { code: theirs } });
+    await update(theirs, { url: `${url}theirs` });
+    await press(page, 'Undo');
+    await expectText(page, `Restored /${mine}. Could not change /${theirs}: Someone else`);
+    expect([await site.visit(mine), await site.visit(theirs)]).toEqual([url, `${url}theirs`]);
+  },
+);
 
-test('merges concurrent edits, and asks about fields that both sides changed', async () => {
+test('merges concurrent edits, and asks which value to keep for each field that both users changed', async () => {
   await create('shared');
   const page = await site.open('/links/shared?tab=settings');
   await field(page, 'Title').fill('My title');
@@ -174,7 +177,7 @@ test('shows markup as text, and fits long values on a small phone', async () => 
   }
 });
 
-test('is not served under an unknown host name without authentication', async () => {
+test('the console returns 403 for an unknown Host header when authentication is disabled', async () => {
   const request = get(`${site.cluster.node(0).api}/console/`, { headers: { host: 'other.example' } });
   expect((await once(request, 'response'))[0]).toHaveProperty('statusCode', 403);
   request.destroy();

@@ -6,7 +6,7 @@ import { expectAccessible, expectText, field, navigate, press, shorten } from '.
 const site = useSite({ authentication: false });
 const url = 'https://example.com/';
 
-test('creates a link for each pasted URL, and keeps the rejected ones', async () => {
+test('creates a link for each pasted URL, and leaves rejected URLs in the input field', async () => {
   const page = await site.open();
   await field(page, 'Long URL').fill(`${url}c\r\nftp://example.com/\n\nexample.com/d?utm_source=old&id=1\n`);
   await press(page, 'UTM');
@@ -24,7 +24,7 @@ test('creates a link for each pasted URL, and keeps the rejected ones', async ()
   await expectAccessible(page);
 });
 
-test('suggests tags and expiries, keeps the draft across navigation, and closes the options afterwards', async () => {
+test('suggests tags and expiry dates, keeps the draft across navigation, and collapses the options after creation', async () => {
   await site.api.createLink({ body: { url, tags: ['marketing', 'docs'] } });
   const page = await site.open('/', { timezoneId: 'Asia/Kolkata' });
   await page.clock.setFixedTime('2080-01-01T00:00:00Z');
@@ -51,7 +51,7 @@ test('suggests tags and expiries, keeps the draft across navigation, and closes 
   await field(page, 'Destination').waitFor();
 });
 
-test('shows an error under its field, even if that was hidden', async () => {
+test('reveals and focuses a collapsed field to show its validation error', async () => {
   const page = await site.open();
   await field(page, 'Long URL').fill(url);
   await press(page, 'Options');
@@ -69,7 +69,7 @@ test('shows an error under its field, even if that was hidden', async () => {
   expect(await page.getByRole('alert').count()).toBe(0);
 });
 
-test('warns about a loopback address wherever it can be copied or downloaded', async () => {
+test('warns that a short URL has a loopback address wherever the URL can be copied or downloaded', async () => {
   const page = await site.open();
   const warning = 'This address works only on the server itself';
   await field(page, 'Custom code').fill('local');
@@ -97,7 +97,7 @@ test('offers to restore a deleted code with the new destination', async () => {
   expect(await site.api.getLink({ code: 'offer' })).toMatchObject({ url: `${url}new`, title: 'Kept', maxVisits: 9 });
 });
 
-test('asks for a new expiry before it restores an expired code', async () => {
+test('asks for a new expiry before restoring an expired link whose code is entered in the form', async () => {
   await site.api.createLink({ body: { url, code: 'lapsed', expiresAt: new Date(Date.now() + 2000).toISOString() } });
   const page = await site.open();
   await expect.poll(async () => site.visit('lapsed'), { timeout: 30_000 }).toBe(410);

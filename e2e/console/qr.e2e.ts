@@ -19,7 +19,10 @@ interface Scan {
   readonly center: string;
 }
 
-/** The first two format bits are in row 8. After unmasking, they give the error correction level (ISO/IEC 18004). */
+/**
+ * A script that decodes the QR code in the page. It reads the error correction level from the first two format bits,
+ * which are in row 8 and must be unmasked (ISO/IEC 18004).
+ */
 const scanScript = `{
   const image = document.images[0];
   const pixels = image.naturalWidth;
@@ -35,7 +38,7 @@ const scanScript = `{
   ({ text, pixels, correction, color: at(0, 0), background: at(-2, -2), center: at(modules >> 1, modules >> 1) });
 }`;
 
-/** Downloads both formats, and decodes each in a page of its own. */
+/** Downloads the QR code as PNG and as SVG, and decodes each file in a separate page. */
 async function scanDownloads(page: Page): Promise<readonly Scan[]> {
   const scans: Scan[] = [];
   for (const [format, type] of Object.entries({ PNG: 'image/png', SVG: 'image/svg+xml' })) {
@@ -56,7 +59,7 @@ async function openDesigner(code: string): Promise<Page> {
   return page;
 }
 
-test('the downloads scan as the short URL with the scan marker', async () => {
+test('the downloaded PNG and SVG files decode to the short URL with the ?qr marker', async () => {
   const page = await openDesigner('qr/é');
   const text = 'https://go.example.com/qr/%C3%A9?qr';
   const plain = { text, pixels: 1024, correction: 'M', color: '#000000', background: '#ffffff' };
@@ -91,25 +94,28 @@ test('the downloads have the chosen colors, size and error correction', async ()
   }
 });
 
-test.each([1, 60, 255])('a code of %i characters scans with a logo, which is remembered', async (length) => {
-  const code = 'q'.repeat(length);
-  const page = await openDesigner(code);
-  await field(page, 'Logo').setInputFiles({ name: 'logo.png', mimeType: 'image/png', buffer: Buffer.from('text') });
-  await expectText(page, 'The file logo.png is not a PNG, JPEG or WebP image.');
-  const logo = await page.evaluate<string>(`{
+test.each([1, 60, 255])(
+  'the QR code for a link code of %i characters is readable with a logo, and the logo persists across a reload',
+  async (length) => {
+    const code = 'q'.repeat(length);
+    const page = await openDesigner(code);
+    await field(page, 'Logo').setInputFiles({ name: 'logo.png', mimeType: 'image/png', buffer: Buffer.from('text') });
+    await expectText(page, 'The file logo.png is not a PNG, JPEG or WebP image.');
+    const logo = await page.evaluate<string>(`{
     const canvas = document.createElement('canvas').getContext('2d');
     canvas.fillStyle = '#d00000';
     canvas.fillRect(0, 0, 300, 150);
     canvas.canvas.toDataURL().split(',')[1];
   }`);
-  await field(page, 'Logo').setInputFiles({
-    name: 'logo.png',
-    mimeType: 'image/png',
-    buffer: Buffer.from(logo, 'base64'),
-  });
-  await expectText(page, 'Replace logo');
-  await page.reload();
-  await press(page, 'QR code');
-  const scan = { text: `https://go.example.com/${code}?qr`, correction: 'H', center: '#d00000' };
-  expect(await scanDownloads(page)).toMatchObject([scan, scan]);
-});
+    await field(page, 'Logo').setInputFiles({
+      name: 'logo.png',
+      mimeType: 'image/png',
+      buffer: Buffer.from(logo, 'base64'),
+    });
+    await expectText(page, 'Replace logo');
+    await page.reload();
+    await press(page, 'QR code');
+    const scan = { text: `https://go.example.com/${code}?qr`, correction: 'H', center: '#d00000' };
+    expect(await scanDownloads(page)).toMatchObject([scan, scan]);
+  },
+);

@@ -5,7 +5,7 @@ import { expectAccessible, expectText } from './testing/steps.ts';
 
 const site = useSite({ authentication: false, nodes: 3, set: ['node.region=eu'] });
 
-test('the cluster screen shows regions, and the lag of a reader that has stopped', async () => {
+test('the cluster screen shows regions, and the replication lag of a reader whose node is down', async () => {
   const far = await site.cluster.addNode();
   for (const node of [far, await site.cluster.addNode()]) node.start({ SHORTLINK_NODE_REGION: 'us' });
   await site.cluster.ready();

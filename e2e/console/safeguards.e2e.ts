@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Actions that must not weaken a link, or hide a failure, without saying so.
+// Tests that the console never silently weakens a link's protection or hides a failure.
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { adminToken, useSite } from './testing/site.ts';
@@ -14,7 +14,7 @@ async function open(route: string): Promise<Page> {
   return page;
 }
 
-test('Undo does not publish a deleted link whose expiry has passed', async () => {
+test('Undo does not restore a deleted link whose expiry has passed', async () => {
   const expiresAtMs = Date.now() + 3_600_000;
   await site.api.createLink({ body: { url, code: 'flash', expiresAt: new Date(expiresAtMs).toISOString() } });
   const page = await open('/?q=flash');
@@ -26,7 +26,7 @@ test('Undo does not publish a deleted link whose expiry has passed', async () =>
   expect(await site.visit('flash')).toBe(410);
 });
 
-test('asks before it restores an earlier password or a higher visit limit', async () => {
+test('asks for confirmation before restoring a version with an earlier password or a higher visit limit', async () => {
   const { revision } = await site.api.createLink({ body: { url, code: 'rotated', password: 'leaked', maxVisits: 9 } });
   await site.api.updateLink({ code: 'rotated', body: { password: 'new', maxVisits: 2 } });
   await site.api.updateLink({ code: 'rotated', body: { title: 'Rotated' } });
@@ -36,7 +36,7 @@ test('asks before it restores an earlier password or a higher visit limit', asyn
   expect((await site.api.getLink({ code: 'rotated' })).maxVisits).toBe(2);
 });
 
-test('a dialog stays open until its action has finished, and shows its failure', async () => {
+test('a dialog stays open until its request completes, and displays the error if the request fails', async () => {
   const page = await open('/domains');
   const gate = Promise.withResolvers<void>();
   await page.route(/domains\/slow/, async (route) => gate.promise.then(async () => route.fulfill({ status: 400 })));
@@ -49,7 +49,7 @@ test('a dialog stays open until its action has finished, and shows its failure',
   await page.getByRole('dialog').getByText('status 400').waitFor();
 });
 
-test('a comparison survives the deletion of one of its links', async () => {
+test('a comparison still shows the remaining links after one of its links is deleted', async () => {
   for (const code of ['gone', 'kept']) await site.api.createLink({ body: { url, code } });
   await site.api.deleteLink({ code: 'gone' });
   const page = await open('/overview?compare=gone&compare=kept');
@@ -59,7 +59,7 @@ test('a comparison survives the deletion of one of its links', async () => {
   await page.waitForURL(/\?compare=kept$/);
 });
 
-test('asks before signing out stops an import, and explains an import that stopped because the session ended', async () => {
+test('asks for confirmation before signing out during an import, and reports an import interrupted by session expiry', async () => {
   const page = await open('/transfer');
   const buffer = Buffer.from(`code,url\nimported,${url}`);
   await page.locator('input[type=file]').setInputFiles({ name: 'links.csv', mimeType: 'text/csv', buffer });
@@ -78,7 +78,7 @@ test('asks before signing out stops an import, and explains an import that stopp
   await expectText(page, 'Your session had ended. Try again.');
 });
 
-test('loads in a browser that blocks storage', async () => {
+test('loads in a browser that blocks localStorage and sessionStorage', async () => {
   const page = await open('/');
   await page.addInitScript(`for (const name of ['localStorage', 'sessionStorage'])
     Object.defineProperty(window, name, { get() { throw new DOMException('', 'SecurityError'); } })`);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks every screen at two widths in both themes, and saves screenshots to .reports/console. The tests share one
-// `dev --demo` cluster: the first takes the manual's pictures of its unchanged data, and the last stops its nodes.
+// Checks every screen at two widths in both themes, and saves screenshots to .reports/console. The tests share one `dev
+// --demo` cluster, so their order matters. The first test takes the manual's screenshots while the sample data is
+// unchanged, and the last test stops the nodes.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,7 +48,7 @@ const site = useSite({
 });
 beforeEach(async () => eventually('the sample data', () => /^ready$/m.test(site.cluster.output), timeout), timeout);
 
-/** Signs in on a second tab, because the first must not leave the console. */
+/** Signs in on a second tab, because the test fails if the first tab requests anything outside the console's origin. */
 async function openAs(account: keyof typeof accounts, route = '/'): Promise<Page> {
   const page = await site.open(route);
   const tab = await page.context().newPage();
@@ -65,7 +66,7 @@ async function saveForManual(page: Page, name: string, height: number): Promise<
   await page.screenshot({ path: `.reports/manual/${name}.png` });
 }
 
-test('the link list, analytics and the link page', { timeout }, async () => {
+test('the link list, analytics and link screens pass the accessibility checks', { timeout }, async () => {
   const page = await openAs('root');
   await capture(page, 'links', '1–6 of 6');
   await saveForManual(page, 'links-desktop-light', 800);
@@ -99,7 +100,7 @@ test('the link list, analytics and the link page', { timeout }, async () => {
   await capture(page, 'qr-code', 'Error correction');
 });
 
-test('the first visit of a member', { timeout }, async () => {
+test("the screens of a member's first visit pass the accessibility checks", { timeout }, async () => {
   await capture(await site.open(), 'sign-in', 'Use a key instead');
   await site.api.setTeam({ name: 'growth', body: { groups: ['growth'] } });
   const page = await openAs('ann');
@@ -117,7 +118,7 @@ test('the first visit of a member', { timeout }, async () => {
   await capture(page, 'personal-keys', 'laptop');
 });
 
-test('the administration screens', { timeout }, async () => {
+test('the administration screens pass the accessibility checks and show no raw user IDs', { timeout }, async () => {
   using receiver = await startReceiver();
   receiver.secret = (await site.api.createWebhook({ body: { url: receiver.url } })).secret;
   await site.api.createApiKey({ body: { name: 'reporting', role: 'viewer' } });
@@ -150,7 +151,7 @@ test('the administration screens', { timeout }, async () => {
   await capture(page, 'dns-records', 'CNAME');
 });
 
-test('an import, a bulk action and the trash', { timeout }, async () => {
+test('the import, bulk selection and trash screens pass the accessibility checks', { timeout }, async () => {
   const page = await openAs('root', '/transfer');
   await capture(page, 'import', 'Drop a file here');
   const rows = Array.from({ length: 21 }, (_, i) => `stand-${i},https://example.com/fair/${i},Stand ${i},fair`);
@@ -168,31 +169,35 @@ test('an import, a bulk action and the trash', { timeout }, async () => {
   await capture(page, 'trash-and-job', '30 days left');
 });
 
-test('the cluster screen and an outage', { timeout }, async () => {
-  await site.api.uploadShards();
-  await eventually('the uploads to finish', async () =>
-    (await site.api.listChunks()).shards.every(({ generations }) => generations.length === 1),
-  );
-  const page = await openAs('root', '/cluster');
-  await capture(page, 'cluster', 'Healthy.');
-  await saveForManual(page, 'cluster-desktop-light', 880);
-  await page.getByRole('main').locator('summary').click();
-  await page.locator('.chunk').first().waitFor();
-  await capture(page, 'cluster-details', 'Hash ring');
-  await page.getByRole('main').locator('summary').click();
-  await site.cluster.node(2).kill();
-  await capture(page, 'cluster-degraded', /node2 is (suspect|down)/);
-  await site.cluster.node(1).kill();
-  await capture(page, 'cluster-without-quorum', 'No quorum');
+test(
+  'the cluster screen and the error states during an outage pass the accessibility checks',
+  { timeout },
+  async () => {
+    await site.api.uploadShards();
+    await eventually('the uploads to finish', async () =>
+      (await site.api.listChunks()).shards.every(({ generations }) => generations.length === 1),
+    );
+    const page = await openAs('root', '/cluster');
+    await capture(page, 'cluster', 'Healthy.');
+    await saveForManual(page, 'cluster-desktop-light', 880);
+    await page.getByRole('main').locator('summary').click();
+    await page.locator('.chunk').first().waitFor();
+    await capture(page, 'cluster-details', 'Hash ring');
+    await page.getByRole('main').locator('summary').click();
+    await site.cluster.node(2).kill();
+    await capture(page, 'cluster-degraded', /node2 is (suspect|down)/);
+    await site.cluster.node(1).kill();
+    await capture(page, 'cluster-without-quorum', 'No quorum');
 
-  await site.cluster.node(0).kill();
-  await navigate(page, 'Trash');
-  await page.getByRole('progressbar').waitFor();
-  await capture(page, 'error', 'Could not load the trash');
-  await press(page, 'Try again');
-  await page.getByRole('progressbar').waitFor();
-  await capture(page, 'loading', 'Trash');
+    await site.cluster.node(0).kill();
+    await navigate(page, 'Trash');
+    await page.getByRole('progressbar').waitFor();
+    await capture(page, 'error', 'Could not load the trash');
+    await press(page, 'Try again');
+    await page.getByRole('progressbar').waitFor();
+    await capture(page, 'loading', 'Trash');
 
-  await press(page, 'Switch theme');
-  expect(await page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('dark');
-});
+    await press(page, 'Switch theme');
+    expect(await page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('dark');
+  },
+);

@@ -13,7 +13,7 @@ test('the cluster screen shows ranges, hot keys and the progress of a split', as
   await expectText(page, '["i0", max)');
   await expectText(page, '"<b>visits" (100 %)');
 
-  // A real split of so few rows would end before the page shows it.
+  // Mock the progress, because a real split of so few rows would finish before the page displays it.
   const resharding = { id: 3, description: 'split of shard 1 into 3 and 4', isAutomatic: true, percent: 40 };
   const json: Api.ShardListing = { ...(await site.api.listShards()), resharding };
   await page.route('**/admin/shards', async (route) => route.fulfill({ json }));

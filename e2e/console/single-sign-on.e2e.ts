@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signs in with Chromium through two independent providers, with the configuration and the commands of docs/sign-in.md.
+// Tests single sign-on in Chromium against two independent OIDC providers, using the configuration and commands from
+// docs/sign-in.md.
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -66,7 +67,7 @@ async function createKey(page: Page): Promise<readonly string[]> {
 }
 
 test(
-  'another node finishes a sign-in behind nginx with a path prefix, and disabling ends all access',
+  'a sign-in behind nginx with a path prefix completes on another node, and disabling the user revokes all access',
   { timeout },
   async ({ skip }) => {
     if ('why' in nginxProgram) return skip(nginxProgram.why);
@@ -129,47 +130,51 @@ test(
   },
 );
 
-test('people sign in through a second provider, and use the commands of the manual', { timeout }, async ({ skip }) => {
-  if (mockProblem !== undefined) return skip(mockProblem);
-  await using browser = await startBrowser(skip);
-  const [data, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-sso-')), await freeBasePort(1)];
-  const publicUrl = `http://127.0.0.1:${basePort + 100}`;
-  await using provider = await startProviderMock(accounts);
-  await using cluster = await startCluster({ publicUrl, issuer: provider.issuer }, { data, basePort, nodes: 1 });
+test(
+  'users sign in through a second provider implementation, and the documented CLI commands work',
+  { timeout },
+  async ({ skip }) => {
+    if (mockProblem !== undefined) return skip(mockProblem);
+    await using browser = await startBrowser(skip);
+    const [data, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-sso-')), await freeBasePort(1)];
+    const publicUrl = `http://127.0.0.1:${basePort + 100}`;
+    await using provider = await startProviderMock(accounts);
+    await using cluster = await startCluster({ publicUrl, issuer: provider.issuer }, { data, basePort, nodes: 1 });
 
-  const guest = await openProvider(browser, `${publicUrl}/console/`);
-  await press(guest, 'guest');
-  await capture(guest, 'sign-in-failure', 'None of your groups has a role: contractors');
-  await guest.getByRole('link', { name: 'Back to sign-in' }).click();
-  await capture(guest, 'single-sign-on', 'Use a key instead');
+    const guest = await openProvider(browser, `${publicUrl}/console/`);
+    await press(guest, 'guest');
+    await capture(guest, 'sign-in-failure', 'None of your groups has a role: contractors');
+    await guest.getByRole('link', { name: 'Back to sign-in' }).click();
+    await capture(guest, 'single-sign-on', 'Use a key instead');
 
-  const ann = await openProvider(browser, `${publicUrl}/console/`);
-  await press(ann, 'ann');
-  await shorten(ann, 'https://example.com/');
+    const ann = await openProvider(browser, `${publicUrl}/console/`);
+    await press(ann, 'ann');
+    await shorten(ann, 'https://example.com/');
 
-  const { out } = await cli(cluster, 'api-key', 'create', 'my laptop', '--personal', '--expires-in', '90d');
-  const admin = await openProvider(browser, out.slice(out.indexOf('http')));
-  await press(admin, 'root');
-  const [token = '', command] = await createKey(admin);
-  await capture(admin, 'personal-key-created', 'paste this into a terminal');
-  await press(admin, 'Done');
-  await capture(admin, 'personal-keys', 'in 3 months');
-  const shell = async (line: string): Promise<string> =>
-    (await promisify(execFile)('sh', ['-c', `${command}; "$0" ${line}`, shortlink])).stdout;
-  expect(await shell('whoami')).toMatch(/Rafael Ortiz.*admin/s);
-  expect(await shell('user disable ann@example.com')).toContain('disabled Ann Lee');
-  expect(await shell('user list')).toMatch(/Ann Lee +ann@example.com +contributor +disabled/);
-  expect((await shell('events --type session.created --output json')).match(/"oidc"/g)).toHaveLength(2);
-  await navigate(admin, 'People');
-  await capture(admin, 'people', 'Disabled');
-  await shell('api-key create reporting --role viewer');
-  await navigate(admin, 'API keys');
-  await capture(admin, 'api-keys-with-people', 'reporting');
+    const { out } = await cli(cluster, 'api-key', 'create', 'my laptop', '--personal', '--expires-in', '90d');
+    const admin = await openProvider(browser, out.slice(out.indexOf('http')));
+    await press(admin, 'root');
+    const [token = '', command] = await createKey(admin);
+    await capture(admin, 'personal-key-created', 'paste this into a terminal');
+    await press(admin, 'Done');
+    await capture(admin, 'personal-keys', 'in 3 months');
+    const shell = async (line: string): Promise<string> =>
+      (await promisify(execFile)('sh', ['-c', `${command}; "$0" ${line}`, shortlink])).stdout;
+    expect(await shell('whoami')).toMatch(/Rafael Ortiz.*admin/s);
+    expect(await shell('user disable ann@example.com')).toContain('disabled Ann Lee');
+    expect(await shell('user list')).toMatch(/Ann Lee +ann@example.com +contributor +disabled/);
+    expect((await shell('events --type session.created --output json')).match(/"oidc"/g)).toHaveLength(2);
+    await navigate(admin, 'People');
+    await capture(admin, 'people', 'Disabled');
+    await shell('api-key create reporting --role viewer');
+    await navigate(admin, 'API keys');
+    await capture(admin, 'api-keys-with-people', 'reporting');
 
-  // Users and their keys are read back from the disk.
-  await cluster.node(0).kill();
-  await cluster.node(0).startUntilReady();
-  await eventually('the users', async () => (await shell('user list').catch(() => '')).includes('disabled'));
-  await shell(`api-key revoke ${token} --personal`);
-  await expect(shell('whoami')).rejects.toThrow('revoked');
-});
+    // Restart the node, so that users and their keys must be read from disk.
+    await cluster.node(0).kill();
+    await cluster.node(0).startUntilReady();
+    await eventually('the users', async () => (await shell('user list').catch(() => '')).includes('disabled'));
+    await shell(`api-key revoke ${token} --personal`);
+    await expect(shell('whoami')).rejects.toThrow('revoked');
+  },
+);

@@ -31,73 +31,79 @@ async function transferTo(page: Page, label: string): Promise<void> {
   await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
 
-test('people share, transfer and block links, and appear by name', { timeout: 300_000 }, async ({ skip }) => {
-  await using browser = await startBrowser(skip);
-  const [data, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-teams-')), await freeBasePort(1)];
-  const origin = `http://127.0.0.1:${basePort + 100}`;
-  await using provider = await startOidcProvider({ redirectUri: `${origin}/api/v1/session:callback`, accounts });
-  writeFileSync(join(data, 'secret'), testClient.secret);
-  writeFileSync(join(data, 'token'), adminToken);
-  const oidc = { issuer: provider.issuer, clientId: testClient.id, clientSecretFile: join(data, 'secret') };
-  const set = [
-    ...Object.entries({ ...oidc, roles: 'staff=member,admins=admin' }).map(([name, value]) => `oidc.${name}=${value}`),
-    `api.publicUrl=${origin}`,
-    `auth.adminTokenFile=${data}/token`,
-  ];
-  await using cluster = await TestCluster.start({ nodes: 1, shards: 1, data, basePort, set, demo: true });
-  const { api } = connect({ nodes: [origin], token: adminToken });
-  const signIn = async (account: string): Promise<Page> => {
-    const page = await browser.newPage({ reducedMotion: 'reduce' });
-    await page.goto(`${origin}/console/`);
-    await page.getByRole('link', { name: /^Sign in with/ }).click();
-    await press(page, account);
-    await page.getByRole('button', { name: 'Sign out' }).waitFor();
-    return page;
-  };
-  const [ann, root] = [await signIn('ann'), await signIn('root')];
-  const creatorId = `user:${(await api.listUsers()).users.find(({ name }) => name === 'Ann Lee')?.id}`;
-  for (const code of ['plan', 'notes']) await api.createLink({ body: { url, code, creatorId } });
-  await api.createLink({ body: { url, code: 'old', creatorId: 'team:growth' } });
+test(
+  'users share, transfer and block links, and are displayed by name instead of by ID',
+  { timeout: 300_000 },
+  async ({ skip }) => {
+    await using browser = await startBrowser(skip);
+    const [data, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-teams-')), await freeBasePort(1)];
+    const origin = `http://127.0.0.1:${basePort + 100}`;
+    await using provider = await startOidcProvider({ redirectUri: `${origin}/api/v1/session:callback`, accounts });
+    writeFileSync(join(data, 'secret'), testClient.secret);
+    writeFileSync(join(data, 'token'), adminToken);
+    const oidc = { issuer: provider.issuer, clientId: testClient.id, clientSecretFile: join(data, 'secret') };
+    const set = [
+      ...Object.entries({ ...oidc, roles: 'staff=member,admins=admin' }).map(
+        ([name, value]) => `oidc.${name}=${value}`,
+      ),
+      `api.publicUrl=${origin}`,
+      `auth.adminTokenFile=${data}/token`,
+    ];
+    await using cluster = await TestCluster.start({ nodes: 1, shards: 1, data, basePort, set, demo: true });
+    const { api } = connect({ nodes: [origin], token: adminToken });
+    const signIn = async (account: string): Promise<Page> => {
+      const page = await browser.newPage({ reducedMotion: 'reduce' });
+      await page.goto(`${origin}/console/`);
+      await page.getByRole('link', { name: /^Sign in with/ }).click();
+      await press(page, account);
+      await page.getByRole('button', { name: 'Sign out' }).waitFor();
+      return page;
+    };
+    const [ann, root] = [await signIn('ann'), await signIn('root')];
+    const creatorId = `user:${(await api.listUsers()).users.find(({ name }) => name === 'Ann Lee')?.id}`;
+    for (const code of ['plan', 'notes']) await api.createLink({ body: { url, code, creatorId } });
+    await api.createLink({ body: { url, code: 'old', creatorId: 'team:growth' } });
 
-  await navigate(root, 'Teams');
-  await press(root, 'New team');
-  await field(root, 'Name').fill('Growth');
-  await field(root, 'Provider groups').fill('growth');
-  await field(root, 'Add a person').selectOption({ label: 'Rafael Ortiz (you)' });
-  await press(root, 'Create team');
-  await capture(root, 'team-dialog', 'already used by the link old');
-  await press(root, 'Create and adopt them');
-  await root.getByRole('dialog').waitFor({ state: 'detached' });
-  await capture(root, 'teams', 'Amara Okafor (sample)');
+    await navigate(root, 'Teams');
+    await press(root, 'New team');
+    await field(root, 'Name').fill('Growth');
+    await field(root, 'Provider groups').fill('growth');
+    await field(root, 'Add a person').selectOption({ label: 'Rafael Ortiz (you)' });
+    await press(root, 'Create team');
+    await capture(root, 'team-dialog', 'already used by the link old');
+    await press(root, 'Create and adopt them');
+    await root.getByRole('dialog').waitFor({ state: 'detached' });
+    await capture(root, 'teams', 'Amara Okafor (sample)');
 
-  await expectNames(ann, '/links/plan', 'Ann Lee');
-  await choose(ann, 'More actions', 'Transfer');
-  await transferTo(ann, 'Team growth');
-  await press(ann, 'Switch team: Personal');
-  await ann.getByRole('menuitemradio', { name: 'growth' }).click();
-  await openTab(ann, 'History');
-  await capture(ann, 'transferred', 'by Ann Lee');
-  await navigate(ann, 'Links');
-  await expectCodes(ann, ['old', 'plan']);
-  await press(ann, 'Delete /old');
+    await expectNames(ann, '/links/plan', 'Ann Lee');
+    await choose(ann, 'More actions', 'Transfer');
+    await transferTo(ann, 'Team growth');
+    await press(ann, 'Switch team: Personal');
+    await ann.getByRole('menuitemradio', { name: 'growth' }).click();
+    await openTab(ann, 'History');
+    await capture(ann, 'transferred', 'by Ann Lee');
+    await navigate(ann, 'Links');
+    await expectCodes(ann, ['old', 'plan']);
+    await press(ann, 'Delete /old');
 
-  await expectNames(root, `/?creator=${creatorId}`, 'Ann Lee');
-  await expectNames(root, '/trash', 'Ann Lee');
-  await expectNames(root, '/links/plan?tab=history', 'by Ann Lee');
-  await choose(root, 'More actions', 'Block');
-  await press(root, 'Block');
-  await expectText(root, 'An administrator has blocked this link');
-  expect((await visit(cluster.node(0), 'plan')).status).toBe(404);
-  await choose(root, 'More actions', 'Unblock');
-  await press(root, 'Unblock');
-  await expectText(root, 'Unblocked');
-  await navigate(root, 'People');
-  await choose(root, 'Actions for Ann Lee', 'Transfer links');
-  await transferTo(root, 'Team growth');
-  expect((await api.getLink({ code: 'notes' })).creatorId).toBe('team:growth');
+    await expectNames(root, `/?creator=${creatorId}`, 'Ann Lee');
+    await expectNames(root, '/trash', 'Ann Lee');
+    await expectNames(root, '/links/plan?tab=history', 'by Ann Lee');
+    await choose(root, 'More actions', 'Block');
+    await press(root, 'Block');
+    await expectText(root, 'An administrator has blocked this link');
+    expect((await visit(cluster.node(0), 'plan')).status).toBe(404);
+    await choose(root, 'More actions', 'Unblock');
+    await press(root, 'Unblock');
+    await expectText(root, 'Unblocked');
+    await navigate(root, 'People');
+    await choose(root, 'Actions for Ann Lee', 'Transfer links');
+    await transferTo(root, 'Team growth');
+    expect((await api.getLink({ code: 'notes' })).creatorId).toBe('team:growth');
 
-  // The console returns a removed member to their own links.
-  await api.setTeam({ name: 'growth', body: {} });
-  await expectCodes(ann, []);
-  await ann.getByRole('button', { name: /^Switch team/ }).waitFor({ state: 'detached' });
-});
+    // When a user is removed from the selected team, the console switches back to their personal links.
+    await api.setTeam({ name: 'growth', body: {} });
+    await expectCodes(ann, []);
+    await ann.getByRole('button', { name: /^Switch team/ }).waitFor({ state: 'detached' });
+  },
+);

@@ -41,7 +41,7 @@ test('a user drops a file, maps its columns, imports it and exports the links', 
   expect(JSON.parse(readFileSync(await download.path(), 'utf8'))).toMatchObject({ code: 'tea', title: '<b>Tea</b>' });
 });
 
-test('the screen shows what an import ignores, omits and changes', async () => {
+test('the import screen reports ignored columns and omitted passwords, and imports a netlify.toml file', async () => {
   const page = await site.open();
   await navigate(page, 'Import');
   await choose(
@@ -55,7 +55,7 @@ test('the screen shows what an import ignores, omits and changes', async () => {
   await field(page, 'Ignored columns').fill('Access');
   await expectText(page, 'https://example.com/deck');
 
-  // The field is beyond the rows that the preview reads.
+  // The `color` field first appears after the rows that the preview reads.
   const links = Array.from({ length: 1500 }, (_, i) => ({
     slug: `n${i}`,
     url: 'https://example.com/',
@@ -76,7 +76,7 @@ test('the screen shows what an import ignores, omits and changes', async () => {
   expect(await site.visit('jobs?ref=mail')).toBe('https://example.com/jobs?ref=mail');
 });
 
-test('rejected rows are downloaded with their cells, and can be corrected and imported', async () => {
+test('rejected rows can be downloaded with their original cells, corrected and imported again', async () => {
   const page = await site.open('/transfer');
   await choose(page, 'fair.csv', 'code;url;title\nok;https://example.com/;A\nstand;ftp://example.com/;"=B; ""C"""\n');
   const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download rejected rows')]);
@@ -92,7 +92,7 @@ test('rejected rows are downloaded with their cells, and can be corrected and im
   expect((await site.api.getLink({ code: 'stand' })).title).toBe('=B; "C"');
 });
 
-test('an import continues on other screens, reports what remains when it is stopped, and resumes', async () => {
+test('a stopped import reports its remaining rows, can be resumed, and keeps running while the user is on other screens', async () => {
   const page = await site.open('/transfer');
   const rows = Array.from({ length: 2100 }, (_, i) => `long${i},https://example.com/,long`);
   await choose(page, 'long.csv', `code,url,tags\n${rows.join('\n')}\n`);

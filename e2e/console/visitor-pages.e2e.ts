@@ -34,7 +34,7 @@ async function capture(page: Page, name: string, expectedText: string): Promise<
   }
 }
 
-test('every visitor page is accessible, and needs no further request', async () => {
+test('every visitor page is accessible and loads no additional resources', async () => {
   const { api, cluster } = site;
   const { redirect } = cluster.node(0);
   await api.putDomain({ domain: 'go.example', body: {} });
@@ -60,7 +60,7 @@ test('every visitor page is accessible, and needs no further request', async () 
     expect((await page.goto(new URL(address, redirect).href))?.status(), name).toBe(status);
     await capture(page, name, text);
   };
-  // The browser resolves no names, so the test acts as the proxy of the go-link domain.
+  // The browser cannot resolve the go-link domain, so the test proxies its requests to the node.
   const go = 'http://go.example';
   await page.route(`${go}/**`, async (route) => {
     const headers = { ...(await route.request().allHeaders()), host: 'go.example' };

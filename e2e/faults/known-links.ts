@@ -33,7 +33,7 @@ export class KnownLinks {
     const problems: string[] = [];
     await each(nodes, [...this.#answers.keys()].slice(-count), async (node, code) => {
       const [is, was] = [answerText(await visitWithRetry(node, code)), this.#answers.get(code)];
-      if (is !== was) problems.push(`${code} was ${was} after an earlier fault and is ${is}`);
+      if (is !== was) problems.push(`the link ${code} returned ${was} after an earlier fault, but now returns ${is}`);
     });
     return problems;
   }

@@ -13,7 +13,7 @@ const flags = {
     default: 1,
     min: 0,
     max: 2 ** 31,
-    help: 'Decides the faults, their victims and their strength.',
+    help: 'Random seed for the choice of faults, their target nodes and their severity.',
   },
   only: {
     kind: 'list',
@@ -23,7 +23,7 @@ const flags = {
     help: `Only these: ${names.join(', ')}.`,
   },
   nodes: { kind: 'int', default: 3, min: 3, max: 5, help: 'Nodes of the cluster.' },
-  seconds: { kind: 'int', default: 12, min: 1, max: 600, help: 'How long a fault lasts at least.' },
+  seconds: { kind: 'int', default: 12, min: 1, max: 600, help: 'Minimum duration of each fault, in seconds.' },
   reports: { kind: 'string', default: '.reports/faults', help: 'Directory for the histories and logs of violations.' },
   output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Form of the summary.' },
   help: { kind: 'bool', default: false, help: 'Print this.' },

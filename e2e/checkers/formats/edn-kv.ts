@@ -37,7 +37,8 @@ export function parseEdnHistory(text: string): ParsedHistory | Malformed {
       if (event === undefined) return malformedLine(line, 'not an event of a key-value store');
       kvEvents.push(event);
     }
-    if (kvEvents.length > 0 && registerEvents.length > 0) return malformedLine(line, 'events with and without :key');
+    if (kvEvents.length > 0 && registerEvents.length > 0)
+      return malformedLine(line, 'the history mixes events with and without :key');
   }
   if (registerEvents.length > 0) return { kind: 'register', events: registerEvents };
   // In these histories a key that was never written reads as the empty string.

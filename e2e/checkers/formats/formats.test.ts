@@ -8,7 +8,7 @@ import { formatHistoryJsonl } from './history-jsonl.ts';
 import { parseHistory } from './parse-history.ts';
 
 describe('EDN', () => {
-  it('reads the values that histories use', () => {
+  it('parses the value types that occur in histories', () => {
     expect(parseEdn('{:process 0, :value [nil -3 "a\\"b\\n" true :timed-out]}')).toEqual(
       new Map<string, unknown>([
         ['process', 0],
@@ -118,7 +118,7 @@ describe('a JSONL history', () => {
     ['a read without its value', `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 3],
     ['a time that falls', `${header}\n${call}\n{"process":1,"type":"info","time":4}`, 3],
     ['a torn line', `${header}\n${call}\n{"process":1,"ty`, 3],
-  ])('is rejected with the line number because of %s', (_, text, line) => {
+  ])('is rejected, with the line number in the message, if it contains %s', (_, text, line) => {
     expect(parseHistory(text)).toMatchObject({ kind: 'malformed', message: expect.stringContaining(`line ${line}:`) });
   });
 });

@@ -76,7 +76,8 @@ function parseEvents<Input extends { readonly f: string; readonly key: string },
     const event = fields === undefined ? undefined : parseEvent(fields, calls, vocabulary);
     if (event === undefined) return malformedLine(line, 'not an event of this kind of history');
     if (event.type === 'invoke') calls.set(event.process, event.input);
-    if (event.time !== undefined && event.time < lastTime) return malformedLine(line, 'earlier than the line before');
+    if (event.time !== undefined && event.time < lastTime)
+      return malformedLine(line, 'the time is earlier than that of the previous event');
     lastTime = event.time ?? lastTime;
     events.push(event);
   }

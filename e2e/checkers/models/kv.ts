@@ -10,7 +10,7 @@ export type KvInput =
   | { readonly f: 'put'; readonly key: string; readonly value: string }
   | { readonly f: 'append'; readonly key: string; readonly value: string }
   | { readonly f: 'delete'; readonly key: string }
-  /** `from: null` expects an absent key, which makes it create-if-absent. */
+  /** `from: null` requires the key to be absent, which makes the operation a create-if-absent. */
   | { readonly f: 'cas'; readonly key: string; readonly from: KvValue; readonly to: string };
 
 /**

@@ -6,7 +6,7 @@ export type LinkState = { readonly kind: 'absent' | 'gone' } | { readonly kind: 
 
 export type LinkInput =
   | { readonly f: 'create'; readonly key: string; readonly value: string }
-  /** `through` records how the link was read. It only helps to debug a history. */
+  /** `through` records how the link was read. The model ignores it; it is only for debugging a history. */
   | { readonly f: 'get'; readonly key: string; readonly through?: 'api' | 'redirect' }
   | { readonly f: 'update'; readonly key: string; readonly value: string }
   | { readonly f: 'delete'; readonly key: string };
@@ -26,8 +26,8 @@ const ABSENT: LinkState = { kind: 'absent' };
 const GONE: LinkState = { kind: 'gone' };
 
 /**
- * The model of short links by code. A deleted code can never be created again, because its tombstone is permanent. The
- * model does not cover links that expire and clusters that allow the reuse of codes.
+ * The model of short links, partitioned by code. A deleted code can never be created again, because its tombstone is
+ * permanent. The model covers neither expiring links nor clusters that allow the reuse of codes.
  */
 export const linkModel: Model<LinkState, LinkInput, LinkOutput> = {
   name: 'link',

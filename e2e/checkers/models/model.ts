@@ -22,8 +22,9 @@ export interface Model<State, Input, Output> {
    */
   step(state: State, input: Input, output: Output | undefined): State | typeof ILLEGAL;
   /**
-   * Returns true if the operation with this output never changes a state in which it is legal. The search places such
-   * an operation at the first legal position and tries no other, so an incorrect `true` causes wrong verdicts.
+   * Returns true if the operation, given this output, leaves the state unchanged wherever it is legal. The search
+   * places such an operation at the first legal position and tries no other position, so an incorrect `true` causes
+   * wrong verdicts.
    */
   readOnly(input: Input, output: Output | undefined): boolean;
   /** Returns a string that is the same for equal states and differs for others. */
@@ -34,7 +35,7 @@ export interface Model<State, Input, Output> {
 
 /**
  * Lets the search prune a state from which a later response is unreachable. It distinguishes two kinds of operations.
- * An overwrite either changes nothing or produces a state that is independent of the previous one. An incremental
+ * An overwrite either changes nothing or produces a state that is independent of the previous state. An incremental
  * operation, such as an append, builds on the previous state.
  */
 export interface LookAhead<State, Input, Output> {

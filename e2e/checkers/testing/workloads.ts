@@ -50,8 +50,8 @@ export const kvWorkload: Workload<KvValue, KvInput, KvOutput> = {
 };
 
 /**
- * Appends make the order of writes observable, because each order yields a different state. Randomly chosen responses
- * contain at most two values.
+ * Appends make the order of writes observable, because each order yields a different state. A randomly chosen response
+ * is a concatenation of at most two values.
  */
 export const appendWorkload: Workload<KvValue, KvInput, KvOutput> = {
   model: kvModel(''),

@@ -15,7 +15,7 @@ export const adminToken = 'admin-token-of-the-console-tests';
 
 export interface Site {
   readonly cluster: TestCluster;
-  /** A second client, with admin permissions. */
+  /** An API client with admin permissions, independent of the browser session. */
   readonly api: Shortlink['api'];
   /** Opens a route in a new browser profile. The test fails on a script error, a CSP violation or a request outside `baseURL`. */
   open(route?: string, options?: BrowserContextOptions): Promise<Page>;

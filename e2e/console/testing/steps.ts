@@ -73,7 +73,8 @@ export async function capture(page: Page, name: string, expectedText: string | R
   await page.mouse.move(0, 0);
   for (const [width, viewport] of Object.entries(viewports)) {
     await page.setViewportSize(viewport);
-    // A full-page screenshot would show fixed bars in the middle of the page.
+    // Resize the viewport to fit the page, because a full-page screenshot would show fixed bars in the middle of the
+    // page.
     await page.setViewportSize({ ...viewport, height: await page.evaluate<number>('document.body.scrollHeight') });
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });

@@ -92,8 +92,8 @@ export class FaultyCluster implements AsyncDisposable {
 }
 
 /**
- * Starts a cluster and waits for the newest feature level. A cluster that is stopped before it raises its level may no
- * longer count as new after the restart, and would then run without read leases.
+ * Starts a cluster and waits for the newest feature level. If the cluster were stopped before it raised its level, it
+ * might not be treated as a new cluster after the restart, and would then run without read leases.
  */
 async function startAtNewestLevel(count: number): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: count, shards: 2, set: settings });

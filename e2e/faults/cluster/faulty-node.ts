@@ -72,10 +72,11 @@ export class FaultyNode {
       return status === 0 ? undefined : String(stderr);
     };
     const problem = set(String(value));
-    if (problem !== undefined) throw new Error(`${this.name} cannot be limited: ${problem}`);
+    if (problem !== undefined) throw new Error(`failed to set a resource limit on ${this.name}: ${problem}`);
     return () => {
       const failure = set(before);
-      if (failure !== undefined && isAlive(pid)) throw new Error(`the limit of ${this.name} stays: ${failure}`);
+      if (failure !== undefined && isAlive(pid))
+        throw new Error(`failed to restore the resource limit of ${this.name}: ${failure}`);
     };
   }
 

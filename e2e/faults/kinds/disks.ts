@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Disks that fail, are full, or are slow.
+// Disk faults: I/O errors, full disks and slow fsyncs.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../harness/wait.ts';
 import type { FileFault } from '../library/control.ts';
@@ -45,15 +45,17 @@ const slowDisk: Fault = {
 };
 
 /**
- * All disks acknowledge fsyncs without performing them, and then all machines lose power. No cluster survives this, so
- * it is not in the regular list of faults. It verifies that the checks detect lost writes.
+ * All disks acknowledge fsyncs without performing them, and then all machines lose power. No cluster can survive this
+ * fault without data loss, so it is not in the regular list of faults. Its purpose is to verify that the checks detect
+ * lost writes.
  */
 export const lyingDisks: Fault = {
   name: 'lying-disks',
   inflict: async ({ cluster: { nodes } }, load) => {
     // Affect all files, because a flush would otherwise make the writes durable in an SST file.
     for (const { control } of nodes) control.failFiles({ files: '*', operations: ['sync'], error: 'none' });
-    // Wait for many more writes than could have been synced before the fault and acknowledged after it.
+    // A few writes may have been synced just before the fault and acknowledged after it. Wait for many more than that,
+    // so that some acknowledged writes are certainly unsynced.
     await load.awaitWrites(20);
     await Promise.all(nodes.map(async (node) => node.stop()));
     for (const { control, disk } of nodes) {

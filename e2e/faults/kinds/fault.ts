@@ -31,7 +31,10 @@ export function between(low: number, high: number, random: () => number): number
   return Math.round(low + random() * (high - low));
 }
 
-/** Picks the node to inject a fault into. Half of the time it picks the leader, whose faults matter more. */
+/**
+ * Picks the node to inject a fault into. Half of the time it picks the leader, because faults on the leader have more
+ * impact.
+ */
 export async function victimOf({ cluster, random }: FaultContext): Promise<FaultyNode> {
   return random() < 0.5 ? cluster.leader() : pickRandom(cluster.nodes, random);
 }

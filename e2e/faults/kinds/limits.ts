@@ -45,7 +45,7 @@ const noFiles: Fault = {
     lift();
     const served = (await Promise.all(visitors)).filter(Boolean).length;
     await eventually('a new connection', async () => visitOnNewConnection(victim.node.redirect));
-    return `${victim.name}, ${open} are open, ${served} of ${newVisitors} new connections were served`;
+    return `${victim.name}, limited to ${open} open files, ${served} of ${newVisitors} new connections were served`;
   },
 };
 
@@ -66,7 +66,7 @@ async function visitOnNewConnection(redirect: string): Promise<boolean> {
 
 /**
  * The node's memory is capped just above its current use while it receives large requests. Allocations beyond the cap
- * fail. The cap is RLIMIT_DATA, which needs no privileges, unlike a cgroup limit.
+ * fail. The cap is RLIMIT_DATA, which, unlike a cgroup limit, can be set without privileges.
  */
 const noMemory: Fault = {
   name: 'no-memory',

@@ -11,7 +11,7 @@ import { Control } from './control.ts';
 import { Disk } from './power-cut.ts';
 
 const why = whyNoFaults();
-if (why !== undefined) process.stderr.write(`the library of faults is not tested: ${why}\n`);
+if (why !== undefined) process.stderr.write(`skipping the tests of the fault library: ${why}\n`);
 
 describe.skipIf(why !== undefined)('a process with the fault library', () => {
   const built = mkdtempSync(join(tmpdir(), 'faults-library-'));
@@ -58,7 +58,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('old');
   });
 
-  it('loses creations, renames and removals whose directory was not synced', () => {
+  it('loses file creations, renames and removals in a power cut if their directory was not synced', () => {
     run(`fs.writeFileSync('kept', 'kept'); sync('kept'); fs.mkdirSync('folder'); sync('.');
       fs.writeFileSync('folder/new', 'new'); sync('folder/new');
       fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); fs.unlinkSync('kept');`);
@@ -70,7 +70,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'kept'), 'utf8')).toBe('kept');
   });
 
-  it('keeps a synced rename, and uses it as the baseline for the next power cut', () => {
+  it('keeps a synced rename across a power cut, and treats the renamed file as durable in the next power cut', () => {
     run(`fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); sync('.');`);
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 0 });
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('newer');
@@ -79,19 +79,19 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 4 });
   });
 
-  it('does not restore the files of a removed directory', () => {
+  it('does not get back the files of a removed directory after a power cut', () => {
     run(`fs.mkdirSync('folder'); fs.writeFileSync('folder/a', 'a'); sync('folder'); sync('.');
       fs.unlinkSync('folder/a'); fs.rmdirSync('folder');`);
     disk.cutPower(all);
     expect(readdirSync(data)).toEqual(['old']);
   });
 
-  it('cannot have its power cut after an unsynced overwrite', () => {
+  it('makes cutPower throw after an unsynced overwrite, whose outcome cannot be simulated', () => {
     run(`const file = fs.openSync('old', 'r+'); fs.writeSync(file, 'x', 0)`);
     expect(() => disk.cutPower(all)).toThrow(/written over/);
   });
 
-  it('gets errors for matching files until the fault is healed', () => {
+  it("gets I/O errors for files that match the fault's pattern until the fault is healed", () => {
     control.failFiles({ files: '*.log', operations: ['write'], error: 'ENOSPC' });
     expect(run(`fs.writeFileSync('a.txt', 'fine'); fs.writeFileSync('1.log', 'x')`)).toMatch(/ENOSPC/);
     expect(control.hits).toBeGreaterThan(0);
@@ -102,7 +102,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(run(`fs.writeFileSync('1.log', 'x'); sync('a.txt')`)).toBe('');
   });
 
-  it('loses bytes that a lying disk reported as synced', () => {
+  it('loses bytes in a power cut if the disk acknowledged their fsync without performing it', () => {
     control.failFiles({ files: 'a', operations: ['sync'], error: 'none' });
     expect(run(`fs.writeFileSync('a', 'lost'); sync('a'); sync('.')`)).toBe('');
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 4 });

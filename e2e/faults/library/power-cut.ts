@@ -69,7 +69,8 @@ export class Disk {
     let lostBytes = 0;
     for (const [path, { ino, size }] of filesIn(this.#directory)) {
       const inode = String(ino);
-      if (overwritten.has(inode)) throw new Error(`${path} was written over: what a power cut leaves of it is unknown`);
+      if (overwritten.has(inode))
+        throw new Error(`${path} was written over without an fsync, so its contents after a power cut are unknown`);
       const durable = Math.min(size, synced.get(inode) ?? size);
       const left = durable + Math.floor(random() * (size - durable + 1));
       if (left === size) continue;
