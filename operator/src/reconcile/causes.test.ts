@@ -195,7 +195,7 @@ describe('raising a resource quota', () => {
     },
   );
 
-  it('is not checked for by writing to the StatefulSet while the cluster is paused', async () => {
+  it('is not polled for while the cluster is paused, so the StatefulSet gets no writes', async () => {
     reject('links-2');
     await scene.want({});
     await rounds(20);

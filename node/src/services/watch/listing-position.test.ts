@@ -51,7 +51,7 @@ it.each([
   ['links, and is too great', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
   ['links, and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
 ])(
-  'a token with a forged listing position reveals only watched rows: %s (W-I3)',
+  'a token reveals only watched rows if its forged position is among %s (W-I3)',
   async (_, interest, after, received) => {
     const { watch, hash } = await newWorld(interest);
     const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
