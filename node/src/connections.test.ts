@@ -57,7 +57,8 @@ async function crowd(listener: keyof typeof ports, count: number): Promise<void>
     socket.on('error', () => {});
   };
   await Promise.all(Array.from({ length: count }, open));
-  // Connections are accepted in order, so once a later one completes, all of these have been accepted.
+  // Connections are accepted in order, so all the idle connections have been accepted once this later request
+  // completes.
   await status(listener, '/');
 }
 
@@ -66,7 +67,7 @@ async function rejectedByApis(): Promise<string | undefined> {
   return /^shortlink_node_api_connections_dropped_total (\d+)$/m.exec(metrics)?.[1];
 }
 
-it('serves redirects while idle connections fill the APIs, and counts rejected ones', async () => {
+it('serves redirects while idle connections exhaust the API connection limit, and counts rejected connections', async () => {
   await crowd('api', 300);
   expect(await status('redirect', '/none')).toBe(404);
   await expect.poll(rejectedByApis).toBe('251');

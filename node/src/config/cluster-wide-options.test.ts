@@ -9,12 +9,12 @@ function optionsOf(settings: readonly string[]): string[] {
   return 'config' in loaded ? clusterWideOptions(loaded.config) : expect.fail(JSON.stringify(loaded.problems));
 }
 
-it('lists nothing for a node that has only its identity, listeners and object store', () => {
+it('lists no options for a node that sets only its identity, listeners and object store', () => {
   const tls = ['api.tlsAddress=127.0.0.1:2', 'tls.api.certFile=/c', 'tls.api.keyFile=/k'];
   expect(optionsOf([...tls, 'node.zone=a', 'objectStore.url=s3://bucket/links'])).toEqual([]);
 });
 
-it('lists every other option that was changed, in a form that can be loaded again', () => {
+it('lists each cluster-wide option that differs from its default, in a form that can be loaded again', () => {
   const settings = [
     'tls.peer.caFile=/ca',
     'tls.peer.certFile=/cert',

@@ -29,20 +29,20 @@ function problems(sources: Parameters<typeof load>[0]): string[] {
 }
 
 describe('sources', () => {
-  test('flags win over variables, variables over the file, the file over defaults', () => {
+  test('flags override environment variables, which override the file, which overrides the defaults', () => {
     const yaml = 'redirect: { status: 301, threads: 3, maxAgeSeconds: 9 }';
     const env = { SHORTLINK_REDIRECT_STATUS: '307', SHORTLINK_REDIRECT_THREADS: '2' };
     const config = accepted({ argv: [...needed, '--redirect.status=308'], env, yaml });
     expect(config.redirect).toMatchObject({ status: 308, threads: 2, maxAgeSeconds: 9, maxConnections: 10_000 });
   });
 
-  test('every option can be set by its variable, and no two share one', () => {
+  test('every option has its own distinct environment variable', () => {
     const names = Object.keys(options);
     expect(new Set(names.map(variableOf)).size).toBe(names.length);
     expect(variableOf('redirect.maxAgeSeconds')).toBe('SHORTLINK_REDIRECT_MAX_AGE_SECONDS');
   });
 
-  test('a switch needs no value, other flags do', () => {
+  test('a boolean flag needs no value, but other flags require one', () => {
     expect(accepted({ argv: [...needed, '--links.reuseDeadCodes'] }).links.reuseDeadCodes).toBe(true);
     expect(problems({ argv: [...needed, '--log.level'] })).toEqual(['log.level (from --log.level): requires a value']);
   });
@@ -66,7 +66,7 @@ describe('sources', () => {
     ]);
   });
 
-  test('relative paths resolve against the config file, except in flags', () => {
+  test('relative paths in the config file resolve against its directory, and paths in flags stay unchanged', () => {
     const config = accepted({ argv: needed.with(3, 'data'), yaml: 'auth: { tokensFile: tokens.yaml }' });
     expect(config.data.dir).toBe('data');
     expect(config.auth.tokensFile).toBe('/etc/sl/tokens.yaml');
@@ -81,7 +81,7 @@ describe('sources', () => {
     expect(problems({ env: { SHORTLINK_OBJECT_STORE_URL: 'file:objects' } })[0]).toContain('file:///FOLDER');
   });
 
-  test('the config cannot be changed', () => {
+  test('the loaded config is frozen', () => {
     expect(Object.isFrozen(accepted({}).redirect)).toBe(true);
   });
 });
@@ -131,7 +131,7 @@ describe('problems', () => {
     expect(found[0]).toMatch(/^cluster\.join: is required/);
   });
 
-  test('a consequence of a bad option is not reported a second time', () => {
+  test('an invalid option does not also cause errors for the options that depend on it', () => {
     const found = problems({ argv: ['--node.name', 'a', '--data.dir', '/d', '--cluster.initialNodes', 'nonsense'] });
     expect(found.map((line) => line.split(' ')[0])).toEqual(['cluster.initialNodes']);
   });
@@ -146,7 +146,7 @@ describe('the TLS ports of the APIs', () => {
   const files = ['--tls.api.certFile', 'cert.pem', '--tls.api.keyFile', 'key.pem'];
   const tokens = ['--auth.adminTokenFile', 'token'];
 
-  test('are closed unless they have an address, and then need a certificate and its key', () => {
+  test('are disabled by default, and require a certificate and key when they have an address', () => {
     expect(accepted({})).toMatchObject({ api: { tlsAddress: '' }, grpc: { tlsAddress: '' } });
     const open = [...needed, '--grpc.tlsAddress', '127.0.0.1:8085'];
     expect(accepted({ argv: [...open, ...files] }).grpc.tlsAddress).toBe('127.0.0.1:8085');
@@ -156,7 +156,7 @@ describe('the TLS ports of the APIs', () => {
     ]);
   });
 
-  test('are not enabled by a certificate alone, which is reported', () => {
+  test('must be enabled if a certificate is configured', () => {
     const found = problems({ argv: [...needed, ...files] });
     expect(found).toHaveLength(2);
     expect(found[0]).toMatch(
@@ -176,7 +176,7 @@ describe('the TLS ports of the APIs', () => {
 });
 
 describe('the live listener', () => {
-  test('is absent unless it has an address', () => {
+  test('is disabled unless it has an address', () => {
     expect(accepted({}).live).toEqual({ address: undefined, tlsAddress: '', publicUrl: '', origins: ['*'] });
     expect(accepted({ argv: [...needed, '--live.address', '127.0.0.1:8084'] }).live.address).toBe('127.0.0.1:8084');
     expect(accepted({ argv: [...needed, '--live.address='] }).live.address).toBe('');
@@ -240,7 +240,7 @@ describe('an object store', () => {
     expect(found(...withStore('--objectStore.pathStyle', 'yes'))).toContain('auto, true, false');
   });
 
-  test('rejects S3 options unless it is a bucket', () => {
+  test('rejects S3 options unless its URL is an s3:// URL', () => {
     for (const url of ['file:///var/objects', '']) {
       const argv = [...needed, '--objectStore.url', url, '--objectStore.region', 'eu-central-1'];
       expect(problems({ argv })).toEqual([expect.stringMatching(/^objectStore\.region: .*s3:\/\/BUCKET/)]);
@@ -264,7 +264,7 @@ describe('the hot tier limit', () => {
 });
 
 describe('the erasure deadline for deleted messages', () => {
-  test('defaults to 30 days, or longer if rows reach the bucket late', () => {
+  test('defaults to 30 days, or longer if chunks.sealAfterMs and chunks.gcMinAgeMs require it', () => {
     const dayMs = 24 * 60 * 60_000;
     expect(accepted({ argv: needed }).streams.eraseWithinMs).toBe(30 * dayMs);
     const late = ['--chunks.sealAfterMs', '40d', '--chunks.gcMinAgeMs', '1d'];
@@ -317,7 +317,7 @@ test('a machine without IPv4 uses the IPv6 loopback', () => {
   expect(loopbackAddress({})).toBe('127.0.0.1');
 });
 
-test('an API listens beyond the loopback only with tokens', () => {
+test('an API on a non-loopback address requires tokens', () => {
   const argv = [...needed, '--api.address', '0.0.0.0:8081', '--grpc.address', '[::]:8082'];
   expect(problems({ argv }).map((line) => line.split(':')[0])).toEqual(['api.address', 'grpc.address']);
   expect(problems({ argv: [...argv, '--auth.tokensFile', 'tokens'] })).toEqual([]);

@@ -27,7 +27,7 @@ it.each([
   '2030-01-31 15:05:00+01:00',
   '2030-01-31T08:35:00,000000000-0530',
   '2030-01-31 16:05:00 +02',
-])('reads the time %j', (text) => {
+])('parses the restore time %j', (text) => {
   expect(parseRestoreTime(text)).toBe(Date.UTC(2030, 0, 31, 14, 5));
 });
 
@@ -39,7 +39,7 @@ it.each([
   '2030-01-31T14:05+25',
   'yesterday',
   '',
-])('rejects the time %j', (text) => {
+])('rejects the restore time %j', (text) => {
   expect(parseRestoreTime(text)).toBeUndefined();
 });
 
@@ -50,11 +50,11 @@ it.each<[Partial<Flags>, RegExp]>([
   [{ adopt: true, copy: true }, /--adopt cannot be combined/],
   [{ copy: true }, /--copy requires an objectStore.url/],
   [{ backup: 'b' }, /--backup requires an objectStore.url/],
-])('rejects %j with the new cluster’s own object store', (flags, message) => {
+])('rejects %j if --from is the new cluster’s own object store', (flags, message) => {
   expect(() => choose(flags, 's3://live/a/')).toThrow(message);
 });
 
-it('reaches a backup with the backup options, which default to those of the object store', () => {
+it('connects to a backup store with the backup.* options, which default to the objectStore.* options', () => {
   const options = ['--objectStore.endpoint=http://live', '--objectStore.region=r', '--backup.endpoint=http://far'];
   expect(choose({ backup: 'b' }, 's3://live/a', ...options).from).toMatchObject({
     endpoint: 'http://far',

@@ -39,7 +39,10 @@ async function start() {
   return { links: api.links, site, cli, create, toSite, toNginx };
 }
 
-/** Exports the given pages of links, which a current cluster may be unable to produce. */
+/**
+ * Exports a site from a fake API that returns the given pages. They may contain links that a current cluster cannot
+ * create.
+ */
 async function exportFrom(site: string, ...responses: Parameters<typeof startFakeApi>[0]) {
   const api = await startFakeApi([domains, ...responses]);
   onTestFinished(api.close);
@@ -50,7 +53,7 @@ function codesIn(site: string): string[] {
   return globSync('*/**/index.html', { cwd: site }).map(dirname).toSorted();
 }
 
-test('publishes no restricted link, and reports each with its reason', async () => {
+test('omits every restricted link, and reports the reason for each', async () => {
   const { links, site, create, toSite, toNginx } = await start();
   const later = Date.UTC(2100, 0);
   await create('open', { forwardQuery: true, rules: [{ devices: ['ios'], url: secret }] });
@@ -91,7 +94,7 @@ test('publishes no restricted link, and reports each with its reason', async () 
   ]);
 });
 
-test('a repeated export removes purged links, and keeps the files of the user', async () => {
+test("a repeated export removes the pages of purged links, and keeps the user's own files", async () => {
   const { links, site, create, toSite } = await start();
   mkdirSync(join(site, '.git'), { recursive: true });
   for (const name of ['.git/HEAD', 'CNAME']) writeFileSync(join(site, name), 'kept');
@@ -110,7 +113,7 @@ test('a repeated export removes purged links, and keeps the files of the user', 
 });
 
 test.each(['photos/2020/cat.jpg', 'about/index.html', 'a/notes.txt', 'work/.git/HEAD'])(
-  'a repeated export does not delete %s, which no export has written',
+  'a repeated export fails instead of deleting %s, which no export created',
   async (name) => {
     const site = newSite();
     const page = { status: 200, body: { links: [{ code: 'a', url }] } };
@@ -133,7 +136,7 @@ test('exports the links of a team', async () => {
   expect(Object.values(api.seen[1]?.headers ?? {})).toContain('web');
 });
 
-test('reports codes that cannot be files, and writes nothing outside the site', async () => {
+test('omits and reports codes that are not usable as file names, and writes nothing outside the site', async () => {
   const site = newSite();
   mkdirSync(site);
   writeFileSync(join(site, 'CNAME'), 'kept');
@@ -155,7 +158,7 @@ test('a failed export leaves the previous site unchanged', async () => {
   expect(readdirSync(site)).toEqual(before);
 });
 
-test('exports one domain, which an alias can name, with its own destinations', async () => {
+test('exports one domain, selected by name or alias, with its root and not-found destinations', async () => {
   const { site, cli, create, toSite, toNginx } = await start();
   const destinations = ['--root-url', `${url}/root`, '--not-found-url', `${url}/missing`];
   await cli('domain', 'add', 'brand.example', '--alias', 'www.brand.example', ...destinations);
@@ -174,7 +177,7 @@ test('exports one domain, which an alias can name, with its own destinations', a
   ]);
 });
 
-test('rejects wrong input before it changes anything', async () => {
+test('rejects invalid input before changing any file', async () => {
   const { site, cli, toSite } = await start();
   const failure = (exitCode: number, text: string) => ({ exitCode, err: expect.stringContaining(text) as unknown });
   expect(await cli('export', '--format', 'site')).toMatchObject(failure(2, 'requires --out'));

@@ -24,7 +24,7 @@ function withFailure(state: BackupState, atMs: number, message: string): BackupS
   return withJobChanged(queued, queued.jobs.at(-1)?.id ?? 0, { state: 'failed', endedAtMs: atMs, message });
 }
 
-it('repeats a failed backup after a pause, and reports at once that none has ever worked', () => {
+it('retries a failed backup after a delay, and reports a problem immediately if no backup has ever succeeded', () => {
   const state = withFailure(empty, 0, 'access denied');
   expect(dueJob(state, policy, 60_000)).toBeUndefined();
   expect(dueJob(state, policy, 300_000)).toMatchObject({ kind: 'create' });
@@ -33,7 +33,7 @@ it('repeats a failed backup after a pause, and reports at once that none has eve
   );
 });
 
-it('reports a backup or a verification that is late by half of its interval, unless it has no schedule', () => {
+it('reports a scheduled backup or verification as overdue once it is late by half of its interval', () => {
   const state = { ...empty, last, verification };
   expect(backupProblem(state, policy, 36 * hourMs)).toBeUndefined();
   expect(backupProblem(state, policy, 37 * hourMs)?.reason).toBe('BackupOverdue');
@@ -42,21 +42,21 @@ it('reports a backup or a verification that is late by half of its interval, unl
   expect(backupProblem(state, { ...policy, intervalMs: 0, verifyIntervalMs: 0 }, 999 * hourMs)).toBeUndefined();
 });
 
-it('reports a verification that has never worked, although backups do', () => {
+it('reports a failed verification immediately if no verification has ever succeeded', () => {
   const queued = withJob({ ...empty, last }, { kind: 'verify', backup: 'b' }, 0);
   expect(backupProblem(queued, policy, 1)).toBeUndefined();
   const failed = withJobChanged(queued, 1, { state: 'failed', endedAtMs: 1, message: 'access denied' });
   expect(backupProblem(failed, policy, 1)?.reason).toBe('VerificationOverdue');
 });
 
-it('verifies the first backup after damage was found, without waiting for the interval', () => {
+it('after damage is found, verifies the next backup without waiting for the interval', () => {
   const damaged = { ...verification, atMs: 10, damagedCount: 1, damaged: [{ name: 'x', problem: 'y' }] };
   expect(dueJob({ ...empty, last, verification: damaged }, policy, hourMs)).toBeUndefined();
   const state = { ...empty, last: { ...last, startedAtMs: 20 }, verification: damaged };
   expect(dueJob(state, policy, hourMs)).toEqual({ kind: 'verify', backup: 'b' });
 });
 
-it('verifies again at once after a damaged backup is deleted, and does not report that backup', () => {
+it('after a damaged backup is deleted, stops reporting it and immediately verifies the latest backup', () => {
   const queued = withJob({ ...empty, last }, { kind: 'verify', backup: 'deleted' }, 0);
   const state = withJobChanged(queued, 1, { state: 'failed', endedAtMs: 1, message: 'backup deleted is damaged' });
   expect(backupProblem(state, policy, 2)).toBeUndefined();
@@ -64,7 +64,7 @@ it('verifies again at once after a damaged backup is deleted, and does not repor
   expect(dueJob(withJobChanged(state, 1, { backup: 'b' }), policy, 2)).toBeUndefined();
 });
 
-it('fits the largest state into a record', () => {
+it('the largest possible backup state fits in one record', () => {
   const nowMs = Date.UTC(2030, 0);
   let state = empty;
   for (let i = 0; i < 100; i++) state = withFailure(state, nowMs, '…'.repeat(messageMaxLength));

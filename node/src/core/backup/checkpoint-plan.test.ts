@@ -22,7 +22,7 @@ function part(index: number, fields: Partial<CheckpointPart> = {}, sizeBytes = 1
 
 const names = (parts: readonly CheckpointPart[]): string[] => parts.map(({ object }) => object.name);
 
-it('keeps a part, and all later ones, while its generation or an older one is hot', () => {
+it("keeps a checkpoint part and all later parts while the part's generation or an older generation is hot", () => {
   const parts = [part(10), part(20, { generation: 2 }), part(30, { generation: 3 })];
   const facts = (oldest: number) => ({ timeMs: 99, generations: [{ id: 3 }, { id: oldest }], idempotencyEpochs: [] });
   expect(names(neededParts(parts, facts(1)))).toEqual(['rows-10', 'rows-20', 'rows-30']);
@@ -35,7 +35,7 @@ it('keeps a part while its idempotency records are still live', () => {
   const parts = [part(10), part(20), part(30)];
   const facts = { timeMs: 99, generations: [{ id: 2 }], idempotencyEpochs: [28, 15] };
   expect(names(neededParts(parts, facts))).toEqual(['rows-20', 'rows-30']);
-  expect(holdsHotRows(part(20), facts), 'its links are in chunks all the same').toBe(false);
+  expect(holdsHotRows(part(20), facts), 'its links are already in chunks').toBe(false);
 });
 
 it('writes a full checkpoint when the changes are too many or too large', () => {
@@ -48,7 +48,7 @@ it('writes a full checkpoint when the changes are too many or too large', () => 
   expect(isFullDue([part(2, {}, 5 * mib)])).toBe(true);
 });
 
-it('tracks unneeded objects as garbage until they are deleted, and never needed ones', () => {
+it('tracks unneeded objects as garbage until they are deleted, and never marks a needed object as garbage', () => {
   const before = {
     parts: [part(10), part(20)],
     garbage: [
@@ -85,13 +85,13 @@ it('writes a full checkpoint when an old part may contain rows that are now in c
   );
 });
 
-it("deletes garbage after its minimum age, even if the shard's time stands still", () => {
+it("deletes garbage after its minimum age, even if the shard's clock does not advance", () => {
   const garbage = [{ name: 'old', unlinkedAtMs: 50 }];
   expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 99 })).toEqual([]);
   expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 100 })).toEqual(['old']);
 });
 
-it('shortens the ages only if the erasure deadline requires it', () => {
+it('shortens the rewrite and garbage ages of checkpoints only if the erasure deadline requires it', () => {
   expect(checkpointAgesWithin(15 * 24 * 60 * 60_000, 1000)).toEqual(defaultCheckpointAges);
   expect(checkpointAgesWithin(2000, 1000)).toEqual({ rewriteAfterMs: 1000, garbageMinAgeMs: 1400 });
 });

@@ -43,7 +43,7 @@ it('encodes Buffer keys like other byte arrays', () => {
   expect(range).toEqual({ start: utf8('abc') });
 });
 
-it('is one JSON object whose checksum can be verified from a shell', () => {
+it('encodes a manifest as one JSON object whose checksum can be verified with shell tools', () => {
   const text = fromUtf8(encodeDocument(manifest, sha256Of));
   const { checksum, body } = JSON.parse(text) as { checksum: string; body: unknown };
   expect(body).toMatchObject({ kind: 'shard', version: 1, chunkSetVersion: 3 });

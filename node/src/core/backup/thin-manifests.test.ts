@@ -12,7 +12,7 @@ it('keeps the newest manifests, and the last of each earlier day', () => {
   expect(kept).toEqual(['m23', 'm47', ...newest]);
 });
 
-it('keeps all young manifests, in any number and order', () => {
+it('keeps all manifests younger than an hour, regardless of their number and order', () => {
   const young = manifests.map((one) => ({ ...one, modifiedMs: 500 * hourMs })).reverse();
   expect(thinManifests(young, 500.5 * hourMs)).toEqual([]);
   expect(thinManifests(young, 502 * hourMs)).toHaveLength(72 - 16);

@@ -41,7 +41,7 @@ class LoadedCluster {
 }
 
 describe('balancing by load (P-I16)', () => {
-  /** Returns a cluster in which two busy shards began on one node. */
+  /** Returns a cluster after one minute of balancing, in which two busy shards were initially led by the same node. */
   function separated(): { cluster: LoadedCluster; busy: number[]; load: (shard: number) => number } {
     const cluster = new LoadedCluster(3, 9);
     const busy = cluster.ledBy('n0').slice(0, 2);
@@ -50,13 +50,13 @@ describe('balancing by load (P-I16)', () => {
     return { cluster, busy, load };
   }
 
-  it('gives each busy shard a leader of its own, and then stops', () => {
+  it("moves each busy shard's leader to a node that leads no other shard, and then stops", () => {
     const { cluster, busy, load } = separated();
     for (const shard of busy) expect(cluster.ledBy(cluster.groups.leaderNode(shard) ?? '')).toEqual([shard]);
     expect(cluster.run(120, load)).toBe(0);
   });
 
-  it('moves nothing while new leaders have not measured a window, during a night, or after a new meta leader', () => {
+  it('moves nothing during incomplete measurements, an idle night, or after the meta group leader changes', () => {
     const { cluster, load } = separated();
     expect(cluster.run(90, () => 0, false)).toBe(0);
     expect(cluster.run(12 * 60, () => 0)).toBe(0);
@@ -64,7 +64,7 @@ describe('balancing by load (P-I16)', () => {
     expect(cluster.run(10, load)).toBe(0);
   });
 
-  it('does not follow load that changes sides every five minutes', () => {
+  it('does not react to load that alternates between shards every five minutes', () => {
     const cluster = new LoadedCluster(3, 6);
     const alternating = (shard: number, minute: number): number =>
       shard % 2 === Math.floor(minute / 5) % 2 ? 2000 : 0;
@@ -72,7 +72,7 @@ describe('balancing by load (P-I16)', () => {
     expect(cluster.run(180, alternating)).toBe(0);
   });
 
-  it('follows load that has moved permanently', () => {
+  it('rebalances after the load has permanently shifted to other shards', () => {
     const { cluster } = separated();
     const crowded = ['n0', 'n1', 'n2'].map((node) => cluster.ledBy(node)).find((led) => led.length > 2) ?? [];
     const busy = crowded.slice(0, 3);
@@ -80,7 +80,7 @@ describe('balancing by load (P-I16)', () => {
     expect(new Set(busy.map((shard) => cluster.groups.leaderNode(shard))).size).toBe(3);
   });
 
-  it('moves replicas off a node that follows several busy shards, but not onto a draining one', () => {
+  it('moves replicas off a node that hosts several busy shards, but never onto a draining node', () => {
     const cluster = new LoadedCluster(7, 7);
     const { groups } = cluster;
     const heldBy = (node: string): number[] =>
@@ -101,7 +101,7 @@ describe('balancing by load (P-I16)', () => {
     expect(groups.plan()).toHaveLength(1);
   });
 
-  it('ends for any loads on 10 nodes and 64 shards, where no leader move pays any more', () => {
+  it('converges for any loads on 10 nodes and 64 shards, until no leader transfer would improve the balance', () => {
     const loads = fc.array(fc.oneof(fc.nat(200), fc.nat(6000)), { minLength: 64, maxLength: 64 });
     fc.assert(
       fc.property(loads, (writes) => {

@@ -8,7 +8,7 @@ import { LoadMeter } from './load-meter.ts';
 
 const windowMs = 8000;
 
-/** Returns a meter that has led for `forMs`, with 10 writes and 1000 bytes every 10 ms. */
+/** Returns the meter of a replica that has been the leader for `forMs`, with 10 writes and 1000 bytes every 10 ms. */
 function meterOf(keyOf: (i: number) => string, forMs = 20_000): LoadMeter {
   const meter = new LoadMeter(windowMs);
   meter.setLeading(true, 0);
@@ -30,7 +30,7 @@ function randomCodes(): () => string {
 }
 
 describe('LoadMeter', () => {
-  it('averages over the window, and reports whether it has measured a whole one', () => {
+  it('averages rates over the window, and reports whether it has measured a full window', () => {
     const rates = { writesPerSecond: 1000, bytesPerSecond: 100_000 };
     expect(meterOf(randomCodes(), 2000).rates(2000)).toEqual({ ...rates, isComplete: false });
     const meter = meterOf(randomCodes());
@@ -39,7 +39,7 @@ describe('LoadMeter', () => {
     expect(meter.rates(29_000).writesPerSecond).toBe(0);
   });
 
-  it('starts again with each leadership, and ignores entries without routing keys', () => {
+  it('resets when the replica becomes leader again, and ignores entries without routing keys', () => {
     const meter = meterOf(randomCodes());
     meter.setLeading(false, 20_000);
     meter.setLeading(true, 20_000);
@@ -47,7 +47,7 @@ describe('LoadMeter', () => {
     expect(meter.rates(21_000)).toEqual({ writesPerSecond: 0, bytesPerSecond: 0, isComplete: false });
   });
 
-  it('names a hot key with its share, and none among random keys', () => {
+  it('reports a hot key with its share of writes, and reports no hot key if keys are random', () => {
     const code = randomCodes();
     expect(hotKeysOf(meterOf(code).sample(20_000))).toEqual([]);
     const hot = hotKeysOf(meterOf((i) => (i % 2 === 0 ? 'hot' : code())).sample(20_000));
@@ -68,12 +68,12 @@ describe('bestCut', () => {
     expect(bestCut(sampleOf('apple', 'melon', 'mango', 'plum'))).toEqual({ at: utf8('me'), smallerPercent: 50 });
   });
 
-  it('cannot divide one key, and reports how uneven the cut beside it is', () => {
+  it('finds no split point within a single key, and reports the imbalance of a split next to a hot key', () => {
     expect(bestCut(sampleOf('hot', 'hot'))).toBeUndefined();
     expect(bestCut([{ key: utf8('hot'), weight: 9 }, ...sampleOf('z')])?.smallerPercent).toBe(10);
   });
 
-  it('is within the sample, and never divides the span', () => {
+  it('leaves sampled keys on both sides of the split point, and never splits the protected key span', () => {
     const key = fc.stringMatching(/^[a-c]{1,3}$/);
     fc.assert(
       fc.property(fc.array(key), key, key, (keys, a, b) => {

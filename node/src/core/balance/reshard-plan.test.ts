@@ -9,7 +9,7 @@ import { testBalancing } from './testing/settings.ts';
 const gib = 2 ** 30;
 const dayMinutes = 24 * 60;
 
-/** Returns the candidates after two shards have reported once a minute. */
+/** Returns the split and merge candidates after two shards have reported their load once a minute for `minutes`. */
 function candidatesAfter(
   minutes: number,
   loadOf: (shard: number, minute: number) => Partial<ShardLoad>,
@@ -27,14 +27,14 @@ function candidatesAfter(
 }
 
 describe('automatic splits', () => {
-  it('follow sustained load, in writes or bytes, but not a burst', () => {
+  it('are triggered by sustained load in writes or bytes, but not by a burst', () => {
     const busy = (shard: number) => (shard === 2 ? { writesPerSecond: 3100 } : { bytesPerSecond: 20e6 });
     expect(candidatesAfter(4, busy)).toEqual([]);
     expect(candidatesAfter(5, busy)).toEqual(['split 1 load', 'split 2 load']);
     expect(candidatesAfter(60, (shard, minute) => (minute % 4 === 1 ? {} : busy(shard)))).toEqual([]);
   });
 
-  it('follow the size of chunks, or of hot rows without an object store, up to maxShards', () => {
+  it('are triggered by chunk size, or by hot data size without an object store, until maxShards is reached', () => {
     const large = (shard: number) => (shard === 1 ? { hotBytes: 3 * gib } : { chunkBytes: 2.1 * gib });
     expect(candidatesAfter(0, large)).toEqual(['split 2 size']);
     expect(candidatesAfter(0, large, { hasObjectStore: false })).toEqual(['split 1 size']);
@@ -45,13 +45,13 @@ describe('automatic splits', () => {
 describe('automatic merges', () => {
   const week = 7 * dayMinutes;
 
-  it('wait for a quiet week, which one busy period restarts', () => {
+  it('wait for a week of low load, and one busy period restarts the wait', () => {
     expect(candidatesAfter(week - 1, () => ({}))).toEqual([]);
     expect(candidatesAfter(week, () => ({ writesPerSecond: 300 }))).toEqual(['merge 1 2']);
     expect(candidatesAfter(week, (_, minute) => ({ writesPerSecond: minute === dayMinutes ? 400 : 0 }))).toEqual([]);
   });
 
-  it('keep shards that are not small together, and boundaries that were not made automatically', () => {
+  it('skip shards whose combined size is too large, and boundaries that were not created automatically', () => {
     expect(candidatesAfter(week, () => ({ chunkBytes: gib / 4 }))).toEqual([]);
     expect(candidatesAfter(week, () => ({}), { isAutoCut: false })).toEqual([]);
   });

@@ -130,7 +130,10 @@ describe('a chunk with changed bytes', () => {
 describe('decoders without the protection of a checksum', () => {
   type Decode = (bytes: Uint8Array) => unknown;
 
-  /** Changes, cuts and overwrites bytes at any place. A decoder must accept the result or throw DecodeError. */
+  /**
+   * Flips, truncates, overwrites and appends bytes at random positions. A decoder must accept the result or throw
+   * DecodeError.
+   */
   function survives(original: () => Uint8Array, decode: Decode): void {
     fc.assert(
       fc.property(
@@ -158,17 +161,20 @@ describe('decoders without the protection of a checksum', () => {
     );
   }
 
-  it.each(['model', 'index', 'properties', 'filter'] as const)('either read or reject a damaged %s', (name) => {
-    const decoders: Record<typeof name, Decode> = {
-      model: (broken) => decodeChunkModel(broken, codec),
-      index: (broken) => new BlockIndex(broken),
-      properties: decodeChunkProperties,
-      filter: (broken) => FuseFilter.decode(broken),
-    };
-    survives(() => section(name), decoders[name]);
-  });
+  it.each(['model', 'index', 'properties', 'filter'] as const)(
+    'either decode a damaged %s or throw DecodeError',
+    (name) => {
+      const decoders: Record<typeof name, Decode> = {
+        model: (broken) => decodeChunkModel(broken, codec),
+        index: (broken) => new BlockIndex(broken),
+        properties: decodeChunkProperties,
+        filter: (broken) => FuseFilter.decode(broken),
+      };
+      survives(() => section(name), decoders[name]);
+    },
+  );
 
-  it('either read or reject damaged blocks', { tags: ['slow'] }, () => {
+  it('either decode damaged blocks or throw DecodeError', { tags: ['slow'] }, () => {
     for (let block = 0; block < tail.index.blockCount; block++) {
       const { offset, storedBytes, rowCount, rawBytes } = tail.index.entry(block);
       const namespace = tail.namespaceOf(block);

@@ -7,7 +7,10 @@ import { exampleChunk, exampleRows } from './testing/example.ts';
 
 const page = readFileSync(new URL('../../../../docs/spec/chunk-format.md', import.meta.url), 'utf8');
 
-/** Returns the hexadecimal digits at the beginning of each line; three spaces separate them from the text. */
+/**
+ * Returns the bytes of the worked example as hexadecimal digits. They start each line, and three spaces separate them
+ * from the explanation.
+ */
 function exampleOfPage(): string {
   const listing = /```example\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
   return listing
@@ -22,7 +25,7 @@ describe('the worked example of docs/spec/chunk-format.md', () => {
     expect(exampleOfPage()).toBe(toHex(exampleChunk().bytes));
   });
 
-  it('contains the rows that the page names', async () => {
+  it('contains the rows that the specification lists', async () => {
     expect(await allRows(await openBytes(exampleChunk().bytes))).toEqual(exampleRows);
   });
 });

@@ -20,7 +20,8 @@ import { deadRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/
 
 const links = plausibleLinks(4000);
 const rows = rowsOfLinks(links);
-// The sample covers only some of the links, so that the others contain values it did not have.
+// The training sample covers only some of the links, so that the other links contain values that the model has not
+// seen.
 const parameters = { ...defaultChunkParameters, sampleBytes: 150_000 };
 const { bytes, pieces, summary } = buildChunk(rows, parameters);
 
@@ -59,7 +60,7 @@ describe('a chunk of many links', () => {
 });
 
 describe('reading a chunk', () => {
-  it('takes one read to open, one of at most 32 KiB per row, and none for most absent keys', async () => {
+  it('needs one read to open, one read of at most 32 KiB per row, and no read for most absent keys', async () => {
     const source = new BytesSource(bytes);
     const reader = await openBytes(bytes, { source, tailBytes: summary.tailBytes });
     expect(source.reads).toEqual([{ offset: bytes.length - summary.tailBytes, length: summary.tailBytes }]);
@@ -76,13 +77,13 @@ describe('reading a chunk', () => {
     expect(source.reads.length).toBeLessThan(20);
   });
 
-  it('finds the length of its tail with one additional read', async () => {
+  it('needs one additional read if the length of the tail is unknown', async () => {
     const source = new BytesSource(bytes);
     await openBytes(bytes, { source });
     expect(source.reads).toHaveLength(2);
   });
 
-  it('reads no block twice for many keys, and reads ahead for all rows', async () => {
+  it('reads each block at most once in getMany, and uses a single read for a full scan', async () => {
     const source = new BytesSource(bytes);
     const reader = await openBytes(bytes, { source });
     source.reads.length = 0;
@@ -94,7 +95,7 @@ describe('reading a chunk', () => {
     expect(source.reads).toHaveLength(1);
   });
 
-  it('calls the hook for each block of lookups and pages', async () => {
+  it('loads the blocks for lookups and scans through the loadBlock hook, so that they can be cached', async () => {
     const kept = new Map<number, Block>();
     const source = new BytesSource(bytes);
     const loadBlock = async (block: number, read: () => Promise<Block>): Promise<Block> => {

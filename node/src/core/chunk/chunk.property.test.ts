@@ -23,7 +23,7 @@ describe('a chunk of any rows', () => {
     );
   });
 
-  it('finds each row by its key, and no other key', async () => {
+  it('finds each row by its key, and finds nothing for absent keys', async () => {
     await fc.assert(
       fc.asyncProperty(stateRows, fc.array(key, { maxLength: 20 }), async (rows, others) => {
         const reader = await openBytes(buildChunk(rows).bytes);
@@ -61,7 +61,7 @@ describe('a chunk of any rows', () => {
     );
   });
 
-  it('always has the same bytes for the same rows', () => {
+  it('is encoded to the same bytes every time', () => {
     fc.assert(
       fc.property(stateRows, (rows) => {
         expect(buildChunk(rows).bytes).toEqual(buildChunk(rows.map((row) => ({ ...row }))).bytes);

@@ -29,13 +29,13 @@ describe('the golden chunk', () => {
     expect(index.filters).toHaveLength(1);
   });
 
-  it('has these digests', async () => {
+  it('has the expected content digest and row sum', async () => {
     const { properties } = (await openBytes(golden)).tail;
     expect(toHex(properties.contentDigest)).toBe('f178a01c106ee3157a4256f48aedd568c298625a51a1fdce13747a9131c822b6');
     expect(toHex(properties.rowSum)).toBe('160109021ef1ec5258546d18654812c8a9ed3a55a08d8e1fb935a569df2d3d0d');
   });
 
-  it('is written with the same bytes as before', () => {
+  it('is reproduced byte for byte by the current writer', () => {
     const { bytes } = goldenChunk();
     // Another version of zstd may compress differently; then only the lengths of its frames may differ.
     if (process.versions['zstd'] === goldenZstd) expect(toHex(bytes)).toBe(toHex(golden));

@@ -26,7 +26,7 @@ describe('a number column', () => {
     ['a hundred times the same', Array.from({ length: 100 }, () => 77), 2],
     ['a hundred small numbers with one large one', [...Array.from({ length: 99 }, (_, i) => i % 4), 2 ** 50], 50],
     ['numbers of ten bits', Array.from({ length: 100 }, (_, i) => (i * 677) % 1024), 127],
-  ])('is short for %s', (_, values, atMost) => {
+  ])('has a compact encoding for %s', (_, values, atMost) => {
     expect(encodeNumbers(values).length).toBeLessThanOrEqual(atMost);
   });
 
@@ -44,7 +44,7 @@ describe('a number column', () => {
     );
   });
 
-  it('returns numbers or throws DecodeError for any bytes', () => {
+  it('either decodes arbitrary bytes to valid numbers or throws DecodeError', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat({ max: 200 }), (bytes, count) => {
         try {
@@ -59,7 +59,7 @@ describe('a number column', () => {
 });
 
 describe('zigzag', () => {
-  it('restores the number', () => {
+  it('round-trips signed integers through non-negative numbers', () => {
     fc.assert(
       fc.property(fc.integer({ min: -(2 ** 51), max: 2 ** 51 }), (value) => {
         expect(zigzag(value)).toBeGreaterThanOrEqual(0);

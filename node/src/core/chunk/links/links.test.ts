@@ -12,7 +12,7 @@ import { Timeline } from './timeline.ts';
 import { chooseUrlPrefixes, UrlPrefixes } from './url-prefixes.ts';
 
 describe('the value of a link row', () => {
-  it('is split into the same parts that the state machine reads, and restored', () => {
+  it('is split into the same fields that the state machine decodes, and can be joined again', () => {
     fc.assert(
       fc.property(linkRows, (rows) => {
         for (const { value } of rows) {
@@ -39,7 +39,7 @@ describe('the value of a link row', () => {
     expect(splitLinkValue(value)).toMatchObject({ url: utf8('b'), attributes: Uint8Array.of(1, 1, 0x74) });
   });
 
-  it('is not split unless its parts restore the same bytes', () => {
+  it('is not split if joining the parts would not reproduce the same bytes', () => {
     const known = Uint8Array.of(1, 0, 5, 0, 9, 0, 1, 0x61, 1, 0x62);
     expect(splitLinkValue(known)).toMatchObject({ kind: 'live', createRevision: 5, createdAtMs: 9 });
     const others: Record<string, readonly number[]> = {
@@ -57,7 +57,7 @@ describe('the value of a link row', () => {
 });
 
 describe('a code as a number', () => {
-  it('is converted back to the same code, in the same order', () => {
+  it('round-trips, and preserves the order of codes of equal length', () => {
     const code = fc.stringMatching(/^[0-9a-z]{1,10}$/);
     fc.assert(
       fc.property(code, code, (a, b) => {
@@ -71,7 +71,7 @@ describe('a code as a number', () => {
     );
   });
 
-  it('uses the digits and lengths of generated codes', () => {
+  it('is undefined unless the code has the alphabet and length of a generated code', () => {
     for (const [text, count] of [
       ['Abcdefgh', 8],
       ['abc-efgh', 8],
@@ -111,7 +111,7 @@ describe('prefixes of URLs', () => {
   const urls = (prefix: string, count: number): Uint8Array[] =>
     Array.from({ length: count }, (_, i) => utf8(`${prefix}${i}/page`));
 
-  it('are those that save the most bytes', () => {
+  it('are chosen to save the most bytes', () => {
     const prefixes = chooseUrlPrefixes([
       ...urls('https://often.example/', 500),
       ...urls('https://often.example/docs/', 300),
@@ -121,7 +121,7 @@ describe('prefixes of URLs', () => {
     expect(list).toEqual(['https://often.example/', 'https://often.example/docs/']);
   });
 
-  it('match the longest prefix', () => {
+  it('are matched by longest prefix', () => {
     const prefixes = new UrlPrefixes([utf8('https://a.example/'), utf8('https://a.example/b/')]);
     expect(prefixes.match(utf8('https://a.example/b/c'))).toEqual({ mark: 3, length: 20 });
     expect(prefixes.match(utf8('https://a.example/x'))).toEqual({ mark: 2, length: 18 });
@@ -144,7 +144,7 @@ describe('the table of creators', () => {
     expect(() => table.nameOf(5)).toThrow(DecodeError);
   });
 
-  it('leaves out new creators when it is full', () => {
+  it('does not add new creators once it is full', () => {
     const builder = new CreatorTableBuilder();
     const long = (i: number): Uint8Array => utf8(`${i}-${'x'.repeat(200)}`);
     let last = 1;

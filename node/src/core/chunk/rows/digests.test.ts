@@ -33,7 +33,7 @@ function sha256(...rows: readonly ChunkRow[]): string {
 const row = (key: string, value: string): ChunkRow => ({ key: utf8(key), value: utf8(value) });
 
 describe('the content digest', () => {
-  it('is the SHA-256 of the rows, each with its lengths', () => {
+  it('is the SHA-256 of all keys and values, each prefixed with its length', () => {
     fc.assert(
       fc.property(stateRows, (rows) => {
         expect(digestOf(rows)).toBe(sha256(...rows));
@@ -47,7 +47,7 @@ describe('the content digest', () => {
   });
 
   // Replicas compare these digests, so they must be the same on each machine and in each version.
-  it('never changes', () => {
+  it('has stable values for known rows', () => {
     expect(digestOf([])).toBe('e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855');
     expect(digestOf([row('\u0010ab', 'value')])).toBe(
       'a1d51c810da6a37b30dcfcf9a4e35e9a8a8034eaa8c80218a27ae333370dad59',
@@ -90,7 +90,7 @@ describe('the sum of rows', () => {
     for (const other of others) expect(sumHex(other)).not.toBe(sumHex(rows));
   });
 
-  it('carries between lanes', () => {
+  it("carries overflow between its 32-byte sum's lanes", () => {
     const sum = new RowSum(codec);
     const ones = new Uint8Array(32).fill(0xff);
     const one = new Uint8Array(32);
