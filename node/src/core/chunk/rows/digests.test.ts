@@ -90,7 +90,7 @@ describe('the sum of rows', () => {
     for (const other of others) expect(sumHex(other)).not.toBe(sumHex(rows));
   });
 
-  it("carries overflow between its 32-byte sum's lanes", () => {
+  it('propagates carries between lanes, and wraps modulo 2^256', () => {
     const sum = new RowSum(codec);
     const ones = new Uint8Array(32).fill(0xff);
     const one = new Uint8Array(32);
