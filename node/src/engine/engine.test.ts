@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { create, engineAt, formedCluster, read, write } from './testing/engine-client.ts';
 
 describe('engine', () => {
-  it('forms a cluster of one node and keeps a link', async () => {
+  it('forms a cluster of one node that can create and read a link', async () => {
     const cluster = await formedCluster(1);
     expect((await write(cluster, engineAt(cluster, 0), create('a', 'https://a.example/'))).kind).toBe('link');
     expect((await read(cluster, engineAt(cluster, 0), 'a')).kind).toBe('link');

@@ -42,7 +42,7 @@ test.each([0, 1, 2])(
   },
 );
 
-test('links are rejected only once no quorum has disk space, while deletes and reads continue', async () => {
+test('link creates are rejected only when no quorum has disk space, and deletes and reads continue', async () => {
   cluster.shortagesByNode.set(1, 'rows');
   await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
@@ -65,7 +65,7 @@ test('the disk shortage of a stopped node no longer blocks appends', async () =>
   expect(await proposed(appendStream('log', ['4']))).toMatchObject({ verdict: 'done' });
 });
 
-test('links are rejected before the last quorum fills up, long after a full node has stopped', async () => {
+test('a stopped node with a full disk still counts as full, so creates are rejected when a second node fills up', async () => {
   cluster.shortagesByNode.set(2, 'rows');
   await awaitHeartbeats();
   await cluster.stop(2);
@@ -83,7 +83,7 @@ test('links are rejected before the last quorum fills up, long after a full node
   expect(await proposed(create('newer', 'https://example.com/'))).toMatchObject({ kind: 'link' });
 });
 
-test('a node that is down for any other reason does not count as having disk space', async () => {
+test('a node that stopped without a disk shortage does not count towards the quorum with disk space', async () => {
   await cluster.stop(2);
   await cluster.run(400);
   expect(await proposed(create('new', 'https://example.com/'))).toMatchObject({ kind: 'link' });

@@ -7,7 +7,7 @@ import { TestStream } from './testing/test-stream.ts';
 
 const newest = 20;
 
-/** Returns a cluster whose chunks have all messages of a stream but the newest one. */
+/** Returns a cluster with a stream whose newest message is hot and whose older messages are all in chunks. */
 async function withColdMessages(faults?: ObjectFaults): Promise<{ chunks: ChunkCluster; stream: TestStream }> {
   const chunks = await ChunkCluster.start({ nodes: 3, faults });
   const stream = new TestStream(chunks, 1);
@@ -32,7 +32,7 @@ it('a reader at the end of a stream reads no chunk', async () => {
   expect(reads()).toBeGreaterThan(before);
 });
 
-it('appends and tail reads continue while chunks are unavailable, but old messages fail', async () => {
+it('appends and reads of hot messages continue while chunks are unavailable, but reads of cold messages fail', async () => {
   let isUnavailable = false;
   const next: ObjectFaults['next'] = () => ({ delayMs: 0, fault: isUnavailable ? 'throttled' : undefined });
   const { chunks, stream } = await withColdMessages({ next });

@@ -17,7 +17,7 @@ it('exposes a lease to other threads until it expires', () => {
   expect(lease && theirs.holds(lease, 7, 4999.1)).toBe(false);
 });
 
-it('a lease survives a renewal, but not a break, a withdrawal or a collision with another shard', () => {
+it('a lease stays valid when renewed, but not when replaced by a new lease, withdrawn or overwritten by another shard', () => {
   const board = new LeaseBoard();
   const lease = { number: 3, endMs: 5000, slot: 2, timeMs, publishedMs };
   board.publish(7, lease);
@@ -39,7 +39,7 @@ it('a lease survives a renewal, but not a break, a withdrawal or a collision wit
   expect(board.read(7 + 2 ** 11)).toBeDefined();
 });
 
-it('compares times on a clock that outgrows 32 bits', () => {
+it('checks lease expiry correctly when the clock exceeds 32 bits', () => {
   const board = new LeaseBoard();
   for (const nowMs of [2 ** 31 - 1, 2 ** 32 - 1, 40 * 2 ** 31]) {
     board.publish(1, { number: 1, endMs: nowMs + 100, slot: 1, timeMs, publishedMs });

@@ -7,7 +7,7 @@ function response(index: number, more: Partial<Message> = {}): Message {
   return { type: 'MsgAppResp', from: 2, to: 1, term: 3, index, reject: false, ...more } as Message;
 }
 
-it('suppresses repeated acknowledgements until the next tick', () => {
+it('suppresses acknowledgements of an already acknowledged index until the next tick', () => {
   const acknowledgements = new Acknowledgements();
   expect(acknowledgements.admit(response(7))).toBe(true);
   expect(acknowledgements.admit(response(7))).toBe(false);

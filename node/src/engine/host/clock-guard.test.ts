@@ -24,7 +24,7 @@ describe('the clock guard', () => {
   });
 
   it.each([60_000, -60_000])(
-    'stops trusting a clock that jumps by %i ms, before another node has noticed',
+    'stops trusting its clock after a jump of %i ms, without needing a report from another node',
     (jumpMs) => {
       const { clock, guard, pass } = guarded();
       guard.trustedNowMs(3);
@@ -45,7 +45,7 @@ describe('the clock guard', () => {
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
   });
 
-  it('does not trust a clock that a majority contradicts, though it never jumped', () => {
+  it('distrusts its clock if a majority of the nodes disagrees, even though the clock never jumped', () => {
     const { clock, guard, pass } = guarded();
     guard.observe('a', clock.wallMs + 60_000);
     guard.observe('b', clock.wallMs + 60_010);
@@ -65,20 +65,23 @@ describe('the clock guard', () => {
   it.each([
     { nodes: 3, running: 1 },
     { nodes: 7, running: 3 },
-  ])('distrusts a clock that starts ahead while only $running others of $nodes nodes run', ({ nodes, running }) => {
-    const { clock, guard } = guarded();
-    expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
-    for (let i = 0; i < running; i++) guard.observe(`n${i}`, clock.wallMs - 3_600_000);
-    expect(guard.trustedNowMs(nodes)).toBeUndefined();
-  });
+  ])(
+    'distrusts a clock that is ahead at startup, even if only $running other nodes of $nodes are running',
+    ({ nodes, running }) => {
+      const { clock, guard } = guarded();
+      expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
+      for (let i = 0; i < running; i++) guard.observe(`n${i}`, clock.wallMs - 3_600_000);
+      expect(guard.trustedNowMs(nodes)).toBeUndefined();
+    },
+  );
 
-  it('trusts the earlier of two clocks after a start, so that one of two running nodes can lead', () => {
+  it('trusts the earlier of two disagreeing clocks at startup, so that one of two running nodes can lead', () => {
     const { clock, guard } = guarded();
     guard.observe('a', clock.wallMs + 3_600_000);
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
   });
 
-  it('keeps trusting a confirmed clock when the only remaining peer has a wrong one', () => {
+  it('keeps trusting a confirmed clock when the only remaining peer has a wrong clock', () => {
     const { clock, guard, pass } = guarded();
     guard.observe('a', clock.wallMs);
     guard.trustedNowMs(3);
@@ -87,13 +90,13 @@ describe('the clock guard', () => {
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
   });
 
-  it('trusts the clock in a two-node cluster, where neither can be shown to be wrong', () => {
+  it('trusts its clock in a two-node cluster whose clocks disagree, because there is no majority to decide', () => {
     const { clock, guard } = guarded();
     guard.observe('a', clock.wallMs - 60_000);
     expect(guard.trustedNowMs(2)).toBe(clock.wallMs);
   });
 
-  it('lets a cluster of one node set its clock', () => {
+  it('accepts a clock jump in a single-node cluster', () => {
     const { clock, guard } = guarded();
     clock.wallMs += 60_000;
     expect(guard.trustedNowMs(1)).toBe(clock.wallMs);

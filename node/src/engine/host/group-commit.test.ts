@@ -50,7 +50,7 @@ describe('group commit', () => {
     expect(applied()).toBe(3);
   });
 
-  it('a new commit index costs no write of its own, and is saved with the next entry (ADR 0026)', async () => {
+  it('a new commit index needs no separate disk write, and is saved with the next entry (ADR 0026)', async () => {
     const cluster = await formedCluster(3);
     const leader = leaderOf(cluster);
     const { log } = defined(leader.host.replicasByShard.get(shard), 'replica');
@@ -69,7 +69,7 @@ describe('group commit', () => {
     expect(log.hardState?.commit).toBe(committed);
   });
 
-  it('a write waits 5 ms, not a tick, for others after a bundle of several writes (ADR 0028)', async () => {
+  it('after a batch of several writes, the next write waits 5 ms, not a whole tick, to be batched (ADR 0028)', async () => {
     const cluster = await formedCluster(3);
     const first = send(cluster, ['a', 'b', 'c', 'd']);
     await cluster.pass(0);
@@ -79,14 +79,14 @@ describe('group commit', () => {
     expect(second.completed).toBe(0);
     await cluster.pass(1);
     expect(second.completed).toBe(2);
-    // The last bundle had two writes only, so the next one is proposed at once.
+    // The last batch had only two writes, so the next write is proposed immediately.
     const third = send(cluster, ['g']);
     await cluster.pass(0);
     expect(third.completed).toBe(1);
   });
 });
 
-describe('closely spaced entries (ADR 0040)', () => {
+describe('log entries proposed in quick succession (ADR 0040)', () => {
   const lastIndexOf = (engine: Engine) => defined(engine.host.replicasByShard.get(shard), 'replica').log.lastIndex();
   const withAll = (cluster: TestCluster) =>
     cluster.engines.filter((engine) => lastIndexOf(engine) === lastIndexOf(leaderOf(cluster)));
@@ -101,19 +101,22 @@ describe('closely spaced entries (ADR 0040)', () => {
     { nodes: 2, quorum: 2 },
     { nodes: 3, quorum: 2 },
     { nodes: 5, quorum: 3 },
-  ])('go to $quorum of $nodes replicas at once, and to the others within 25 ms', async ({ nodes, quorum }) => {
-    const cluster = await formedCluster(nodes, { shardReplicas: nodes });
-    await cluster.pass(20);
-    await sendNow(cluster, 'alone');
-    expect(withAll(cluster)).toHaveLength(nodes);
-    for (const code of ['a', 'b', 'c']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
-    await cluster.pass(24);
-    expect(withAll(cluster)).toHaveLength(quorum);
-    await cluster.pass(1);
-    expect(withAll(cluster)).toHaveLength(nodes);
-  });
+  ])(
+    'are sent to $quorum of $nodes replicas immediately, and to the others within 25 ms',
+    async ({ nodes, quorum }) => {
+      const cluster = await formedCluster(nodes, { shardReplicas: nodes });
+      await cluster.pass(20);
+      await sendNow(cluster, 'alone');
+      expect(withAll(cluster)).toHaveLength(nodes);
+      for (const code of ['a', 'b', 'c']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
+      await cluster.pass(24);
+      expect(withAll(cluster)).toHaveLength(quorum);
+      await cluster.pass(1);
+      expect(withAll(cluster)).toHaveLength(nodes);
+    },
+  );
 
-  it("are delayed by 5 ms only once when the quorum's follower stops responding", async () => {
+  it('incur a single delay of 5 ms when the follower chosen for the quorum stops responding', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     // From here on, only the timer for committed entries is running.
@@ -127,7 +130,7 @@ describe('closely spaced entries (ADR 0040)', () => {
     for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
   });
 
-  it('go to all replicas at once if they change a link, which must wait for every lease', async () => {
+  it('are sent to all replicas immediately if they change a link, because the change waits for every lease holder', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     const dedup = { key: new Uint8Array(16).fill(7), fingerprint: new Uint8Array(8) };

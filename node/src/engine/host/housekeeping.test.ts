@@ -4,10 +4,10 @@ import { proposeHousekeeping } from './housekeeping.ts';
 import type { HousekeepingReplica } from './housekeeping.ts';
 import type { Router } from './router.ts';
 
-/** The leader of a shard that always has something to do, and whose log has 10 applied entries. */
+/** Creates a shard leader that always has housekeeping to propose, and whose log has 10 applied entries. */
 function startLeader() {
   const log = { lastIndex: 10, appliedIndex: 10 };
-  /** For each question to the machine, whether it was to search for expired links. */
+  /** For each call of the state machine's `housekeeping`, whether the call requested a search for expired links. */
   const searches: boolean[] = [];
   const responses: ((reply: Uint8Array | undefined) => void)[] = [];
   const machine = {
@@ -33,7 +33,7 @@ function startLeader() {
     replica,
     call,
     searches,
-    /** Returns how many proposals there have been after another round. */
+    /** Runs one round, and returns the total number of proposals so far. */
     round: (collects = false) => {
       proposeHousekeeping({ byShard: new Map([[1, replica]]) }, { call }, { nowMs: 1, collects, isDue: true });
       return responses.length;
@@ -45,7 +45,7 @@ function startLeader() {
   };
 }
 
-it('proposes housekeeping again when the previous commands are applied', async () => {
+it('proposes housekeeping again only after the previous commands have been applied', async () => {
   const leader = startLeader();
   expect([leader.round(), leader.round()]).toEqual([1, 1]);
   leader.log.lastIndex = 11;
@@ -55,7 +55,7 @@ it('proposes housekeeping again when the previous commands are applied', async (
   expect(leader.round()).toBe(2);
 });
 
-it('waits for housekeeping whose request was given up, but that is still in the log', async () => {
+it('proposes no new housekeeping while a proposal whose request failed is still unapplied in the log', async () => {
   const leader = startLeader();
   leader.round();
   leader.log.lastIndex = 11;
@@ -65,7 +65,7 @@ it('waits for housekeeping whose request was given up, but that is still in the 
   expect(leader.round()).toBe(2);
 });
 
-it('does not wait for entries that another leader has replaced', async () => {
+it('does not wait for housekeeping entries that another leader has overwritten', async () => {
   const leader = startLeader();
   leader.round();
   leader.log.lastIndex = 15;
@@ -74,7 +74,7 @@ it('does not wait for entries that another leader has replaced', async () => {
   expect(leader.round()).toBe(2);
 });
 
-it('searches for expired links once a time, and later if other housekeeping is in progress', async () => {
+it('defers a due search for expired links while other housekeeping is in progress, and then runs it once', async () => {
   const leader = startLeader();
   leader.round();
   leader.round(true);
@@ -86,7 +86,7 @@ it('searches for expired links once a time, and later if other housekeeping is i
   expect(leader.searches).toEqual([false, true, false]);
 });
 
-it('between the regular times, only a shard with urgent housekeeping is asked', () => {
+it('between the regular intervals, requests housekeeping only from shards that have urgent work', () => {
   const [idle, busy] = [startLeader(), startLeader()];
   const urgent = { ...busy.replica, shard: 2, machine: { ...busy.replica.machine, hasUrgentHousekeeping: true } };
   const byShard = new Map([idle.replica, urgent].map((replica) => [replica.shard, replica]));

@@ -63,7 +63,7 @@ describe('chunks', () => {
     expect(count(chunks, 'merged')).toBeGreaterThan(0);
     expect(count(chunks, 'mergeVerified')).toBe(count(chunks, 'merged'));
     expect(Math.max(...set.map(({ level }) => level))).toBeGreaterThan(0);
-    expect(set.filter(({ level }) => level > 0).length, 'outputs end at the target').toBeGreaterThan(1);
+    expect(set.filter(({ level }) => level > 0).length, 'outputs are split at the target size').toBeGreaterThan(1);
     for (const { holders } of set) expect(holders.length).toBeGreaterThanOrEqual(2);
     expect(garbage.length).toBeGreaterThan(0);
     expect(chunks.objects('/chunks/')).toHaveLength(set.length + garbage.length);
@@ -104,7 +104,7 @@ describe('chunks', () => {
     let isDone = false;
     const faults = {
       next: (operation: string, name: string) => {
-        // The second object of the same generation is an output of a merge.
+        // The second object uploaded for the same generation is a merge output.
         const generation = name.split('/').at(-1)?.split('-')[0];
         const isExport = operation === 'put' && name.includes('/chunks/');
         const flip = isExport && !isDone && exported.has(generation);

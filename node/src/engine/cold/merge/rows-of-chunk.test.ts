@@ -15,7 +15,7 @@ const badFirstBlock = damagedAt(0);
 const badLastBlock = damagedAt(bytes.length - summary.tailBytes - 1);
 const badTail = damagedAt(bytes.length - 1);
 
-/** Reads the chunk on one of its two holders. Returns its rows, or the error. */
+/** Reads the chunk on one of its two holders. Returns the rows or the error, and the number of corruption reports. */
 async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Uint8Array }) {
   const chunks = await ChunkCluster.start({ nodes: 2 });
   const [reader, holder] = [defined(chunks.nodes[0], 'reader'), defined(chunks.nodes[1], 'holder')];

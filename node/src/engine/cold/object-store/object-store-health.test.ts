@@ -11,8 +11,8 @@ function newHealth() {
 
 const rejected = new ObjectStoreError('unavailable', 'connect ECONNREFUSED (attempt 6)');
 
-describe('what is wrong with the object store', () => {
-  it('is the last work that it failed, and over soon after something was written to it', () => {
+describe('the reported object store problem', () => {
+  it('describes the last failed operation, and clears after a successful write and 30 s without a failure', () => {
     const { clock, trouble } = newHealth();
     expect(trouble.text).toBeUndefined();
     trouble.failed('export of generation 3 of shard 1', rejected);
@@ -24,7 +24,7 @@ describe('what is wrong with the object store', () => {
     expect(trouble.text).toBeUndefined();
   });
 
-  it('stays for as long as one kind of work fails, even if others succeed', () => {
+  it('persists while one kind of operation keeps failing, even if other writes succeed', () => {
     const { clock, trouble } = newHealth();
     for (; clock.nowMs < 600_000; clock.nowMs += 5000) {
       trouble.failed('the checkpoint of shard 1', rejected);
@@ -33,7 +33,7 @@ describe('what is wrong with the object store', () => {
     }
   });
 
-  it('is over when the same work ends well', () => {
+  it('clears when the operation that failed succeeds', () => {
     const { trouble } = newHealth();
     trouble.failed('looking for a mark', rejected);
     trouble.done('a merge');
@@ -42,7 +42,7 @@ describe('what is wrong with the object store', () => {
     expect(trouble.text).toBeUndefined();
   });
 
-  it('is over when it was not seen for minutes', () => {
+  it('clears after three minutes without another failure', () => {
     const { clock, trouble } = newHealth();
     trouble.failed('checkpoint', rejected);
     clock.nowMs = 3 * 60_000;
@@ -51,13 +51,13 @@ describe('what is wrong with the object store', () => {
     expect(trouble.text).toBeUndefined();
   });
 
-  it('is not what failed for reasons of the cluster', () => {
+  it('ignores failures that the cluster caused, such as a missing leader', () => {
     const { trouble } = newHealth();
     trouble.failed('export', new ServiceError('unavailable', 'no leader'));
     expect(trouble.text).toBeUndefined();
   });
 
-  it('is first of all that nothing may be written to it', () => {
+  it('gives priority to the reason why writes are blocked, and keeps that reason until they are allowed', () => {
     const { clock, trouble } = newHealth();
     trouble.failed('export', rejected);
     trouble.closed('the store was not checked yet: 403');

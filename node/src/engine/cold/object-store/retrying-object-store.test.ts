@@ -29,7 +29,7 @@ describeObjectStoreContract('RetryingObjectStore', async () => {
 
 const owner = { isAlive: true, pausedUntilUs: 0, failed: (error: unknown) => expect(error).toBeUndefined() };
 
-/** Retrying stores over one bucket, in virtual time. */
+/** Creates retrying object stores that share one bucket and run in virtual time. */
 class Setting {
   readonly world: World;
   readonly bucket = new MemoryBucket();
@@ -99,14 +99,14 @@ describe('a put', () => {
     },
   );
 
-  it('that is rejected because it was sent twice recognizes its own object', async () => {
+  it('that fails with "exists" because of its own duplicate request recognizes its object and returns created', async () => {
     const setting = new Setting();
     expect(await setting.settle(setting.scripted('existsAfterOwn').put('a', body, call))).toBe('created');
     expect(setting.calls).toEqual(['put', 'head', 'get']);
   });
 
   it.each<ObjectFault | undefined>([undefined, 'timeoutBefore', 'lostResponse', 'conflict'])(
-    "returns exists for another writer's object, with the fault %s",
+    'returns exists if another writer has created the object (injected fault: %s)',
     async (fault) => {
       for (const theirs of [other, utf8('mind')]) {
         const setting = new Setting();
@@ -154,7 +154,7 @@ describe('an upload', () => {
     expect(setting.bucket.get('a')).toEqual(theirs);
   });
 
-  it('that was aborted is gone, and has to be started again', async () => {
+  it('that was aborted returns "gone" when it is completed', async () => {
     const setting = new Setting();
     const begun = await upload(setting, []);
     setting.bucket.abortUploads({ prefix: '', startedBeforeMs: 1e15 });
@@ -162,7 +162,7 @@ describe('an upload', () => {
     expect(await setting.settle(begun.abort(call))).toBeUndefined();
   });
 
-  it('that is large may take longer to complete than the request timeout', { tags: ['slow'] }, async () => {
+  it('of a large object may take longer to complete than the request timeout', { tags: ['slow'] }, async () => {
     const setting = new Setting();
     const store = setting.open({
       next: (operation) => ({ delayMs: operation === 'complete' ? 90_000 : 10, fault: undefined }),
@@ -185,7 +185,7 @@ describe('an upload', () => {
   });
 });
 
-describe('attempts', () => {
+describe('retry attempts', () => {
   const torn = (count: number): ObjectFault[] => Array.from({ length: count }, () => 'torn');
 
   it('are limited, and the error reports their number', async () => {
@@ -195,7 +195,7 @@ describe('attempts', () => {
     expect(setting.calls).toHaveLength(usualRetryPolicy.maxAttempts);
   });
 
-  it("stop at the call's deadline, which no backoff exceeds", async () => {
+  it("stop at the call's deadline, and no backoff extends beyond the deadline", async () => {
     const setting = new Setting();
     expect(await setting.settle(setting.scripted(...torn(99)).head('a', { timeoutMs: 300 }))).toMatchObject({
       kind: 'unavailable',
@@ -206,7 +206,7 @@ describe('attempts', () => {
     expect(hanging).toMatchObject({ kind: 'timeout' });
   });
 
-  it('that hang time out before the call does, with longer timeouts for more bytes', async () => {
+  it("that hang time out before the call's deadline, with a longer timeout for a larger transfer", async () => {
     /** Returns the duration of a call whose first transfer attempt hangs. */
     const hang = async (
       size: number,
@@ -268,7 +268,7 @@ describe('under random faults', () => {
     maxDelayMs: 20_000,
   };
 
-  it('at most one writer of a name wins, and every reported outcome is correct', async () => {
+  it('at most one of several writers creates an object name, and every reported outcome is correct', async () => {
     const counts = { created: 0, exists: 0, failed: 0 };
     for (let seed = 1; seed <= 150; seed++) {
       const setting = new Setting(seed);
@@ -283,7 +283,7 @@ describe('under random faults', () => {
       });
       const outcomes = await setting.settle(Promise.all(runs.map(async (run) => run.catch((error: unknown) => error))));
       if (!Array.isArray(outcomes)) throw outcomes;
-      // Calls that were delayed beyond their timeout also reach the bucket.
+      // Lets requests that were delayed beyond their timeout reach the bucket.
       await setting.world.run(setting.world.nowUs + 1e9);
       const found = setting.bucket.get('a');
       outcomes.forEach((outcome: unknown, i) => {

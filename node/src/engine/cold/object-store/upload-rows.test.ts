@@ -25,18 +25,21 @@ async function uploaded(rows: readonly ChunkRow[]): Promise<Uint8Array> {
   return defined(chunks.bucket.get('one.chunk'), 'object');
 }
 
-it.each(limitsFullAt(10))('blocks grow only for rows that would exceed $limit', async ({ limit, value }) => {
-  const lowered = vi.spyOn(chunkLimits, limit, 'get').mockReturnValue(value);
-  onTestFinished(() => lowered.mockRestore());
-  for (const { count, growth } of [
-    { count: 10, growth: 1 },
-    { count: 11, growth: 4 },
-    { count: 41, growth: 16 },
-  ]) {
-    const rows = longKeyRows(count);
-    const bytes = await uploaded(rows);
-    const parameters = { ...longKeyBlocks, blockMaxBytes: growth * longKeyBlocks.blockMaxBytes };
-    expect(toHex(bytes)).toBe(toHex(buildChunk(rows, parameters).bytes));
-    await verifyBytes(bytes);
-  }
-});
+it.each(limitsFullAt(10))(
+  'an upload uses larger blocks only if its rows would otherwise exceed $limit',
+  async ({ limit, value }) => {
+    const lowered = vi.spyOn(chunkLimits, limit, 'get').mockReturnValue(value);
+    onTestFinished(() => lowered.mockRestore());
+    for (const { count, growth } of [
+      { count: 10, growth: 1 },
+      { count: 11, growth: 4 },
+      { count: 41, growth: 16 },
+    ]) {
+      const rows = longKeyRows(count);
+      const bytes = await uploaded(rows);
+      const parameters = { ...longKeyBlocks, blockMaxBytes: growth * longKeyBlocks.blockMaxBytes };
+      expect(toHex(bytes)).toBe(toHex(buildChunk(rows, parameters).bytes));
+      await verifyBytes(bytes);
+    }
+  },
+);

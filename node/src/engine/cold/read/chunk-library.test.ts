@@ -114,7 +114,7 @@ describe('a chunk that is only in the object store', () => {
 it.each([
   ['is cut off', built.bytes.subarray(0, -1)],
   ['has a wrong byte', built.bytes.map((byte, i, { length }) => (i === length - 1 ? ~byte : byte))],
-])('an object that %s does not prevent reads from a holder that returns', async (_, damaged) => {
+])("if the stored object %s, reads succeed again once a holder's copy is available", async (_, damaged) => {
   const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });
   bucket.delete(name);
   bucket.put(name, damaged, 0);
@@ -137,10 +137,10 @@ it('skips holders that have left the cluster', async () => {
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
 });
 
-it('waits for two holders at most, so that time is left for the object store', async () => {
+it('waits for at most two slow holders, so that time remains to read from the object store', async () => {
   const { lookUp, requests } = newLibrary({ holders: ['slow1', 'gone', 'slow2', 'slow3'] });
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['store', 'store'] });
-  // Two for the tail, and two for the block.
+  // Two slow holders are tried for the tail, and two for the block.
   expect(requests.filter((node) => node.startsWith('slow'))).toHaveLength(4);
 });
 

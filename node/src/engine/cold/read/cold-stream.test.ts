@@ -68,8 +68,8 @@ it('opening an idle stream costs one store request, plus one if its chunk is not
     expect(result).toMatchObject({ kind: 'streamRead', head: { next: 2 } });
     return { needs, requests: [...faults.seen] };
   };
-  // The chunk's tail holds its index and filter, and stays in memory afterwards. The stream head and the message are in
-  // one block.
+  // The first read also fetches the chunk's tail (its index and filter), which then stays in memory. The stream head
+  // and the message are in one block.
   expect(await open('idle0')).toEqual({ needs: ['row', 'page'], requests: ['getRange', 'getRange'] });
   const others: Awaited<ReturnType<typeof open>>[] = [];
   for (let i = 1; i < streams / 2; i++) others.push(await open(`idle${i}`));

@@ -46,8 +46,8 @@ async function settled(): Promise<void> {
 const readPart = async (cache: DiskCache, number: number): Promise<Uint8Array | undefined> =>
   cache.read('chunk', number * partBytes, partBytes);
 
-describe('parts of chunks on disk', () => {
-  it('are returned unchanged, and only for an exact match', async () => {
+describe('chunk parts in the disk cache', () => {
+  it('are returned unchanged, and only for the same chunk, offset and length', async () => {
     const { cache, seen } = newCache();
     await writeParts(cache, 0, 10);
     for (let i = 0; i < 10; i++) expect(await readPart(cache, i)).toEqual(part(i));
@@ -71,7 +71,7 @@ describe('parts of chunks on disk', () => {
     expect(files.files.size).toBeLessThanOrEqual(16);
   });
 
-  it('are evicted even if all of them are read repeatedly', async () => {
+  it('are evicted to stay within the byte limit, even if all of them are read repeatedly', async () => {
     const { cache, files } = newCache();
     for (let i = 0; i < 200; i++) {
       await writeParts(cache, i, i + 1);
@@ -149,7 +149,7 @@ describe('parts of chunks on disk', () => {
     expect(seen.off).toEqual(['full']);
   });
 
-  it('are skipped if the write queue is full or they exceed half a segment', async () => {
+  it('are not cached if the write queue is full, or if they are larger than half a cache file', async () => {
     const { cache, files } = newCache();
     const { promise, resolve } = Promise.withResolvers<void>();
     const append = files.append.bind(files);

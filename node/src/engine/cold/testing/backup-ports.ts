@@ -11,7 +11,7 @@ export interface TestBackups {
   readonly bucket: MemoryBucket;
   readonly policy: BackupPorts['policy'];
   readonly faults?: ObjectFaults | undefined;
-  /** Called with each node's store, to add behaviour that the simulated one lacks. */
+  /** Called with each node's simulated store, so that a test can add behaviour to it. */
   readonly onStore?: ((store: SimObjectStore) => void) | undefined;
 }
 

@@ -51,20 +51,20 @@ export interface ChunkNode {
 export interface ChunkClusterOptions extends TestVolumes {
   readonly nodes: number;
   readonly sealAfterBytes?: number | undefined;
-  /** Without a policy nothing is merged. */
+  /** The merge policy. If it is omitted, no chunks are merged. */
   readonly merges?: MergePolicy | undefined;
   readonly checkpointEveryMs?: number | undefined;
-  /** Without settings nothing is deleted. */
+  /** The garbage collection settings. If they are omitted, no objects are deleted. */
   readonly collector?: Partial<GarbageSettings> | undefined;
-  /** Without settings, deleted messages trigger no merges. */
+  /** The erasure settings. If they are omitted, deleted messages trigger no merges. */
   readonly erasures?: Partial<ErasureSettings> | undefined;
   /** Sends every proposal twice and drops the first response. */
   readonly losesResponses?: boolean | undefined;
   readonly faults?: ObjectFaults | undefined;
   readonly config?: Partial<EngineConfig> | undefined;
-  /** Settings that replace those of the options above. */
+  /** Chunk work settings that override those derived from the other options. */
   readonly work?: Partial<ChunkWorkSettings> | undefined;
-  /** How far the clock of the object store is behind those of the nodes. */
+  /** How far the object store's clock is behind the nodes' clocks. */
   readonly storeBehindMs?: number | undefined;
   /** A backup store and its settings. */
   readonly backups?: TestBackups | undefined;
@@ -84,7 +84,7 @@ const noErasures: ErasureSettings = {
   searchEveryMs: Number.MAX_SAFE_INTEGER,
 };
 
-/** Engines with their chunk drivers over one bucket in memory. Tests run the rounds. */
+/** Runs engines and their chunk drivers with one shared in-memory bucket. The test triggers each driver round. */
 export class ChunkCluster {
   readonly cluster: TestCluster;
   readonly bucket: MemoryBucket;
@@ -113,7 +113,7 @@ export class ChunkCluster {
     return this.#add(this.cluster.start(this.nodes.length));
   }
 
-  /** Returns the names of the objects that contain `part`. */
+  /** Returns the object names in the bucket that contain the substring `part`. */
   objects(part: string): string[] {
     const { objects } = this.bucket.list({ prefix: '', limit: 100_000 });
     return objects.map(({ name }) => name).filter((name) => name.includes(part));

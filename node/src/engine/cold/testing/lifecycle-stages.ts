@@ -15,7 +15,10 @@ import type { TestVolumes } from '../../testing/test-cluster.ts';
 import { ChunkCluster } from './chunk-cluster.ts';
 import type { ChunkNode } from './chunk-cluster.ts';
 
-/** The stages of a generation, in order. In the last three it is a chunk, which is merged with older ones. */
+/**
+ * The stages of a generation, in order. In the last three stages, the generation is a chunk that is merged with older
+ * chunks.
+ */
 export const stages = ['active', 'sealed', 'exported', 'placed', 'retired', 'merging', 'merged', 'replaced'] as const;
 export type Stage = (typeof stages)[number];
 
@@ -43,12 +46,12 @@ const compactEntries = 10;
 const maxCandidates = 3;
 const older = maxCandidates - 1;
 const linksOfGeneration = 12;
-/** More entries than the log keeps for followers. */
+/** The number of links that `compact` writes. This exceeds the number of entries that the log keeps for followers. */
 const compactedLinks = 60;
 /** Enough rounds to finish all work that is not blocked by a rejected command. */
 const settleRounds = 10;
 
-/** A cluster whose generations advance from stage to stage only when the test says so. */
+/** A cluster in which the test controls when a generation advances to its next stage. */
 export class LifecycleCluster {
   readonly chunks: ChunkCluster;
   readonly #absent = new Set<ChunkNode>();
@@ -59,7 +62,7 @@ export class LifecycleCluster {
     this.#links = links;
   }
 
-  /** Starts three nodes on the disks and the bucket of earlier ones. */
+  /** Starts three nodes on the disks and the bucket that a stopped cluster left behind. */
   static async open(left: Left, onStep: TestVolumes['onStep']): Promise<LifecycleCluster> {
     const { links, bucket } = left;
     const platters = left.platters.map((platter) => platter.fork());
@@ -67,7 +70,7 @@ export class LifecycleCluster {
     return new LifecycleCluster(await ChunkCluster.start(options), links);
   }
 
-  /** Starts three nodes with as many chunks as possible without a merge. */
+  /** Starts three nodes and creates the largest number of chunks that does not trigger a merge. */
   static async start(config: Partial<EngineConfig> = {}): Promise<LifecycleCluster> {
     const lifecycle = new LifecycleCluster(
       await ChunkCluster.start({
@@ -94,12 +97,12 @@ export class LifecycleCluster {
     return this.#some((node) => this.replica(node)?.isLeader === true);
   }
 
-  /** A node that leads no shard and that no current step waits for. */
+  /** A follower of the shard that has not verified a merge, so that no pending step depends on it. */
   get follower(): ChunkNode {
     return this.#some((node) => this.replica(node)?.isLeader === false && !node.events.includes('mergeVerified'));
   }
 
-  /** Another follower than the given node. */
+  /** Returns a follower other than the given node. */
   other(than: ChunkNode): ChunkNode {
     return this.#some((node) => node !== than && this.replica(node)?.isLeader === false);
   }
@@ -134,7 +137,7 @@ export class LifecycleCluster {
     await this.rounds(settleRounds);
   }
 
-  /** Lets all steps continue. */
+  /** Stops rejecting the commands that `advance` holds back. */
   release(): void {
     this.chunks.isHeld = () => false;
   }
@@ -181,7 +184,7 @@ export class LifecycleCluster {
     const before = this.replica(this.leader)?.machine.appliedIndex ?? 0;
     await this.load(compactedLinks);
     const first = this.replica(this.leader)?.log.firstIndex() ?? 0;
-    if (first <= before) throw new Error(`the log begins at ${first}, which is not behind ${before}`);
+    if (first <= before) throw new Error(`the log was not compacted past index ${before}: it begins at ${first}`);
   }
 
   /** Stops all nodes gracefully. */

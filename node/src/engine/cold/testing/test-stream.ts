@@ -19,7 +19,7 @@ function nextDedup() {
   };
 }
 
-/** A stream in a cluster in memory, whose commands go to the engine of the first node. */
+/** A stream in an in-memory cluster. Its commands are sent to the engine of the first node. */
 export class TestStream {
   readonly #chunks: ChunkCluster;
   readonly #lineage: number;
@@ -31,7 +31,7 @@ export class TestStream {
     this.#name = name;
   }
 
-  /** Returns the number of the first message. */
+  /** Appends `texts`, and returns the number of the first appended message. */
   async append(...texts: string[]): Promise<number> {
     const { first } = await this.#write({
       type: 'appendStream',

@@ -57,7 +57,7 @@ function startDriver(): { sealsAt(second: number, active: Partial<GenerationSumm
   };
 }
 
-it('seals a generation when this node has seen rows in it for long enough', async () => {
+it('seals a generation sealAfterMs after this node first saw rows in it', async () => {
   const driver = startDriver();
   expect(await driver.sealsAt(0, {})).toBe(false);
   expect(await driver.sealsAt(59, {})).toBe(false);
