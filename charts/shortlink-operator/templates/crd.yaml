@@ -700,8 +700,9 @@ spec:
                     eraseWithin:
                       type: string
                       description: >-
-                        Deadline for erasing deleted, trimmed or expired stream messages from all objects in the bucket.
-                        Defaults to 30 days, or twice the sum of `sealAfter` and `gcMinAge` if that is longer.
+                        Deadline for erasing deleted, trimmed or expired stream messages, purged links and expired audit
+                        events from the bucket. Defaults to 30 days, or twice the sum of `sealAfter`, `gcMinAge` and an
+                        explicit `backup.window` if that is longer.
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
                       x-kubernetes-validations:
@@ -768,7 +769,9 @@ spec:
                   properties:
                     suspectAfter:
                       type: string
-                      description: Time without a heartbeat after which a node is SUSPECT. This state is informational.
+                      description: >-
+                        Time without a heartbeat after which a node is SUSPECT. Its caches then move to other nodes and
+                        start empty.
                       default: 5s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
@@ -1729,8 +1732,8 @@ spec:
                     api:
                       type: object
                       description: >-
-                        The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams.
-                        The corresponding TLS ports are 443, 8086 and 8087.
+                        The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches, streams and
+                        rooms. The corresponding TLS ports are 443, 8086 and 8087.
                       default: { type: ClusterIP }
                       x-kubernetes-validations: *serviceRules
                       properties:
@@ -1748,7 +1751,7 @@ spec:
                             the pods. Requires release 0.3 on the nodes.
                     publishLivePort:
                       type: boolean
-                      description: Whether the Service `NAME-api` has the plain-text port 8084 for watches and streams. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.
+                      description: Whether the Service `NAME-api` has the plain-text port 8084 for watches, streams and rooms. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.
                 networkPolicy:
                   type: object
                   description: NetworkPolicy that restricts the peer ports to this cluster's nodes.

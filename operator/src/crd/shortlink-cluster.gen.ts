@@ -401,8 +401,9 @@ export interface ChunksSpec {
   /** Minimum time that an unreferenced object is retained, so that reads and backups in progress can finish. */
   readonly gcMinAge: string;
   /**
-   * Deadline for erasing deleted, trimmed or expired stream messages from all objects in the bucket. Defaults to 30
-   * days, or twice the sum of `sealAfter` and `gcMinAge` if that is longer.
+   * Deadline for erasing deleted, trimmed or expired stream messages, purged links and expired audit events from the
+   * bucket. Defaults to 30 days, or twice the sum of `sealAfter`, `gcMinAge` and an explicit `backup.window` if that is
+   * longer.
    */
   readonly eraseWithin?: string;
   /** Age at which an object that was never referenced may be deleted. It must be longer than the longest upload. */
@@ -422,7 +423,7 @@ export interface ChunksSpec {
 
 /** Failure detection and rebalancing. */
 export interface RingSpec {
-  /** Time without a heartbeat after which a node is SUSPECT. This state is informational. */
+  /** Time without a heartbeat after which a node is SUSPECT. Its caches then move to other nodes and start empty. */
   readonly suspectAfter: string;
   /** Time without a heartbeat after which a node is DOWN. Traffic is routed to other nodes, but no data moves. */
   readonly downAfter: string;
@@ -837,12 +838,12 @@ export interface ServicesSpec {
   /** The Service `NAME-redirect`, which serves redirects on port 80. */
   readonly redirect: ServicesRedirectSpec;
   /**
-   * The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams. The corresponding
-   * TLS ports are 443, 8086 and 8087.
+   * The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches, streams and rooms. The
+   * corresponding TLS ports are 443, 8086 and 8087.
    */
   readonly api: ServicesApiSpec;
   /**
-   * Whether the Service `NAME-api` has the plain-text port 8084 for watches and streams. If unset, the port is
+   * Whether the Service `NAME-api` has the plain-text port 8084 for watches, streams and rooms. If unset, the port is
    * published, but never added to an existing NodePort or LoadBalancer Service.
    */
   readonly publishLivePort?: boolean;
@@ -875,8 +876,8 @@ export interface ServicesRedirectSpec {
 }
 
 /**
- * The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches and streams. The corresponding TLS
- * ports are 443, 8086 and 8087.
+ * The Service `NAME-api`, with port 80 for HTTP, 8082 for gRPC and 8084 for watches, streams and rooms. The
+ * corresponding TLS ports are 443, 8086 and 8087.
  */
 export interface ServicesApiSpec {
   /** Type of the Service. */

@@ -131,7 +131,7 @@ function nodesProblem({ nodes }: ClusterState, except: ClusterNode | undefined):
     return `${gone.map(({ name, id, liveness }) => `node ${name} (${id}), which is ${liveness},`).join(' and ')} to recover`;
   const draining = others.find((node) => node.isDraining);
   if (draining !== undefined) return `node ${draining.name} (${draining.id}) to be drained`;
-  // Also check the the transport between nodes. At first, a wrong `spec.region.peerHost` breaks only some connections,
+  // Also check the connections between nodes. At first, a wrong `spec.region.peerHost` breaks only some connections,
   // and all nodes may still be alive and ready.
   for (const node of others) {
     const peer = others.find(({ id }) => node.disconnectedFrom?.includes(id) === true);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Configures the gRPC the transport between nodes: keepalive pings, message sizes and mutual TLS.
+// Configures the gRPC connections between nodes: keepalive pings, message sizes and mutual TLS.
 import { Client, credentials, experimental, ServerCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServerOptions } from '@grpc/grpc-js';
 import { limits } from '@shortlink/common/limits.ts';
