@@ -24,7 +24,7 @@ it.each([
   ['a refused connection', networkError('ECONNREFUSED'), 2],
   ['a timeout', problem(503, 'timeout'), 1],
   ['a broken connection', networkError('ECONNRESET'), 1],
-  ['an error of a proxy', new Response('', { status: 502 }), 1],
+  ['a proxy error', new Response('', { status: 502 }), 1],
 ])(
   'after %s, a cache write is retried only if the failed attempt cannot have taken effect',
   async (_, failure, attempts) => {

@@ -63,8 +63,18 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
 
   it.each<[string, Json, string, string[]]>([
     ['never pulls the default images, which are not in any registry', {}, 'Never', []],
-    ['pulls from a registry', { repository: 'registry.example.com/shortlink/operator' }, 'IfNotPresent', []],
-    ['does as the values say', { pullPolicy: 'IfNotPresent' }, 'IfNotPresent', ['--node.imagePullPolicy=IfNotPresent']],
+    [
+      'pulls images that name a registry',
+      { repository: 'registry.example.com/shortlink/operator' },
+      'IfNotPresent',
+      [],
+    ],
+    [
+      'uses an explicit pullPolicy',
+      { pullPolicy: 'IfNotPresent' },
+      'IfNotPresent',
+      ['--node.imagePullPolicy=IfNotPresent'],
+    ],
   ])('image pull policy: %s', async (_, image, policy, flags) => {
     const nodeImage = 'pullPolicy' in image ? image : {};
     const pods = (await chart.render({ image, nodeImage })).flatMap((one) => podSpecOf(one)?.containers ?? []);

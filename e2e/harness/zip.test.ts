@@ -57,6 +57,6 @@ describe('readZipFile', () => {
   test('throws for a missing file, an unknown compression method or an invalid archive', () => {
     expect(() => readZipFile(archive, 'packed')).toThrow('there is no packed');
     expect(() => readZipFile(archive, 'odd')).toThrow('method 99');
-    expect(() => readZipFile(Buffer.from('no archive at all, but long enough'), 'x')).toThrow('no zip archive');
+    expect(() => readZipFile(Buffer.from('no archive at all, but long enough'), 'x')).toThrow('not a zip archive');
   });
 });

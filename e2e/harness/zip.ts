@@ -15,7 +15,7 @@ const deflated = 8;
  */
 export function readZipFile(archive: Buffer, path: string): Buffer {
   const endAt = archive.lastIndexOf(littleEndian(endSignature));
-  if (endAt < 0 || endAt + endBytes > archive.length) throw new Error('this is no zip archive');
+  if (endAt < 0 || endAt + endBytes > archive.length) throw new Error('not a zip archive');
   const count = archive.readUInt16LE(endAt + 10);
   let at = archive.readUInt32LE(endAt + 16);
   for (let i = 0; i < count; i++) {

@@ -94,14 +94,14 @@ describe('report', () => {
 
   it.each<[string, Partial<BoundedReport>]>([
     ['a link was not read', { readAll: read(5_999_999) }],
-    ['a link was wrong', { readAll: read(6_000_000, { wrongCount: 1, wrong: ['abc: 404'] }) }],
+    ['a link returned a wrong response', { readAll: read(6_000_000, { wrongCount: 1, wrong: ['abc: 404'] }) }],
     ['a redirect was wrong during the object store outage', { whileCut: read(500, { wrongCount: 1 }) }],
-    ['a link did not come back', { disaster: { ...good.disaster, read: read(1_999_999) } }],
+    ['a link was not restored', { disaster: { ...good.disaster, read: read(1_999_999) } }],
     [
       'a redirect was wrong after a restart',
       { measurements: [...measurements.slice(1), measuredAt(2_000_000, { wrongCount: 1 })] },
     ],
-    ['something grew', { verdicts: good.verdicts.map((one, i) => ({ ...one, isFlat: i > 0 })) }],
+    ['a resource kept growing', { verdicts: good.verdicts.map((one, i) => ({ ...one, isFlat: i > 0 })) }],
   ])('fails when %s', (_, fields) => {
     expect(isGood({ ...good, ...fields })).toBe(false);
     expect(renderReport({ ...good, ...fields })).toMatch(/FAILED$/);

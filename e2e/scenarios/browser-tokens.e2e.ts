@@ -87,7 +87,7 @@ it('an EventSource survives a node shutdown and token renewals, and closes when 
     cookies.push(next);
   };
   const untilExpired = async ({ expiresAt }: Issued): Promise<void> =>
-    eventually('the token to end', () => Date.now() > Date.parse(expiresAt));
+    eventually('the token to expire', () => Date.now() > Date.parse(expiresAt));
   balancer.retarget(portOf(second));
   await first.terminate();
   await renew();

@@ -34,7 +34,7 @@ beforeAll(async () => {
   cluster = stack.use(await TestCluster.start({ nodes: 3, shards: 2, set }));
   for (const { api } of cluster.nodes) {
     const stream = connect({ nodes: [api], token }).stream('first');
-    await eventually('a node to take streams', async () => stream.append(0).then(Boolean, () => false));
+    await eventually('a node to accept appends', async () => stream.append(0).then(Boolean, () => false));
   }
 }, 300_000);
 afterAll(async () => stack.disposeAsync(), 300_000);

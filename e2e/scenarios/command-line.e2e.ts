@@ -87,7 +87,7 @@ it.each(['SIGTERM', 'SIGINT', 'SIGKILL'] as const)(
     expect(pids.every(isAlive)).toBe(true);
     dev.kill(signal);
     expect(await ended).toEqual(signal === 'SIGKILL' ? [null, signal] : [0, null]);
-    await eventually('all nodes to end', () => !pids.some(isAlive));
+    await eventually('all nodes to exit', () => !pids.some(isAlive));
     rmSync(data, { recursive: true });
   },
 );

@@ -81,7 +81,7 @@ it(
 
     await fourth.kill();
     const isMissed = async (): Promise<boolean> => ['SUSPECT', 'DOWN'].includes((await stateOf(cluster, fourth)) ?? '');
-    await eventually('the node to be missed', isMissed, patienceMs);
+    await eventually('the failure to be detected', isMissed, patienceMs);
     expect(await hasten(cluster, fourth)).toMatchObject({ exitCode: 0 });
     const shrunk = await settled(cluster, 3);
     // Placement depends only on the members, so the same members hold the same chunks again.

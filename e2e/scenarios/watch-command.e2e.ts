@@ -62,8 +62,8 @@ it('shortlink watch misses no change to links or keys when its node crashes', { 
   await writing;
 
   await eventually('the last key to be reported', () => lastOf(written.at(-1) ?? '') !== undefined, 60_000);
-  await eventually('the link as it is now', () => JSON.stringify(lastOf('spring')).includes('example.com/2'));
-  await eventually('the end of the key', () => lastOf('colour')?.deleted === true);
+  await eventually('the updated link', () => JSON.stringify(lastOf('spring')).includes('example.com/2'));
+  await eventually('the deletion of the key', () => lastOf('colour')?.deleted === true);
   await eventually('a mark', () => events.at(-1)?.event === 'mark');
   const ids = new Set(events.map(({ id }) => id));
   expect(written.filter((id) => !ids.has(id))).toEqual([]);

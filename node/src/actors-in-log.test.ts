@@ -197,7 +197,7 @@ it("records the reader as the actor when a read renews a stream's TTL", async ()
   ];
   for (const [i, read] of reads.entries()) {
     const dueMs = leader.deps.clock.nowMs() + 2000;
-    await cluster.until('a fifth of its life', () => leader.deps.clock.nowMs() > dueMs);
+    await cluster.until('a fifth of its lifetime', () => leader.deps.clock.nowMs() > dueMs);
     await settled<unknown>(cluster, read());
     await cluster.until('the renewal', () => commandsIn(leader).length > i + 1);
   }

@@ -14,44 +14,39 @@ function changes(wrap: (entry: Entry) => Entry, released: Entry, today: Entry): 
 
 describe('a value that clients send', () => {
   test.each<[string, Entry, Entry, string]>([
-    ['must be given now', text, { ...text, required: true }, 'is required, and was not'],
-    ['has another type', text, { types: ['int'] }, 'does not take string any more'],
-    ['may not be null any more', { types: ['string', 'null'] }, text, 'does not take null any more'],
-    ['has a type now', {}, text, 'does not take any type any more'],
-    ['has another default', { fixed: { default: [1] } }, { fixed: { default: [2] } }, 'default was [1], and is [2]'],
-    ['has no default now', { fixed: { default: 0 } }, {}, 'default was 0, and is none'],
-    ['has a default now', {}, { fixed: { default: 0 } }, 'default was none, and is 0'],
-    ['has a higher lower bound', { limits: { min: 1 } }, { limits: { min: 2 } }, 'min was 1, and is 2'],
+    ['becomes required', text, { ...text, required: true }, 'is now required'],
+    ['changes its type', text, { types: ['int'] }, 'no longer accepts string'],
+    ['is no longer nullable', { types: ['string', 'null'] }, text, 'no longer accepts null'],
+    ['gains a type constraint', {}, text, 'no longer accepts any type'],
     [
-      'has a lower upper bound',
-      { limits: { maxLength: 9 } },
-      { limits: { maxLength: 8 } },
-      'maxLength was 9, and is 8',
+      'changes its default',
+      { fixed: { default: [1] } },
+      { fixed: { default: [2] } },
+      'default changed from [1] to [2]',
     ],
-    ['has a bound now', {}, { limits: { max: 8 } }, 'max was none, and is 8'],
-    ['takes a value less', { values: ['a', 'b'] }, { values: ['b', 'c'] }, 'has no value "a" any more'],
-    [
-      'is now restricted to a list of values',
-      text,
-      { ...text, values: ['a', null] },
-      'takes only "a", null, and took more',
-    ],
-    ['must match now', text, { ...text, pattern: 'a' }, 'pattern was none, and is "a"'],
-    ['must match a different pattern', { pattern: 'a' }, { pattern: 'b' }, 'pattern was "a", and is "b"'],
-    ['changes direction between client and server', {}, { use: 'read' }, 'was sent by programs, and is not'],
+    ['loses its default', { fixed: { default: 0 } }, {}, 'default changed from 0 to none'],
+    ['gains a default', {}, { fixed: { default: 0 } }, 'default changed from none to 0'],
+    ['raises its minimum', { limits: { min: 1 } }, { limits: { min: 2 } }, 'min changed from 1 to 2'],
+    ['lowers its maximum', { limits: { maxLength: 9 } }, { limits: { maxLength: 8 } }, 'maxLength changed from 9 to 8'],
+    ['gains a bound', {}, { limits: { max: 8 } }, 'max changed from none to 8'],
+    ['loses an allowed value', { values: ['a', 'b'] }, { values: ['b', 'c'] }, 'no longer has the value "a"'],
+    ['is now restricted to a list of values', text, { ...text, values: ['a', null] }, 'now accepts only "a", null'],
+    ['gains a pattern', text, { ...text, pattern: 'a' }, 'pattern changed from none to "a"'],
+    ['must match a different pattern', { pattern: 'a' }, { pattern: 'b' }, 'pattern changed from "a" to "b"'],
+    ['changes direction between client and server', {}, { use: 'read' }, 'is no longer sent by clients'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
     expect(changes(sent, released, today)).toEqual([`x > ${change}`]);
   });
 
   test.each<[string, Entry, Entry]>([
     ['is no longer required', { required: true }, {}],
-    ['takes more types', text, { types: ['string', 'null'] }],
-    ['takes any type', text, {}],
+    ['accepts more types', text, { types: ['string', 'null'] }],
+    ['accepts any type', text, {}],
     ['has wider bounds', { limits: { min: 2, max: 3 } }, { limits: { min: 1, max: 4 } }],
-    ['has no bounds any more', { limits: { min: 2, max: 3 } }, {}],
-    ['takes more values', { values: ['a'] }, { values: ['b', 'a'] }],
-    ['takes any value', { values: ['a'] }, {}],
-    ['need not match any more', { pattern: 'a' }, {}],
+    ['loses its bounds', { limits: { min: 2, max: 3 } }, {}],
+    ['accepts more values', { values: ['a'] }, { values: ['b', 'a'] }],
+    ['accepts any value', { values: ['a'] }, {}],
+    ['loses its pattern', { pattern: 'a' }, {}],
     ['gains an optional part', {}, { parts: { y: text } }],
     ['gains an optional part that has required fields', {}, { parts: { y: { parts: { z: { required: true } } } } }],
   ])('stays compatible when it %s', (_, released, today) => {
@@ -60,41 +55,36 @@ describe('a value that clients send', () => {
 
   test('is reported as incompatible when it gains a required part, even if that part is nested in a value that clients read', () => {
     const today = { parts: { y: { required: true } } } as const;
-    expect(changes(sent, {}, today)).toEqual(['x > y > is new, and required']);
+    expect(changes(sent, {}, today)).toEqual(['x > y > is new and required']);
     expect(changes(read, {}, today)).toEqual([]);
     expect(changes(read, {}, { parts: { y: { use: 'sent', required: true } } })).toEqual([
-      'x > y > is new, and required',
+      'x > y > is new and required',
     ]);
   });
 });
 
 describe('a value that clients read', () => {
   test.each<[string, Entry, Entry, string]>([
-    ['may be absent now', { required: true }, {}, 'may be absent, and never was'],
-    ['has another type', text, { types: ['number'] }, 'may be number, and was string'],
-    ['may be null now', text, { types: ['string', 'null'] }, 'may be null, and was string'],
-    ['may be anything now', text, {}, 'may be any type, and was string'],
-    ['has another status', { fixed: { http: 409 } }, { fixed: { http: 412 } }, 'http was 409, and is 412'],
-    [
-      'has another set of labels',
-      { fixed: { l: ['a'] } },
-      { fixed: { l: ['a', 'b'] } },
-      'l was ["a"], and is ["a","b"]',
-    ],
-    ['has a value less', { values: ['a', 'b'] }, { values: ['b'] }, 'has no value "a" any more'],
-    ['has free text for values', { values: ['a'] }, {}, 'has no closed list of values any more'],
-    ['changes direction between client and server', {}, { use: 'sent' }, 'was read by programs, and is not'],
+    ['becomes optional', { required: true }, {}, 'may now be absent'],
+    ['changes its type', text, { types: ['number'] }, 'may now be number instead of string'],
+    ['becomes nullable', text, { types: ['string', 'null'] }, 'may now be null instead of string'],
+    ['loses its type constraint', text, {}, 'may now be any type instead of string'],
+    ['changes its status', { fixed: { http: 409 } }, { fixed: { http: 412 } }, 'http changed from 409 to 412'],
+    ['changes its labels', { fixed: { l: ['a'] } }, { fixed: { l: ['a', 'b'] } }, 'l changed from ["a"] to ["a","b"]'],
+    ['loses an enumeration value', { values: ['a', 'b'] }, { values: ['b'] }, 'no longer has the value "a"'],
+    ['is no longer an enumeration', { values: ['a'] }, {}, 'is no longer an enumeration'],
+    ['changes direction between client and server', {}, { use: 'sent' }, 'is no longer read by clients'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
     expect(changes(read, released, today)).toEqual([`x > ${change}`]);
   });
 
   test.each<[string, Entry, Entry]>([
-    ['is always there now', {}, { required: true }],
-    ['is never null any more', { types: ['string', 'null'] }, text],
-    ['has other bounds', { limits: { min: 1 } }, { limits: { min: 2 } }],
-    ['has another form', { pattern: 'a' }, { pattern: 'b' }],
+    ['becomes required', {}, { required: true }],
+    ['is no longer nullable', { types: ['string', 'null'] }, text],
+    ['changes its bounds', { limits: { min: 1 } }, { limits: { min: 2 } }],
+    ['changes its pattern', { pattern: 'a' }, { pattern: 'b' }],
     ['has more values', { values: ['a'] }, { values: ['a', 'b'] }],
-    ['has a list of values now', text, { ...text, values: ['a'] }],
+    ['becomes an enumeration', text, { ...text, values: ['a'] }],
     ['has more parts', {}, { parts: { y: { required: true } } }],
   ])('stays compatible when it %s', (_, released, today) => {
     expect(changes(read, released, today)).toEqual([]);
@@ -104,11 +94,11 @@ describe('a value that clients read', () => {
 test('reports a removed or renamed entry at any depth, with its path', () => {
   const released = { parts: { a: { parts: { b: text, c: text } }, d: {} } };
   expect(differences(released, { parts: { a: { parts: { c: text, B: text } } } })).toEqual([
-    'a > b > is gone',
-    'd > is gone',
+    'a > b > was removed',
+    'd > was removed',
   ]);
-  expect(differences(released, {})).toEqual(['a > is gone', 'd > is gone']);
-  expect(differences({ parts: { toString: {} } }, { parts: {} })).toEqual(['toString > is gone']);
+  expect(differences(released, {})).toEqual(['a > was removed', 'd > was removed']);
+  expect(differences({ parts: { toString: {} } }, { parts: {} })).toEqual(['toString > was removed']);
 });
 
 test('reports all breaking changes at once, and none for equal entries', () => {

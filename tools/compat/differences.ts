@@ -23,7 +23,7 @@ function differencesOf(released: Entry, today: Entry, outerUse: Use): Difference
   const use = released.use ?? outerUse;
   const own = [
     ...factChanges(released, today),
-    ...(today.use === released.use ? [] : [`was ${use} by programs, and is not`]),
+    ...(today.use === released.use ? [] : [`is no longer ${use} by clients`]),
     ...(use === 'sent' ? narrowed(released, today) : loosened(released, today)),
     ...valueChanges(released, today, use),
   ];
@@ -34,7 +34,7 @@ function factChanges({ fixed: before = {} }: Entry, { fixed: after = {} }: Entry
   const names = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...names]
     .filter((name) => !isDeepStrictEqual(before[name], after[name]))
-    .map((name) => `${name} was ${show(before[name])}, and is ${show(after[name])}`);
+    .map((name) => `${name} changed from ${show(before[name])} to ${show(after[name])}`);
 }
 
 /** Describes how an input's validation now rejects values that it used to accept. */
@@ -46,12 +46,12 @@ function narrowed(released: Entry, today: Entry): string[] {
     return old === undefined || (name.startsWith('min') ? bound > old : bound < old);
   });
   return [
-    ...(today.required === true && released.required !== true ? ['is required, and was not'] : []),
-    ...missing.map((one) => `does not take ${one} any more`),
-    ...tighter.map(([name, bound]) => `${name} was ${show(before[name])}, and is ${bound}`),
+    ...(today.required === true && released.required !== true ? ['is now required'] : []),
+    ...missing.map((one) => `no longer accepts ${one}`),
+    ...tighter.map(([name, bound]) => `${name} changed from ${show(before[name])} to ${bound}`),
     ...(today.pattern === undefined || today.pattern === pattern
       ? []
-      : [`pattern was ${show(pattern)}, and is ${show(today.pattern)}`]),
+      : [`pattern changed from ${show(pattern)} to ${show(today.pattern)}`]),
   ];
 }
 
@@ -60,29 +60,29 @@ function loosened(released: Entry, today: Entry): string[] {
   const { types } = released;
   const newTypes = types === undefined ? [] : (today.types ?? ['any type']).filter((one) => !types.includes(one));
   return [
-    ...(released.required === true && today.required !== true ? ['may be absent, and never was'] : []),
-    ...newTypes.map((one) => `may be ${one}, and was ${types?.join(' or ')}`),
+    ...(released.required === true && today.required !== true ? ['may now be absent'] : []),
+    ...newTypes.map((one) => `may now be ${one} instead of ${types?.join(' or ')}`),
   ];
 }
 
 function valueChanges({ values: before }: Entry, { values: after }: Entry, use: Use): string[] {
   if (before === undefined) {
-    return after === undefined || use === 'read' ? [] : [`takes only ${after.map(show).join(', ')}, and took more`];
+    return after === undefined || use === 'read' ? [] : [`now accepts only ${after.map(show).join(', ')}`];
   }
-  if (after === undefined) return use === 'sent' ? [] : ['has no closed list of values any more'];
-  return before.filter((one) => !after.includes(one)).map((one) => `has no value ${show(one)} any more`);
+  if (after === undefined) return use === 'sent' ? [] : ['is no longer an enumeration'];
+  return before.filter((one) => !after.includes(one)).map((one) => `no longer has the value ${show(one)}`);
 }
 
 function partChanges({ parts: before = {} }: Entry, { parts: after = {} }: Entry, use: Use): Difference[] {
   const kept = Object.entries(before).flatMap(([name, part]) => {
     const now = Object.hasOwn(after, name) ? after[name] : undefined;
-    const found = now === undefined ? [{ path: [], change: 'is gone' }] : differencesOf(part, now, use);
+    const found = now === undefined ? [{ path: [], change: 'was removed' }] : differencesOf(part, now, use);
     return found.map(({ path, change }) => ({ path: [name, ...path], change }));
   });
   const newlyRequired = Object.entries(after).filter(
     ([name, part]) => !Object.hasOwn(before, name) && part.required === true && (part.use ?? use) === 'sent',
   );
-  return [...kept, ...newlyRequired.map(([name]) => ({ path: [name], change: 'is new, and required' }))];
+  return [...kept, ...newlyRequired.map(([name]) => ({ path: [name], change: 'is new and required' }))];
 }
 
 function show(value: unknown): string {

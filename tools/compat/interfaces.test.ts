@@ -28,7 +28,7 @@ beforeAll(async () => {
       const name = basename(file, '.json');
       const released = JSON.parse(readFileSync(join(directory, 'interfaces', file), 'utf8')) as Entry;
       const entry = today.get(name);
-      const lines = entry === undefined ? ['is not read any more'] : differences(released, entry);
+      const lines = entry === undefined ? ['is no longer checked'] : differences(released, entry);
       return lines.map((line) => `${name} > ${line}`);
     });
     const broken = protobufDifferences(join(root, 'proto'), join(directory, 'proto.tar.gz'));

@@ -57,13 +57,13 @@ test('detects changes to HTTP operations, parameters, schemas, statuses and head
     ['"enum":["active","draining"]', '"enum":["active","leaving"]'],
   );
   expect(differences(httpEntry(document), httpEntry(today))).toEqual([
-    'operations > POST /api/v1/links > status 201 > header Location > is gone',
-    'operations > POST /api/v1/links > status 409 > is gone',
-    'operations > POST /api/v1/links:batch > is gone',
-    'operations > GET /api/v1/links/{code} > operationId was "getLink", and is "readLink"',
-    'operations > PATCH /api/v1/links/{code} > request > header If-Match > is required, and was not',
-    'sent schemas > Transfer > why > is new, and required',
-    'read schemas > Node > state > has no value "draining" any more',
+    'operations > POST /api/v1/links > status 201 > header Location > was removed',
+    'operations > POST /api/v1/links > status 409 > was removed',
+    'operations > POST /api/v1/links:batch > was removed',
+    'operations > GET /api/v1/links/{code} > operationId changed from "getLink" to "readLink"',
+    'operations > PATCH /api/v1/links/{code} > request > header If-Match > is now required',
+    'sent schemas > Transfer > why > is new and required',
+    'read schemas > Node > state > no longer has the value "draining"',
   ]);
 });
 
@@ -93,13 +93,13 @@ test('detects changes to options and their environment variables, defaults and l
     'new.option': { kind: 'string', required: true, help: '' },
   } as const;
   expect(differences(read(options), read(today))).toEqual([
-    'redirect.status > default was 302, and is 301',
-    'redirect.status > has no value 308 any more',
-    'redirect.threads > max was 64, and is 32',
-    'ops.address > is gone',
-    'new.option > is new, and required',
+    'redirect.status > default changed from 302 to 301',
+    'redirect.status > no longer has the value 308',
+    'redirect.threads > max changed from 64 to 32',
+    'ops.address > was removed',
+    'new.option > is new and required',
   ]);
-  expect(differences(read({ a: threads }), read({ a: threads }, 'Y'))).toEqual(['a > X_a > is gone']);
+  expect(differences(read({ a: threads }), read({ a: threads }, 'Y'))).toEqual(['a > X_a > was removed']);
 });
 
 test('detects changes to commands, arguments and flags', () => {
@@ -112,23 +112,25 @@ test('detects changes to commands, arguments and flags', () => {
     return [command];
   });
   expect(differences(programEntry(shortlink), programEntry({ ...shortlink, commands }))).toEqual([
-    'link get > is gone',
-    'link delete > --if-revision > is gone',
-    'link list > argument 1 > is new, and required',
-    'ping > --timeout > default was 10000, and is "info"',
-    'ping > --timeout > does not take durationMs any more',
-    expect.stringMatching(/^ping > --timeout > takes only "trace"/),
+    'link get > was removed',
+    'link delete > --if-revision > was removed',
+    'link list > argument 1 > is new and required',
+    'ping > --timeout > default changed from 10000 to "info"',
+    'ping > --timeout > no longer accepts durationMs',
+    expect.stringMatching(/^ping > --timeout > now accepts only "trace"/),
   ]);
 });
 
 test('detects changes to exit codes and error kinds', () => {
   const codes = { ...exitCodes, notFound: { code: 7 } };
-  expect(differences(exitCodesEntry(exitCodes), exitCodesEntry(codes))).toEqual(['notFound > code was 3, and is 7']);
+  expect(differences(exitCodesEntry(exitCodes), exitCodesEntry(codes))).toEqual([
+    'notFound > code changed from 3 to 7',
+  ]);
   const kinds = { ...without(errorKinds, 'gone'), conflict: { ...errorKinds.conflict, http: 412, grpc: 9 } };
   expect(differences(errorsEntry(errorKinds), errorsEntry(kinds))).toEqual([
-    'kinds > conflict > http was 409, and is 412',
-    'kinds > conflict > grpc was 6, and is 9',
-    'kinds > gone > is gone',
+    'kinds > conflict > http changed from 409 to 412',
+    'kinds > conflict > grpc changed from 6 to 9',
+    'kinds > gone > was removed',
   ]);
 });
 
@@ -142,10 +144,10 @@ test('detects changes to the names, spec and status of the custom resource', () 
     ['"observedGeneration":{"type":"integer"', '"observedGeneration":{"type":"string"'],
   );
   expect(differences(resourceEntry(definition), resourceEntry(today))).toEqual([
-    'names > shortNames > has no value "slc" any more',
-    'v1alpha1 > spec > objectStore > pathStyle > default was "Auto", and is "Always"',
-    'v1alpha1 > spec > fencedNodes > is gone',
-    'v1alpha1 > status > observedGeneration > may be string (int64), and was integer (int64)',
+    'names > shortNames > no longer has the value "slc"',
+    'v1alpha1 > spec > objectStore > pathStyle > default changed from "Auto" to "Always"',
+    'v1alpha1 > spec > fencedNodes > was removed',
+    'v1alpha1 > status > observedGeneration > may now be string (int64) instead of integer (int64)',
   ]);
 });
 
@@ -161,10 +163,10 @@ test('detects changes to conditions, reasons and events', () => {
   const conditions = { ...conditionTable, Ready: { reasons: without(Ready.reasons, 'Serving') } };
   const events = without(eventTable, 'growClaim');
   expect(differences(conditionsEntry(conditionTable, eventTable), conditionsEntry(conditions, events))).toEqual([
-    'conditions > Ready > Serving > is gone',
-    'events > GrowClaim > is gone',
-    'events > GrowClaimFailed > is gone',
-    'actions > growClaim > is gone',
+    'conditions > Ready > Serving > was removed',
+    'events > GrowClaim > was removed',
+    'events > GrowClaimFailed > was removed',
+    'actions > growClaim > was removed',
   ]);
 });
 
@@ -191,26 +193,26 @@ test('detects changes to names, keys, labels, annotations and ports of Kubernete
     },
   ];
   const changes: readonly (readonly [from: string, to: string, change: string])[] = [
-    ['"kind":"Secret"', '"kind":"ConfigMap"', 'Secret s > is gone'],
-    ['Opaque', 'tls', 'Secret s > type was "Opaque", and is "tls"'],
-    ['"token"', '"tokens"', 'Secret s > keys > token > is gone'],
-    ['"team":"a"', '"team":"b"', 'Secret s > labels > team > value was "a", and is "b"'],
-    ['{"a":"1"}', '{"b":"1"}', 'Service s > annotations > a > is gone'],
-    ['"port":80', '"port":81', 'Service s > ports > http > port was 80, and is 81'],
-    ['"name":"data"', '"name":"disk"', 'StatefulSet s > claims > data > is gone'],
+    ['"kind":"Secret"', '"kind":"ConfigMap"', 'Secret s > was removed'],
+    ['Opaque', 'tls', 'Secret s > type changed from "Opaque" to "tls"'],
+    ['"token"', '"tokens"', 'Secret s > keys > token > was removed'],
+    ['"team":"a"', '"team":"b"', 'Secret s > labels > team > value changed from "a" to "b"'],
+    ['{"a":"1"}', '{"b":"1"}', 'Service s > annotations > a > was removed'],
+    ['"port":80', '"port":81', 'Service s > ports > http > port changed from 80 to 81'],
+    ['"name":"data"', '"name":"disk"', 'StatefulSet s > claims > data > was removed'],
     [
       '"matchLabels":{"a"',
       '"matchLabels":{"b"',
-      'StatefulSet s > selector was {"matchLabels":{"a":"b"}}, and is {"matchLabels":{"b":"b"}}',
+      'StatefulSet s > selector changed from {"matchLabels":{"a":"b"}} to {"matchLabels":{"b":"b"}}',
     ],
-    ['"labels":{"a":"b"}', '"labels":{"a":"c"}', 'StatefulSet s > pods > labels > a > value was "b", and is "c"'],
-    ['"name":"node"', '"name":"main"', 'StatefulSet s > pods > container node > is gone'],
+    ['"labels":{"a":"b"}', '"labels":{"a":"c"}', 'StatefulSet s > pods > labels > a > value changed from "b" to "c"'],
+    ['"name":"node"', '"name":"main"', 'StatefulSet s > pods > container node > was removed'],
     [
       '"containerPort":1',
       '"containerPort":2',
-      'StatefulSet s > pods > container node > ports > ops > port was 1, and is 2',
+      'StatefulSet s > pods > container node > ports > ops > port changed from 1 to 2',
     ],
-    ['"name":"E"', '"name":"F"', 'StatefulSet s > pods > container node > variables > E > is gone'],
+    ['"name":"E"', '"name":"F"', 'StatefulSet s > pods > container node > variables > E > was removed'],
   ];
   for (const [from, to, change] of changes)
     expect(differences(objectsEntry(objects), objectsEntry(altered(objects, [from, to])))).toEqual([change]);
@@ -222,9 +224,9 @@ test('detects changes to chart values and their defaults', () => {
   const schema = { type: 'object', properties: { a: { $ref: '#/definitions/n' } }, definitions: { n: { maximum: 5 } } };
   const before = valuesEntry(schema, { a: 1, b: { c: [] } });
   expect(differences(before, valuesEntry(altered(schema, ['5', '4']), { a: 2, b: { d: [] } }))).toEqual([
-    'values > a > maximum was 5, and is 4',
-    'defaults > a > value was 1, and is 2',
-    'defaults > b.c > is gone',
+    'values > a > maximum changed from 5 to 4',
+    'defaults > a > value changed from 1 to 2',
+    'defaults > b.c > was removed',
   ]);
 });
 
@@ -232,19 +234,19 @@ test('detects changes to metrics, labels, label values and alerts', () => {
   const metric = { type: 'histogram', help: '', buckets: [1, 2], labels: { result: ['ok', 'failed'] } } as const;
   const read = (change: object) => metricsEntry({ m: { ...metric, ...change } });
   expect(differences(read({}), read({ type: 'gauge' }))).toEqual([
-    'm > type was "histogram", and is "gauge"',
-    'm > le > is gone',
+    'm > type changed from "histogram" to "gauge"',
+    'm > le > was removed',
   ]);
-  expect(differences(read({}), read({ buckets: [1] }))).toEqual(['m > le > has no value 2 any more']);
+  expect(differences(read({}), read({ buckets: [1] }))).toEqual(['m > le > no longer has the value 2']);
   expect(differences(read({}), read({ labels: { result: ['ok'] } }))).toEqual([
-    'm > result > has no value "failed" any more',
+    'm > result > no longer has the value "failed"',
   ]);
   expect(differences(read({}), read({ labels: { ...metric.labels, shard: 'shard' } }))).toEqual([
-    'm > labels was ["result"], and is ["result","shard"]',
+    'm > labels changed from ["result"] to ["result","shard"]',
   ]);
   const rules = { groups: [{ rules: [{ alert: 'A', labels: { severity: 'warning' } }, { record: 'r' }] }] };
   expect(differences(alertsEntry(rules), alertsEntry(altered(rules, ['warning', 'critical'], ['"r"', '"s"'])))).toEqual(
-    ['A > labels was {"severity":"warning"}, and is {"severity":"critical"}', 'r > is gone'],
+    ['A > labels changed from {"severity":"warning"} to {"severity":"critical"}', 'r > was removed'],
   );
 });
 
@@ -253,16 +255,14 @@ describe('shapeEntry', () => {
 
   test('records the types of fields and array items', () => {
     expect(changes({ a: [{ b: 1 }], c: 'x' }, { a: [{ b: '1' }] })).toEqual([
-      'a > [] > b > may be string, and was number',
-      'c > is gone',
+      'a > [] > b > may now be string instead of number',
+      'c > was removed',
     ]);
     expect(changes({ a: 'x', b: null }, { a: 'y', b: 2, c: 3 })).toEqual([]);
   });
 
   test('treats a field as optional if only some array items have it', () => {
-    expect(changes([{ a: 1, b: 1 }, { a: 1 }], [{ a: 1 }, { b: 1 }])).toEqual([
-      '[] > a > may be absent, and never was',
-    ]);
+    expect(changes([{ a: 1, b: 1 }, { a: 1 }], [{ a: 1 }, { b: 1 }])).toEqual(['[] > a > may now be absent']);
   });
 });
 

@@ -97,7 +97,7 @@ describe('a JSONL history', () => {
   const header = '{"history":"link","version":1}';
   const call = '{"process":1,"type":"invoke","op":{"f":"get","key":"a"},"time":5}';
   it.each([
-    ['another version', '{"history":"link","version":2}', 1],
+    ['an unsupported version', '{"history":"link","version":2}', 1],
     ['an unknown kind', '{"history":"queue","version":1}', 1],
     [
       'an operation of another kind',
@@ -116,8 +116,8 @@ describe('a JSONL history', () => {
       3,
     ],
     ['a read without its value', `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 3],
-    ['a time that falls', `${header}\n${call}\n{"process":1,"type":"info","time":4}`, 3],
-    ['a torn line', `${header}\n${call}\n{"process":1,"ty`, 3],
+    ['a decreasing timestamp', `${header}\n${call}\n{"process":1,"type":"info","time":4}`, 3],
+    ['a truncated line', `${header}\n${call}\n{"process":1,"ty`, 3],
   ])('is rejected, with the line number in the message, if it contains %s', (_, text, line) => {
     expect(parseHistory(text)).toMatchObject({ kind: 'malformed', message: expect.stringContaining(`line ${line}:`) });
   });

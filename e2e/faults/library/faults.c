@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Injects faults into the process of a node, which loads it with LD_PRELOAD. It stands between the process and libc:
+// Injects faults into a node process by intercepting libc calls. The process loads it with LD_PRELOAD.
 //
-// - Writes, fsyncs and reads of files whose name matches a pattern fail, or take longer.
-// - What a power cut would lose is written to a journal: power-cut.ts reads it and says what each line means.
-// - The wall clock is shifted. The monotonic clock stays as it is, and so do the waits that name a time of the wall clock.
-// - Connections to a port of the loopback go to another one, where a proxy stands that can cut or delay them.
+// - Writes, fsyncs and reads fail or are delayed for files whose name matches a pattern.
+// - Changes that a power failure would lose are recorded in a journal. power-cut.ts reads it and documents its format.
+// - The wall clock is shifted. The monotonic clock and waits with a wall-clock deadline are not affected.
+// - Connections to a loopback port are redirected to a proxy that can drop or delay them.
 //
-// FAULTS_FOLDER has `control`, which control.ts writes while the process runs, `journal`, and `kept`, with links to files
-// that were removed. FAULTS_DISK is the directory whose files count.
+// FAULTS_FOLDER contains `control`, which control.ts writes while the process runs, `journal`, and `kept`, which holds links
+// to deleted files. Only files under FAULTS_DISK are affected.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <dirent.h>

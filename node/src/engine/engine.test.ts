@@ -95,9 +95,9 @@ describe('engine', () => {
     const removedId = last.nodeId;
     engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: removedId }, () => {});
     const isMember = (): boolean => engineAt(cluster, 1).volume.map?.nodes.some(({ id }) => id === removedId) === true;
-    await cluster.until('the beginning', () => !last.health().ready);
+    await cluster.until('the node to become unready', () => !last.health().ready);
     const beganMs = cluster.nowMs;
-    await cluster.until('nothing to be left on it', () => last.host.replicasByShard.size === 0, 1000);
+    await cluster.until('the node to have no replicas', () => last.host.replicasByShard.size === 0, 1000);
     expect(isMember()).toBe(true);
     expect((await write(cluster, last, create('meanwhile', 'https://m.example/'))).kind).toBe('link');
     await cluster.until('the end', () => !isMember(), 1000);

@@ -17,7 +17,7 @@ const create = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: u
 async function clusterWithStreams(): Promise<TestCluster> {
   const cluster = await formedCluster(3);
   const hasStreams = ({ volume: { map } }: Engine): boolean => map !== undefined && levelOf(map) >= streamLevel;
-  await cluster.until('the level of streams', () => cluster.engines.every(hasStreams));
+  await cluster.until('the feature level for streams', () => cluster.engines.every(hasStreams));
   return cluster;
 }
 
@@ -61,7 +61,9 @@ it(
     const [leader = 0] = leadersOf(cluster).filter((i) => i !== failed);
     await during(cluster, servingThread(engineAt(cluster, leader)).janitor.round());
     cluster.start(failed);
-    await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < 10_000));
+    await cluster.until('space to be freed on all nodes', () =>
+      cluster.engines.every((engine) => storedBytes(engine) < 10_000),
+    );
   },
 );
 
@@ -75,7 +77,9 @@ it('an interrupted upload leaves no data behind', async () => {
   const work = large.append('films', {}, { headers: [], pieces: dying }, options);
   await expect(during(cluster, work)).rejects.toThrow('gone');
   expect((await during(cluster, streams.head('films', query)))?.next).toBe(1);
-  await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < 10_000));
+  await cluster.until('space to be freed on all nodes', () =>
+    cluster.engines.every((engine) => storedBytes(engine) < 10_000),
+  );
 });
 
 it('without an object store, trimmed messages are freed on all nodes', async () => {
@@ -84,6 +88,8 @@ it('without an object store, trimmed messages are freed on all nodes', async () 
   const messages = [{ headers: [], value: new Uint8Array(mib / 2) }];
   for (let i = 0; i < 10; i++) await during(cluster, streams.append('films', { create, messages }, options));
   await during(cluster, streams.change('films', { action: 'trim', number: 10 }, options));
-  await cluster.until('room on all nodes', () => cluster.engines.every((engine) => storedBytes(engine) < mib));
+  await cluster.until('space to be freed on all nodes', () =>
+    cluster.engines.every((engine) => storedBytes(engine) < mib),
+  );
   expect((await during(cluster, streams.read('films', 0, query)))?.messages).toMatchObject([{ number: 10 }]);
 });

@@ -52,8 +52,11 @@ describe('the loss of a node', () => {
     await write(cluster, fleet.leader, create('meanwhile', 'https://a.example/'));
     const again = cluster.start(index);
     expect(again.nodeId).toBe(victim.nodeId);
-    await cluster.until('it is back', () => fleet.node(again)?.isOut === false, outTicks);
-    await cluster.until('the old replica to go', () => again.host.replicasByShard.get(1)?.key.replicaId !== before);
+    await cluster.until('the node to rejoin', () => fleet.node(again)?.isOut === false, outTicks);
+    await cluster.until(
+      'the old replica to be removed',
+      () => again.host.replicasByShard.get(1)?.key.replicaId !== before,
+    );
     expect((await read(cluster, again, 'meanwhile')).kind).toBe('link');
     await cluster.run(50);
     expect(again.host.replicasByShard.get(1)?.key.replicaId ?? before + 1).toBeGreaterThan(before);
@@ -71,7 +74,7 @@ describe('the loss of a node', () => {
     expect(fleet.map.shards[0]?.replicas).toHaveLength(3);
     await write(cluster, fleet.leader, create('two', 'https://two.example/'));
     const again = cluster.start(index);
-    await cluster.until('it is back', () => fleet.node(again)?.isOut === false, outTicks);
+    await cluster.until('the node to rejoin', () => fleet.node(again)?.isOut === false, outTicks);
     const applied = (e: Engine): number => e.host.replicasByShard.get(1)?.machine.appliedIndex ?? 0;
     await cluster.until('it has caught up', () => applied(again) > 1 && applied(again) === applied(fleet.leader));
     expect(fleet.kinds()).not.toContain('replicaAdded');
@@ -106,7 +109,7 @@ describe('the limit on automatic repair (the brake)', () => {
     expect(fleet.map.ringEpoch).toBe(1);
     const markOut: MetaCommand = { type: 'order', operatorEpoch: 0, order: { type: 'hasten', nodeId: first.nodeId } };
     expect((await fleet.propose(markOut)).ok).toBe(true);
-    await cluster.until('the other one OUT', () => fleet.node(second)?.isOut === true, outTicks);
+    await cluster.until('the second node to be OUT', () => fleet.node(second)?.isOut === true, outTicks);
     expect(fleet.view?.liveness.brake).toBeUndefined();
   });
 
@@ -119,7 +122,7 @@ describe('the limit on automatic repair (the brake)', () => {
       for (const [i, machine] of ['a', 'a', 'b', 'b', 'c'].entries()) {
         await cluster.stop(i);
         const restarted = cluster.start(i, { machine });
-        await cluster.until('its machine', () => fleet.node(restarted)?.machine === machine, outTicks);
+        await cluster.until('the machine name', () => fleet.node(restarted)?.machine === machine, outTicks);
       }
       const machineOf = (nodeId: string) => fleet.map.nodes.find(({ id }) => id === nodeId)?.machine;
       const isSpread = (): boolean =>
@@ -142,7 +145,7 @@ describe('the limit on automatic repair (the brake)', () => {
     await cluster.until('another leader', () => fleet.living.some((e) => e !== alone && e.ring.view() !== undefined));
     await cluster.until('OUT', () => fleet.node(alone)?.isOut === true, outTicks);
     cluster.network.heal(alone.nodeId);
-    await cluster.until('it is back', () => fleet.node(alone)?.isOut === false, outTicks);
+    await cluster.until('the node to rejoin', () => fleet.node(alone)?.isOut === false, outTicks);
     expect(fleet.kinds().filter((kind) => kind === 'nodeOut')).toHaveLength(1);
   });
 });
@@ -151,8 +154,8 @@ describe('a new leader of the meta group', () => {
   it('restarts the full timeout before marking a node OUT', async () => {
     const fleet = await RingFleet.of(5);
     const { cluster } = fleet;
-    const [victim] = fleet.living.filter((engine) => engine.host.replicasByShard.size === 0);
-    if (victim === undefined) return;
+    const victim =
+      fleet.living.find((engine) => engine.host.replicasByShard.size === 0) ?? expect.fail('every node has a replica');
     await fleet.kill(victim);
     await cluster.run(45);
     expect(fleet.stateOf(victim)).toBe('DOWN');
@@ -278,7 +281,7 @@ describe('an unhealthy node', () => {
     expect(unhealthy.member.heartbeats.problem).toBe('waiting for the disk');
     await cluster.until('OUT', () => fleet.node(unhealthy)?.isOut === true, outTicks);
     disk.mockRestore();
-    await cluster.until('it is back', () => fleet.node(unhealthy)?.isOut === false, outTicks);
+    await cluster.until('the node to rejoin', () => fleet.node(unhealthy)?.isOut === false, outTicks);
   });
 
   it('receives no reads from nodes that have no local replica and can choose among all replicas', async () => {
@@ -289,7 +292,7 @@ describe('an unhealthy node', () => {
     const unhealthy = fleet.living.find((e) => e !== fleet.leader && follows(e)) ?? fleet.other;
     await write(cluster, idle, create('seen', 'https://seen.example/'));
     const disk = vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
-    await cluster.until('all nodes to know', () => idle.ring.isSilent(unhealthy.nodeId), outTicks);
+    await cluster.until('the liveness update', () => idle.ring.isSilent(unhealthy.nodeId), outTicks);
     const response = vi.spyOn(unhealthy.router, 'route');
     for (let i = 0; i < 20; i++) {
       // Requests go to the node that responded last, until it becomes unreachable.
@@ -301,14 +304,14 @@ describe('an unhealthy node', () => {
     const reads = response.mock.calls.filter(([{ kind, from }]) => kind === 'read' && from === idle.nodeId);
     expect(reads).toEqual([]);
     disk.mockRestore();
-    await cluster.until('all nodes to know', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
+    await cluster.until('the liveness update', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
   });
 
   it('is not sent chunk copy requests, which fail immediately instead', async () => {
     const fleet = await RingFleet.of(3);
     const { leader, other: unhealthy } = fleet;
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
-    await fleet.cluster.until('all nodes to know', () => leader.ring.isSilent(unhealthy.nodeId), outTicks);
+    await fleet.cluster.until('the liveness update', () => leader.ring.isSilent(unhealthy.nodeId), outTicks);
     const statuses: string[] = [];
     const payload = encodeChunkCopyRange({ name: 'one', offset: 0, length: 1 });
     leader.sendToNode(
@@ -331,7 +334,7 @@ describe('an unhealthy node', () => {
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
     await cluster.until('DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
     const leads = (): boolean => [...unhealthy.host.replicasByShard.values()].some((replica) => replica.isLeader);
-    await cluster.until('it leads nothing', () => !leads(), outTicks);
+    await cluster.until('the node to lead no shard', () => !leads(), outTicks);
     expect(fleet.node(unhealthy)?.isOut).toBe(false);
   });
 });

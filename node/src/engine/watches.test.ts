@@ -62,7 +62,7 @@ describe('a watch', () => {
     client.close();
     await put(cluster, engine, 'k2', 'two');
     client.connect(watches, interest);
-    await cluster.until('what was missed', () => client.known.size === 3 && client.events.at(-1)?.type === 'mark');
+    await cluster.until('the missed changes', () => client.known.size === 3 && client.events.at(-1)?.type === 'mark');
     client.close();
     expect(client.events.some(({ type }) => type === 'reset')).toBe(false);
     const { dedup } = create('unused', 'https://a.example/') as { dedup: Dedup };
@@ -89,7 +89,7 @@ describe('a watch', () => {
     expect(client.events.length - marks).toBeLessThanOrEqual(1);
     await put(cluster, engineAt(cluster, 0), 'k1', 'meanwhile');
     client.connect(watchedNode(engineAt(cluster, 0)), interest);
-    await cluster.until('what was missed', () => client.known.has('k1') && client.events.at(-1)?.type === 'mark');
+    await cluster.until('the missed changes', () => client.known.has('k1') && client.events.at(-1)?.type === 'mark');
     expect(client.events.some(({ type }) => type === 'reset')).toBe(false);
     client.close();
   });
@@ -102,7 +102,7 @@ describe('a watch', () => {
     await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
     expect(localSlot(leaving.deps.kv, 1)).toBeDefined();
     writer.admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
-    await cluster.until('the replica to go', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
+    await cluster.until('the replica to be removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
     for (const key of ['k1', 'k2', 'k3']) {
       await put(cluster, writer, key, 'new');
       const writtenMs = cluster.nowMs;
@@ -125,7 +125,7 @@ describe('a watch', () => {
     const leaving = engineAt(cluster, 0);
     slot = defined(localSlot(leaving.deps.kv, 1), 'replica').slot;
     engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
-    await cluster.until('the replica to go', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
+    await cluster.until('the replica to be removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
     expect(halves).toBe(0);
   });
 

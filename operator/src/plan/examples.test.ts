@@ -141,7 +141,7 @@ describe('a rolling update', () => {
       { shards: [shard(1, 'n0', [0, 0])] },
       'shard 1 to have 3 voters (it has 2)',
     ],
-    ['none responds', { pods: outdated, clusterState: undefined }, {}, 'a node to report the cluster state'],
+    ['no node responds', { pods: outdated, clusterState: undefined }, {}, 'a node to report the cluster state'],
   ] as const)('waits while %s', (_, change, clusterState, waitingFor) => {
     const made = plan(observe(3, change, clusterState));
     expect(made.steps).toEqual([]);

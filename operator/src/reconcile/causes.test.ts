@@ -146,7 +146,7 @@ describe('a StatefulSet update that is rejected', () => {
   // The API server responds with 500 to a field of the wrong type, and when a webhook fails.
   it.each([
     [
-      'fields of a wrong type',
+      'fields of the wrong type',
       'failed to create typed patch object: .value: expected string, got &value.valueUnstructured{Value:1}',
     ],
     ['a webhook', 'failed calling webhook "policy.example.com": connection refused'],

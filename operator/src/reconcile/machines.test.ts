@@ -9,8 +9,8 @@ const unlabelled = { 'node-1': undefined, 'node-2': undefined, 'node-3': undefin
 
 test.each([
   ['without zone labels', unlabelled],
-  ['of which one has a zone label', { ...unlabelled, 'node-2': 'a' }],
-  ['of which one has none', { 'node-1': 'a', 'node-2': undefined, 'node-3': 'a' }],
+  ['when only one has a zone label', { ...unlabelled, 'node-2': 'a' }],
+  ['when one lacks a zone label', { 'node-1': 'a', 'node-2': undefined, 'node-3': 'a' }],
   ['in one zone', { 'node-1': 'a', 'node-2': 'a', 'node-3': 'a' }],
 ])('three pods are spread over three machines %s', async (_title, zones) => {
   const scene = new Scene(1, { nodes: zones });

@@ -44,7 +44,7 @@ export const eviction: readonly Scenario[] = [
       t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'before the replacement pod is ready');
       await t.becomesReady('web-0');
       await t.eventually(
-        'the next eviction is granted',
+        'the next eviction is allowed',
         async () => (await t.rejection(() => t.evict('web-1'))) === 'done',
       );
     },
@@ -62,12 +62,12 @@ export const eviction: readonly Scenario[] = [
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
       await three(t, 1, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });
-      t.equal(await t.rejection(() => t.evict('web-2')), 'done', 'of one that is not ready');
-      t.equal(await t.rejection(() => t.evict('web-0')), '429 TooManyRequests', 'of one that is');
+      t.equal(await t.rejection(() => t.evict('web-2')), 'done', 'the eviction of an unready pod');
+      t.equal(await t.rejection(() => t.evict('web-0')), '429 TooManyRequests', 'the eviction of a ready pod');
     },
   },
   {
-    title: 'needs a pod',
+    title: 'fails if the pod does not exist',
     source: sources.eviction,
     async run(t: ScenarioTools) {
       t.equal(await t.rejection(() => t.evict('none')), '404 NotFound', 'the response');

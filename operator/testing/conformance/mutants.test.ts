@@ -55,14 +55,14 @@ const mutants: readonly Mutant[] = [
     }),
   },
   {
-    name: 'dry runs that are none',
+    name: 'dry runs that persist changes',
     area: 'apply',
     api: (api) => ({
       apply: (resource, object, options, signal) => api.apply(resource, object, { ...options, dryRun: false }, signal),
     }),
   },
   {
-    name: 'watches without deletions',
+    name: 'watches that omit deletions',
     area: 'reads',
     api: (api) => ({
       async *watch(resource, options, signal) {
@@ -73,14 +73,14 @@ const mutants: readonly Mutant[] = [
     }),
   },
   {
-    name: 'lists without selectors',
+    name: 'lists that ignore selectors',
     area: 'reads',
     api: (api) => ({
       list: (resource, options, signal) => api.list(resource, { ...options, labelSelector: undefined }, signal),
     }),
   },
   {
-    name: 'lists of all names',
+    name: 'lists that ignore the name filter',
     area: 'reads',
     api: (api) => ({
       list: (resource, options, signal) => api.list(resource, { ...options, name: undefined }, signal),
@@ -95,8 +95,8 @@ const mutants: readonly Mutant[] = [
       },
     }),
   },
-  { name: 'no garbage collector', area: 'deletion', paused: 'garbage-collector' },
-  { name: 'no namespace controller', area: 'deletion', paused: 'namespaces' },
+  { name: 'a missing garbage collector', area: 'deletion', paused: 'garbage-collector' },
+  { name: 'a missing namespace controller', area: 'deletion', paused: 'namespaces' },
   { name: 'no controller that creates pods', area: 'stateful sets', paused: 'stateful-sets' },
   { name: 'no controller that updates pods', area: 'updates of stateful sets', paused: 'stateful-sets' },
   { name: 'no controller that binds volumes', area: 'claims of stateful sets', paused: 'volumes' },

@@ -74,7 +74,7 @@ export const statefulSetScale: readonly Scenario[] = [
       await t.apply(statefulSets, statefulSet(t, { replicas: 1 }));
       const first = await t.becomesReady('web-0');
       await t.delete(pods, 'web-0', { uid: first.metadata.uid });
-      const second = await t.eventually('another pod of the name', async () => {
+      const second = await t.eventually('a new pod has the same name', async () => {
         const pod = await t.get(pods, 'web-0');
         return pod !== undefined && pod.metadata.uid !== first.metadata.uid && pod;
       });

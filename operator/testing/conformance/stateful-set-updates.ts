@@ -64,7 +64,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
       t.check((await observed(t)).status?.updateRevision !== first, 'the revision has changed');
       await t.apply(statefulSets, statefulSet(t, onDelete));
       t.equal((await observed(t)).status?.updateRevision, first, 'the revision');
-      await t.eventually('all pods are of it', async () => (await observed(t)).status?.updatedReplicas === 3);
+      await t.eventually('all pods are updated', async () => (await observed(t)).status?.updatedReplicas === 3);
     },
   },
   {

@@ -56,5 +56,5 @@ test('detects an operator that treats unfinished work as done', async () => {
     await gateway.create(configMaps, named('a'), signal);
     await gateway.delete(configMaps, { namespace, name: 'old' }, {}, signal);
   });
-  await expect(exploreCrashes(forgetful)).rejects.toThrow(/an end after effect 0 .* leads to/);
+  await expect(exploreCrashes(forgetful)).rejects.toThrow(/a crash after effect 0 .* results in/);
 });

@@ -64,7 +64,7 @@ async function crashAt<World extends { connect(): KubeApi }>(
   }
   const end = scenario.end(world);
   if (isEqual(end, expected)) return;
-  throw new Error(`an end ${where} leads to ${JSON.stringify(end)} instead of ${JSON.stringify(expected)}`);
+  throw new Error(`a crash ${where} results in ${JSON.stringify(end)} instead of ${JSON.stringify(expected)}`);
 }
 
 async function runOnce<World extends { connect(): KubeApi }>(
@@ -82,6 +82,6 @@ async function runOnce<World extends { connect(): KubeApi }>(
   } catch (error) {
     if (!points.isCrashed) throw error;
   } finally {
-    process.abort(new CrashedError('this life is over'));
+    process.abort(new CrashedError('this run has ended'));
   }
 }

@@ -28,7 +28,7 @@ scenario(
         (seen) => condition(seen, 'UploadsHealthy')?.reason === 'Failing',
         180_000,
       );
-      await staysTrueFor(outageMs, 'no upload is complete', async () => {
+      await staysTrueFor(outageMs, 'no upload completes', async () => {
         const seen = await cluster.read();
         return seen?.status?.upload?.completedAt === undefined;
       });
@@ -36,7 +36,7 @@ scenario(
     } finally {
       await store.back();
     }
-    await world.timed('upload after its return', async () => cluster.untilUploaded(180_000));
+    await world.timed('upload after the outage', async () => cluster.untilUploaded(180_000));
     await cluster.until(
       'the condition UploadsHealthy to be True',
       (seen) => condition(seen, 'UploadsHealthy')?.status === 'True',

@@ -16,17 +16,17 @@ type Event = (world: World, cluster: TestedCluster) => Promise<void>;
 /** The lifecycle events that the test applies to the cluster, one at a time and in random order. */
 const events: Readonly<Record<string, Event>> = {
   'a pod is killed': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3), 0),
-  'a pod ends in order': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3)),
-  'another image': async (world, cluster) => cluster.apply({ image: world.provider.images.next }),
-  'the first image': async (world, cluster) => cluster.apply({ image: world.provider.images.node }),
-  'five nodes': async (_world, cluster) => cluster.apply({ replicas: 5 }),
-  'three nodes': async (_world, cluster) => cluster.apply({ replicas: 3 }),
-  'an upload': async (_world, cluster) => cluster.requestUpload(),
+  'a pod shuts down gracefully': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3)),
+  'update to the next image': async (world, cluster) => cluster.apply({ image: world.provider.images.next }),
+  'roll back to the first image': async (world, cluster) => cluster.apply({ image: world.provider.images.node }),
+  'scale to five nodes': async (_world, cluster) => cluster.apply({ replicas: 5 }),
+  'scale to three nodes': async (_world, cluster) => cluster.apply({ replicas: 3 }),
+  'an upload is requested': async (_world, cluster) => cluster.requestUpload(),
   'the operator is killed': async (world) => world.provider.operator.kill(),
-  'no operator for a while': async ({ provider: { operator } }, cluster) => {
+  'the operator is temporarily down': async ({ provider: { operator } }, cluster) => {
     const uids = await cluster.podUids();
     await operator.stop();
-    await staysTrueFor(outageMs, 'the pods are the same', async () => isDeepStrictEqual(await cluster.podUids(), uids));
+    await staysTrueFor(outageMs, 'no pod is replaced', async () => isDeepStrictEqual(await cluster.podUids(), uids));
     await operator.start();
   },
 };

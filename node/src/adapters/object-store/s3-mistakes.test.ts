@@ -65,8 +65,13 @@ describe('a configuration error is reported immediately, with advice:', () => {
 
   it.each<[string, StubResponder, ObjectStoreErrorKind, string?]>([
     ['a web page', reply(200, '<!doctype html><html><link rel=x></html>'), 'unavailable'],
-    ['a login', reply(302, '', { location: '/login' }), 'invalid'],
-    ['a proxy for small bodies', reply(413, '<html><hr></html>'), 'invalid', 'must allow 8 MiB request bodies'],
+    ['a login redirect', reply(302, '', { location: '/login' }), 'invalid'],
+    [
+      'a proxy with a low body size limit',
+      reply(413, '<html><hr></html>'),
+      'invalid',
+      'must allow 8 MiB request bodies',
+    ],
     ['a port that expects TLS', reply(400, 'Client sent an HTTP request to an HTTPS server.\n'), 'invalid'],
   ])('%s instead of an S3 server', async (_, response, kind, words = 'this is not an S3 response: check objectSt') => {
     stub.script(response);

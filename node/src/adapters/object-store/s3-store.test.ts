@@ -173,7 +173,7 @@ describe('a response to a read', () => {
   it.each<[string, StubResponder, ObjectStoreErrorKind]>([
     ['404 from a proxy instead of the store', reply(404, '<html>not found</html>'), 'unavailable'],
     ['404 without a body', reply(404), 'unavailable'],
-    ['body that breaks off', cutResponse(500), 'unavailable'],
+    ['truncated body', cutResponse(500), 'unavailable'],
     ['body of unknown length', reply(200, '123456789'), 'unavailable'],
     [
       'body with a wrong checksum',

@@ -244,16 +244,16 @@ it.each<[string, JsonObject, string]>([
     'term 4',
   ],
   [
-    'terms that fall',
+    'decreasing terms',
     { messages: [{ type: 4, from: 1, to: 2, term: 3, logTerm: 2, entries: [{ term: 1, index: 1, type: 1 }] }] },
     'term 1',
   ],
   [
-    'an entry of no type',
+    'an entry without a type',
     { messages: [{ type: 4, from: 1, to: 2, entries: [{ term: 1, index: 1 }] }] },
     'entry of unknown type',
   ],
-  ['a proposal of nothing', { messages: [{ type: 3, from: 1, to: 2 }] }, 'MsgProp'],
+  ['an empty proposal', { messages: [{ type: 3, from: 1, to: 2 }] }, 'MsgProp'],
   ['a snapshot message that has no snapshot', { messages: [{ type: 8, from: 1, to: 2 }] }, 'MsgSnap'],
   [
     'a snapshot message sent outside a snapshot stream',
@@ -261,8 +261,8 @@ it.each<[string, JsonObject, string]>([
     'MsgSnap',
   ],
   ['a number above 2^53', { clockMs: '1152921504606846976' }, '2^53'],
-  ['a request of no kind', { requests: [{ id: 1 }] }, 'kind'],
-  ['a reply of no status', { replies: [{ id: 1 }] }, 'status'],
+  ['a request without a kind', { requests: [{ id: 1 }] }, 'kind'],
+  ['a reply without a status', { replies: [{ id: 1 }] }, 'status'],
 ])('drops a frame with %s', (_what, frame, fault) => {
   const result = decodeFrame(toBinary(PeerFrameSchema, fromJson(PeerFrameSchema, frame)));
   expect('fault' in result ? result.fault : 'accepted').toContain(fault);

@@ -40,16 +40,16 @@ function stream(address: string): RawStream {
 const valid = { clusterId: 'c', fromNodeId: 'node-a', toNodeId: 'node-b', protocolVersion };
 
 it.each([
-  ['another cluster', { ...valid, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
-  ['no cluster', { ...valid, clusterId: '' }, 'belongs to cluster c'],
+  ['a different cluster ID', { ...valid, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
+  ['no cluster ID', { ...valid, clusterId: '' }, 'belongs to cluster c'],
   ['a protocol that is too old', { ...valid, protocolVersion: 1 }, 'versions 2 to 2'],
   [
-    'another node in mind',
+    'the wrong target node ID',
     { ...valid, toNodeId: 'node-x' },
     'expected node node-x at this address, but reached node node-b',
   ],
-  ['its own name', { ...valid, fromNodeId: 'node-b' }, 'cannot connect to itself'],
-  ['a larger id than this node', { ...valid, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
+  ['the ID of this node', { ...valid, fromNodeId: 'node-b' }, 'cannot connect to itself'],
+  ['a higher ID than this node', { ...valid, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
 ])('rejects a caller with %s, and explains why', async (_what, hello, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const caller = stream(b.address).hello(hello);
@@ -133,7 +133,7 @@ it('rejects a caller that sends nothing', async () => {
   });
   expect(caller.ended).toBe('timed out waiting for the peer’s hello');
   expect(b.observer).toMatchObject({
-    refused: 1,
+    rejected: 1,
     lines: [expect.stringContaining('timed out waiting for the peer’s hello')],
   });
 });

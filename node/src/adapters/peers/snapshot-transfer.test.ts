@@ -159,10 +159,15 @@ it.each([
   ['the header of another cluster', [{ header: { ...header, clusterId: 'd' } }], 'cluster d', []],
   ['the header for another node', [{ header: { ...header, toNodeId: 'node-x' } }], 'for node node-x', []],
   ['a missing part', [first, part(1, 'x'), part(3, 'z')], 'part 3, expected 2', ['node-a: h', 'x', 'abort']],
-  ['a part twice', [first, part(1, 'x'), part(1, 'x')], 'part 1, expected 2', ['node-a: h', 'x', 'abort']],
+  ['a duplicate part', [first, part(1, 'x'), part(1, 'x')], 'part 1, expected 2', ['node-a: h', 'x', 'abort']],
   ['a damaged part', [first, { ...part(1, 'x'), crc32: 5 }], 'corrupt', ['node-a: h', 'abort']],
-  ['too large a part', [first, part(1, 'x'.repeat(limits.snapshotChunkMaxBytes + 1))], 'bytes', ['node-a: h', 'abort']],
-  ['no end', [first, part(1, 'x')], 'before the last', ['node-a: h', 'x', 'abort']],
+  [
+    'an oversized part',
+    [first, part(1, 'x'.repeat(limits.snapshotChunkMaxBytes + 1))],
+    'bytes',
+    ['node-a: h', 'abort'],
+  ],
+  ['no end marker', [first, part(1, 'x')], 'before the last', ['node-a: h', 'x', 'abort']],
 ])('rejects a snapshot with %s', async (_what, parts, words, events) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler });
   expect(await sendRawParts(b.address, parts)).toContain(words);

@@ -78,12 +78,12 @@ describe('chunk verify', () => {
   });
 
   it.each([
-    ['a file that is none', ['README.md'], 1, /not a chunk/],
-    ['a file that is not there', ['nothing.chunk'], 3, /ENOENT/],
+    ['a file that is not a chunk', ['README.md'], 1, /not a chunk/],
+    ['a missing file', ['nothing.chunk'], 3, /ENOENT/],
     ['a directory', ['node'], 1, /cannot read/],
-    ['a place of another kind', ['https://example.com/x'], 2, /must be a file path/],
-    ['an object without a name', ['s3://bucket'], 2, /must be a file path/],
-    ['a name that no object has', ['s3://bucket/a//b'], 2, /non-empty segments/],
+    ['an unsupported URL scheme', ['https://example.com/x'], 2, /must be a file path/],
+    ['a URL without an object name', ['s3://bucket'], 2, /must be a file path/],
+    ['an invalid object name', ['s3://bucket/a//b'], 2, /non-empty segments/],
     ['a URL with a host', ['file://host/x'], 2, /not a file URL/],
   ])('reports an error for %s', async (_, args, exit, message) => {
     const { exitCode, err } = await runCli(['chunk', 'verify', ...args]);

@@ -65,10 +65,10 @@ describe('the runner', () => {
   });
 
   it.each([
-    ['nothing in it', ''],
+    ['no content', ''],
     ['an unknown command first', 'fly 1\n----\nok\n'],
     ['a command without a separator', 'log-level none\n'],
-    ['an open fence', 'log-level none\n----\n----\nok\n'],
+    ['an unclosed fence', 'log-level none\n----\n----\nok\n'],
     ['unbalanced parentheses', 'vote cfg=(1 votes=(y)\n----\nVoteWon\n'],
   ])('fails a script with %s', (_what, script) => {
     expect(runScript(script).ok).toBe(false);

@@ -105,7 +105,7 @@ describe('§3.5 the consistency check', () => {
   it.each([
     { name: 'the same last entry', index: 2, logTerm: 2, reject: false },
     { name: 'an earlier common entry', index: 1, logTerm: 1, reject: false },
-    { name: 'the empty beginning', index: 0, logTerm: 0, reject: false },
+    { name: 'the start of the log', index: 0, logTerm: 0, reject: false },
     { name: 'another term at the index', index: 2, logTerm: 3, reject: true },
     { name: 'an index beyond the log', index: 5, logTerm: 3, reject: true },
   ])('rejects an append whose previous entry is $name: $reject', ({ index, logTerm, reject }) => {

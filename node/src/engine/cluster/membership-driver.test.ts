@@ -79,7 +79,7 @@ it('sends each configuration change together with the configuration that the gro
 });
 
 it.each([
-  ['continues while it leads', 1, 3],
+  ['continues while the node is leader', 1, 3],
   ['stops its round when the node loses meta group leadership (P-I12)', undefined, 1],
   ['stops its round when the node is leader again in a later term (P-I12)', 3, 1],
 ])('the membership driver %s', async (_name, term, count) => {
@@ -121,13 +121,13 @@ function needsQuorum(command: GroupCommand): boolean {
   return command.type === 'observe' && command.needsQuorum === true;
 }
 
-it.each(['its successor', 'nobody'])(
+it.each(['its successor', 'no replica'])(
   "removes no voter on a deposed leader's report when %s returns a quorum-confirmed report (P-I13)",
   async (who) => {
     const groups = growing();
     const early = groups.observe();
     groups.settle();
-    const confirmed = who === 'nobody' ? [] : groups.observe();
+    const confirmed = who === 'no replica' ? [] : groups.observe();
     const driven = new Driven(groups);
     driven.onObserve = (command) =>
       void vi.spyOn(groups, 'observe').mockReturnValue(needsQuorum(command) ? confirmed : early);

@@ -72,7 +72,10 @@ describe('nodes with an object store', () => {
     for (const { files } of bare.nodes) files.files.clear();
     await read(bare.cluster, engineAt(bare.cluster, 0), 'c0');
     expect([...new Set(bare.nodes.flatMap(({ tiers }) => tiers))]).toEqual(['store']);
-    await bare.until('copies again', () => bare.nodes.reduce((sum, { files }) => sum + files.files.size, 0) === 2);
+    await bare.until(
+      'the copies to be restored',
+      () => bare.nodes.reduce((sum, { files }) => sum + files.files.size, 0) === 2,
+    );
   });
 
   it('check generated codes against chunk filters instead of reading blocks', async () => {

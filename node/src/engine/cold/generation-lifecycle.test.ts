@@ -60,7 +60,7 @@ interface Absence {
 const config = { ring: { suspectAfterMs: 1_000, downAfterMs: 2_000, outAfterMs: 3_000, brakePercent: 34 } };
 
 const absences: readonly Absence[] = [
-  { across: 'nothing but writes', from: 'active', to: 'active' },
+  { across: 'only writes', from: 'active', to: 'active' },
   { across: 'SEAL', from: 'active', to: 'sealed' },
   { across: 'EXPORTED', from: 'sealed', to: 'exported' },
   { across: 'PLACE', from: 'exported', to: 'placed' },
@@ -68,11 +68,11 @@ const absences: readonly Absence[] = [
   { across: 'MERGE', from: 'retired', to: 'merging' },
   { across: 'MERGED', from: 'merging', to: 'merged' },
   { across: 'REPLACE', from: 'merged', to: 'replaced' },
-  { across: 'all of them', from: 'active', to: 'replaced', config },
-  { across: 'all of them as the former leader', from: 'active', to: 'replaced', leads: true, config },
-  { across: 'all of them with its drivers running', from: 'sealed', to: 'replaced', works: true, config },
+  { across: 'all steps', from: 'active', to: 'replaced', config },
+  { across: 'all steps as the former leader', from: 'active', to: 'replaced', leads: true, config },
+  { across: 'all steps with its drivers running', from: 'sealed', to: 'replaced', works: true, config },
   {
-    across: 'all of them as leader, with its drivers running',
+    across: 'all steps as leader, with its drivers running',
     from: 'sealed',
     to: 'replaced',
     leads: true,
@@ -122,7 +122,7 @@ describe('C9 and CL-I15: a learner that joins', () => {
       const { voters, votersOutgoing } = machine.confState;
       return voters.includes(key.replicaId) && voters.length === 3 && votersOutgoing.length === 0;
     });
-    await cluster.until('the other one to go', () => lifecycle.replica(leaving) === undefined);
+    await cluster.until('the other replica to be removed', () => lifecycle.replica(leaving) === undefined);
     lifecycle.leave(leaving, false);
     await lifecycle.rounds(1);
     expect(lifecycle.stage()).toBe(stage);

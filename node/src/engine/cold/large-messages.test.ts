@@ -47,7 +47,7 @@ it('a large message is read from chunks, and removed from them when it is delete
   const appended = large.append('films', { create: settings }, message, options);
   expect(await during(chunks, appended)).toMatchObject({ verdict: 'done' });
   await fill();
-  await chunks.until('all parts in chunks', () => hotGenerations() === 1 && storedBytes() > 0);
+  await chunks.until('all parts to be in chunks', () => hotGenerations() === 1 && storedBytes() > 0);
   const page = await during(chunks, streams.read('films', 0, query));
   const found = defined(page?.messages[0], 'message');
   const digest = await during(chunks, digestOf(large.valueOf('films', found, query)));
@@ -61,5 +61,5 @@ it('a large message is read from chunks, and removed from them when it is delete
     await fill();
     await chunks.until('its chunk', () => hotGenerations() === 1);
   }
-  await chunks.until('room in the store', () => storedBytes() < before / 4, 600);
+  await chunks.until('object store space to be freed', () => storedBytes() < before / 4, 600);
 });

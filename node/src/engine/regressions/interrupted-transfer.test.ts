@@ -11,7 +11,7 @@ it('a leadership transfer to an unreachable node blocks writes only briefly (has
   const responses: string[] = [];
   const toNodeId = cluster.engine(target).nodeId;
   cluster.engine(leader).admin({ type: 'transferLeadership', shard: 1, toNodeId }, ({ type }) => responses.push(type));
-  await cluster.until('the order', () => responses.length > 0);
+  await cluster.until('the response', () => responses.length > 0);
   expect(responses).toEqual(['accepted']);
   // The leader aborts the transfer within two election timeouts.
   await cluster.run(20);

@@ -56,7 +56,7 @@ describe('a replica that cannot lead (P-I17)', () => {
     await cluster.run(300);
     expect(terms() - before).toBeLessThan(25);
     cluster.aheadMsByNode.clear();
-    await cluster.until('a leadership', () => [1, 2, 3].some((shard) => leaderOf(cluster, shard) === node));
+    await cluster.until('the node to lead a shard', () => [1, 2, 3].some((shard) => leaderOf(cluster, shard) === node));
   });
 
   it.each([1, 2])(

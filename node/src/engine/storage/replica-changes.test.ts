@@ -36,7 +36,7 @@ it('reports the creator of a deleted link, even if the leader proposed the delet
   const state = () => decodeShardState(defined(kv.get('state', shardStateKey(scope)), 'state'));
   const lastOwners = (reader: KvReader) =>
     new ReplicaChanges(reader, scope).after(state().appliedIndex - 1, true).points?.map(({ owners }) => owners);
-  await cluster.until('the level of notes', () => state().level >= streamLevel);
+  await cluster.until('the feature level for streams', () => state().level >= streamLevel);
   const seenIndex = state().appliedIndex;
   await write(cluster, engine, createLink('a'));
   await write(cluster, engine, deleteLink('a'));

@@ -49,7 +49,7 @@ async function startWithTokens() {
 it.each([
   { held: 'the request', token: apiToken, lookups: 1, laterMs: 5000 },
   { held: 'the request', token: pageToken, lookups: 2, laterMs: 0 },
-  { held: 'its end', token: pageToken, lookups: 3, laterMs: 5000 },
+  { held: 'the end of the stream', token: pageToken, lookups: 3, laterMs: 5000 },
 ])('a put writes nothing if $token is revoked while the request is incomplete (delayed: $held)', async (row) => {
   const { state, grpc } = await startWithTokens();
   const key = utf8('colour/a');
@@ -63,7 +63,7 @@ it.each([
     withToken(row.token).metadata,
     ended.resolve,
   );
-  if (row.held === 'its end') call.write(request);
+  if (row.held === 'the end of the stream') call.write(request);
   await expect.poll(() => state.lookupCount).toBe(row.lookups);
   state.tokens = [];
   vi.advanceTimersByTime(row.laterMs);

@@ -200,8 +200,8 @@ describe('an error', () => {
   });
 
   test.each([
-    ['of a stream', { watchesPerStreamMax: 1 }, 'error tooLarge: a call can have at most 1 watches; open another call'],
-    ['of the node', { maxWatches: 1 }, 'error overloaded: this node has too many watches'],
+    ['per stream', { watchesPerStreamMax: 1 }, 'error tooLarge: a call can have at most 1 watches; open another call'],
+    ['per node', { maxWatches: 1 }, 'error overloaded: this node has too many watches'],
     ['in bytes', { watchedMaxBytes: 20 }, expect.stringContaining('error tooLarge: the codes and keys')],
   ])('rejects a watch beyond the limit %s', async (_name, limits, error) => {
     const { open } = await start({ limits });

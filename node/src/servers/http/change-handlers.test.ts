@@ -80,7 +80,7 @@ it('a transaction changes a link, a key and streams atomically', async () => {
 });
 
 it.each<[string, number, string, unknown]>([
-  ['a taken code', 409, 'parts[1].code', { createLink: { code: 'old', url } }],
+  ['a code that is in use', 409, 'parts[1].code', { createLink: { code: 'old', url } }],
   ['a stream that does not exist', 404, 'parts[1]', { deleteStream: { stream: '{old}.no' } }],
   ['a fence of another writer', 412, 'parts[1]', { appendStream: { stream: '{old}', messages: [], fence: 'x' } }],
   [

@@ -59,7 +59,8 @@ test('a request with an expired query token falls back to the cookie, or gets a 
   const response = await request({ query, headers: { ...accept, cookie } });
   expect(response.headers.get('content-type')).toBe('text/event-stream');
   const first = await response.body?.getReader().read();
-  expect(Buffer.from(first?.value ?? []).toString()).not.toContain('ended');
+  // A rejection would start with a comment that gives the reason.
+  expect(Buffer.from(first?.value ?? []).toString()).toMatch(/^retry: \d+\n\n/);
 });
 
 test('a cookie cannot be used to issue further tokens', async () => {

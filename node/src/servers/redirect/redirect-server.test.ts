@@ -274,7 +274,7 @@ describe('connections', () => {
 
   test.each([
     ['a request', 0],
-    ['the rest of a head', 10],
+    ['the rest of a request header', 10],
   ])('serves %s that arrives while the server is stalled', async (_, sentBytes) => {
     let monotonicMs = 0;
     const { open } = await start({ clock: { nowMs: () => nowMs, monotonicMs: () => monotonicMs } });

@@ -217,20 +217,20 @@ const hidesUploads: Break = ({ store }) => changed(store, { abortUploads: async 
 
 describe('the check detects a violated guarantee:', () => {
   it.each<[string, Break, string]>([
-    ['it replaces objects', overwrites, 'no-overwrite'],
-    ['it lets all writers win', acceptsAllWriters, 'create-once'],
-    ['it lets no writer win', rejectsAllWriters, 'create-once'],
+    ['the store overwrites objects', overwrites, 'no-overwrite'],
+    ['all concurrent creates succeed', acceptsAllWriters, 'create-once'],
+    ['all concurrent creates fail', rejectsAllWriters, 'create-once'],
     ['a rejected write still replaces the object', lastWriterReplaces, 'create-once'],
-    ['uploads replace objects', completionReplaces, 'upload-no-overwrite'],
-    ['every upload wins', completionAlwaysSucceeds, 'upload-once'],
+    ['uploads overwrite objects', completionReplaces, 'upload-no-overwrite'],
+    ['all concurrent uploads succeed', completionAlwaysSucceeds, 'upload-once'],
     ['parts are mixed up', mixesUpParts, 'upload-whole'],
-    ['parts show early', showsPartsEarly, 'upload-whole'],
+    ['parts are visible before completion', showsPartsEarly, 'upload-whole'],
     ['ranges are off by one', rangesAreOffByOne, 'ranges'],
     ['ranges are ignored', ignoresRanges, 'ranges'],
     ['a cache keeps reporting a new object as missing', remembersAbsence, 'read-after-write'],
     ['a cache returns outdated objects', remembersObjects, 'read-after-write'],
-    ['lists show the past', listsArePast, 'list-after-write'],
-    ['pages lose a name', pagesLoseTheirLast, 'pages'],
+    ['listings are stale', listsArePast, 'list-after-write'],
+    ['pagination skips an object', pagesLoseTheirLast, 'pages'],
     ['object names are converted to lowercase', foldsLetters, 'names'],
   ])('%s', async (_, breakIt, id) => {
     const setting = conforming();
@@ -244,7 +244,7 @@ describe('the check detects a violated guarantee:', () => {
     ['it accepts bodies with wrong checksums', ignoresChecksums, 'checksums'],
     ['it accepts parts with wrong checksums', ignoresPartChecksums, 'checksums'],
     ['aborting does nothing', abortsNothing, 'abort'],
-    ['uploads cannot be found', hidesUploads, 'stale-uploads'],
+    ['incomplete uploads are not listed', hidesUploads, 'stale-uploads'],
   ])('%s, but the store is still rated safe', async (_, breakIt, id) => {
     const report = await check(breakIt(conforming()));
     expect(brokenIds(report)).toEqual([id]);
@@ -252,13 +252,13 @@ describe('the check detects a violated guarantee:', () => {
   });
 
   it.each<[string, Break]>([
-    ['it replaces objects', overwrites],
-    ['it lets all writers win', acceptsAllWriters],
+    ['the store overwrites objects', overwrites],
+    ['all concurrent creates succeed', acceptsAllWriters],
     ['a rejected write still replaces the object', lastWriterReplaces],
-    ['uploads replace objects', completionReplaces],
+    ['uploads overwrite objects', completionReplaces],
     ['ranges are off by one', rangesAreOffByOne],
     ['a cache keeps reporting a new object as missing', remembersAbsence],
-    ['lists show the past', listsArePast],
+    ['listings are stale', listsArePast],
   ])('%s (short check)', async (_, breakIt) => {
     expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });

@@ -120,7 +120,7 @@ it('readers of an idle stream with time-based retention share reads', async () =
 
 it.each([
   ['fails', async () => Promise.reject(new ServiceError('unavailable', 'the object store is unavailable'))],
-  ['takes long', async () => new Promise<never>(() => {})],
+  ['hangs', async () => new Promise<never>(() => {})],
 ])("a reader at the tail continues when another reader's read of old messages %s", async (_, readCold) => {
   await append('old', 'new');
   const [atEnd, behind] = await Promise.all([tails.open('news'), tails.open('news'), time.pass(50)]);

@@ -43,12 +43,12 @@ async function newWorld(interest: Interest) {
 
 it.each([
   ['keys before the range', colours, utf8('a'), ['colour/red']],
-  ['keys behind the range', colours, utf8('d'), []],
+  ['keys after the range', colours, utf8('d'), []],
   ['streams before the pattern', news, utf8('a'), ['stream news.a']],
-  ['streams behind the pattern', news, utf8('o'), []],
-  ['streams, and is no text', news, Uint8Array.of(0xff), ['stream news.a']],
-  ['links, and is too short', ofAnn, Uint8Array.of(1), ['/ann']],
-  ['links, and is too great', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
+  ['streams after the pattern', news, utf8('o'), []],
+  ['streams and is not UTF-8', news, Uint8Array.of(0xff), ['stream news.a']],
+  ['links and is too short', ofAnn, Uint8Array.of(1), ['/ann']],
+  ['links and is out of range', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
   ['links, and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
 ])(
   'a token reveals only watched rows if its forged position is among %s (W-I3)',

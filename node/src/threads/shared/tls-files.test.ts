@@ -69,13 +69,13 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
 
   it.each<[string, () => Contents]>([
     ['an empty CA', () => ({ ca: '' })],
-    ['text for a CA', () => ({ ca: 'hello\n' })],
-    ['a CA that is cut', () => ({ ca: text('new.pem').slice(0, 300) })],
-    ['a second CA that is cut', () => ({ ca: text('old.pem') + text('new.pem').slice(0, 300) })],
+    ['a CA that is not PEM', () => ({ ca: 'hello\n' })],
+    ['a truncated CA', () => ({ ca: text('new.pem').slice(0, 300) })],
+    ['a truncated second CA', () => ({ ca: text('old.pem') + text('new.pem').slice(0, 300) })],
     ['a CA in DER', () => ({ ca: new X509Certificate(text('new.pem')).raw })],
     ['a CA in UTF-16', () => ({ ca: Buffer.from(`\uFEFF${text('new.pem')}`, 'utf16le') })],
     ['an indented CA', () => ({ ca: text('new.pem').replaceAll(/^/gm, '  ') })],
-    ['a key of another kind', () => ({ key: rsaKey() })],
+    ['a key of the wrong type', () => ({ key: rsaKey() })],
   ])('with %s are rejected on reload and reported at startup', async (_mistake, contents) => {
     const problem = expect.objectContaining({
       message: expect.stringContaining('are not a CA, a certificate and its key'),
@@ -110,9 +110,9 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
       'a trusted certificate',
       () => ({ ca: execFileSync('openssl', ['x509', '-in', at('new.pem'), '-addtrust', 'serverAuth']) }),
     ],
-    ['a chain', () => ({ cert: text('new.pem') + text('old.pem') })],
+    ['a certificate chain', () => ({ cert: text('new.pem') + text('old.pem') })],
     [
-      'all in one file',
+      'a combined PEM file',
       () => {
         const [keyFirst, keyLast] = [text('new.key') + text('new.pem'), text('new.pem') + text('new.key')];
         return { ca: keyFirst, cert: keyFirst, key: keyLast };

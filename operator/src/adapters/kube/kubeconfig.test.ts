@@ -114,7 +114,7 @@ describe('rejects with an actionable message', () => {
   const rejected: readonly (readonly [string, () => unknown, string])[] = [
     ['a chosen file that is missing', () => loadKubeconfig({ file: at('missing') }), 'missing cannot be read: ENOENT'],
     ['broken YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
-    ['a text', () => loadKubeconfig({ file: write('text', 'hello') }), 'text is not a kubeconfig file'],
+    ['plain text', () => loadKubeconfig({ file: write('text', 'hello') }), 'text is not a kubeconfig file'],
     [
       'an unknown context',
       () => loadKubeconfig({ file: write('a', configOf('a')), context: 'b' }),

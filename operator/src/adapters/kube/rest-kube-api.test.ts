@@ -139,7 +139,7 @@ describe('lists', () => {
     ['without a version', { metadata: {}, items: [] }],
     ['without items', { metadata: { resourceVersion: '1' } }],
     ['with an item without a name', { metadata: { resourceVersion: '1' }, items: [{ metadata: {} }] }],
-    ['that are no objects', []],
+    ['that are not objects', []],
   ])('%s are rejected', async (_title, body) => {
     const api = await serve((_request, response) => json(response, 200, body));
     expect(await errorOf(api.list(maps, {}, never))).toMatchObject({ status: 0, reason: 'Malformed' });

@@ -242,14 +242,14 @@ describe('conditions', () => {
     ['without an object store', {}, undefined, undefined, 'Unknown', 'NoObjectStore'],
     ['while no node responds', objectStore, undefined, undefined, 'Unknown', 'NoAnswer'],
     [
-      'with a wrong schedule',
+      'with an invalid schedule',
       { ...objectStore, chunks: { uploadSchedule: '99 * * * *' } },
       undefined,
       [],
       'False',
       'WrongSchedule',
     ],
-    ['with many waiting', objectStore, undefined, waiting(4), 'False', 'Behind'],
+    ['with an upload backlog', objectStore, undefined, waiting(4), 'False', 'Behind'],
     ['long after it was requested', objectStore, requested('2026-01-01T22:59:00Z'), waiting(1), 'False', 'Late'],
     [
       'long after a request, if only newer data is waiting',
@@ -260,7 +260,7 @@ describe('conditions', () => {
       'Uploading',
     ],
     ['soon after it was requested', objectStore, requested('2026-01-01T23:01:00Z'), waiting(1), 'True', 'Uploading'],
-    ['as usual', objectStore, undefined, waiting(3), 'True', 'Uploading'],
+    ['in normal operation', objectStore, undefined, waiting(3), 'True', 'Uploading'],
   ] as const)('report upload health: %s', (_, spec, before, uploads, wanted, reason) => {
     const message = condition(status({ cluster: cluster(spec, before), uploads }), 'UploadsHealthy');
     expect(message).toMatchObject({ status: wanted, reason });

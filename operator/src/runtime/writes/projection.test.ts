@@ -5,7 +5,7 @@ import { covers, project } from './projection.ts';
 
 describe('covers()', () => {
   test.each([
-    ['with defaults beside it', { spec: { a: 1 } }, { spec: { a: 1, b: 2 }, status: {} }],
+    ['with additional default fields', { spec: { a: 1 } }, { spec: { a: 1, b: 2 }, status: {} }],
     [
       'that omits the empty and false values of the intent',
       { spec: { a: 1, flag: false, list: [], text: '', map: {} } },
@@ -21,14 +21,14 @@ describe('covers()', () => {
         ],
       },
     ],
-    ['in any order of keys', { a: { b: 1, c: 2 } }, { a: { c: 2, b: 1 } }],
+    ['with reordered keys', { a: { b: 1, c: 2 } }, { a: { c: 2, b: 1 } }],
   ])('accepts an observed object %s', (_title, intent, observed) => {
     expect(covers(observed, intent)).toBe(true);
   });
 
   test.each([
     ['with a different value', { spec: { a: 1 } }, { spec: { a: 2 } }],
-    ['but not without a field', { spec: { a: 1 } }, { spec: {} }],
+    ['with a missing field', { spec: { a: 1 } }, { spec: {} }],
     ['that lacks a container of the intent', { c: [{ name: 'node' }] }, { c: [{ name: 'other' }] }],
     ['with an extra argument', { args: ['a'] }, { args: ['a', 'b'] }],
     [

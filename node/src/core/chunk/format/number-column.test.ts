@@ -23,9 +23,9 @@ describe('a number column', () => {
   it.each([
     ['nothing', [], 0],
     // Only the mode and the base are stored, and no bits for the values.
-    ['a hundred times the same', Array.from({ length: 100 }, () => 77), 2],
+    ['100 identical values', Array.from({ length: 100 }, () => 77), 2],
     ['a hundred small numbers with one large one', [...Array.from({ length: 99 }, (_, i) => i % 4), 2 ** 50], 50],
-    ['numbers of ten bits', Array.from({ length: 100 }, (_, i) => (i * 677) % 1024), 127],
+    ['10-bit numbers', Array.from({ length: 100 }, (_, i) => (i * 677) % 1024), 127],
   ])('has a compact encoding for %s', (_, values, atMost) => {
     expect(encodeNumbers(values).length).toBeLessThanOrEqual(atMost);
   });

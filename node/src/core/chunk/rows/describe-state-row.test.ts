@@ -18,16 +18,16 @@ describe('describeStateRow', () => {
     ['a link', linkRow({ ...link, revision: 9, expiresAtMs: undefined }), { revision: 9, tombstone: false }],
     ['a link that expires', linkRow({ ...link, revision: 9, expiresAtMs: 5 }), { revision: 9, expiresAtMs: 5 }],
     ['a dead link', deadRow('x', 8, 1), { revision: 8, expiresAtMs: undefined, tombstone: true }],
-    ['a pair', kvRow(key, key, 7), { revision: 7, expiresAtMs: undefined, tombstone: false }],
-    ['a deleted pair', kvRow(key, undefined, 6), { revision: 6, tombstone: true }],
+    ['a key-value pair', kvRow(key, key, 7), { revision: 7, expiresAtMs: undefined, tombstone: false }],
+    ['a deleted key-value pair', kvRow(key, undefined, 6), { revision: 6, tombstone: true }],
     ['an index row', { key: byCreator, value: encodeIndexRow(utf8('abc')) }, { revision: 77, tombstone: false }],
     ['a removed index row', { key: byCreator, value: indexTombstone }, { revision: 77, tombstone: true }],
     [
-      'a row by expiry',
+      'an expiry index row',
       { key: byExpiry, value: encodeIndexRow(utf8('abc')) },
       { revision: undefined, tombstone: false },
     ],
-    ['a removed row by expiry', { key: byExpiry, value: indexTombstone }, { tombstone: true }],
+    ['a removed expiry index row', { key: byExpiry, value: indexTombstone }, { tombstone: true }],
   ])('%s', (_, row, facts) => {
     expect(describeStateRow(row.key, row.value)).toMatchObject(facts);
   });

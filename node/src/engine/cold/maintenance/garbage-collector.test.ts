@@ -200,8 +200,12 @@ describe('orphaned objects', () => {
     chunks.bucket.startUpload(attempt(1, 4, 4), { partBytes: 10, timeoutMs: 1 }, 1, nowMs);
     for (let round = 0; round < 3; round++) await chunks.round();
     expect(namesIn(chunks), 'young').toEqual(expect.arrayContaining([...lost, ...kept]));
-    await chunks.until('the orphans to go', () => lost.every((name) => chunks.bucket.get(name) === undefined), 600);
-    await chunks.until('the upload to go', () => chunks.bucket.uploadCount === 0, 600);
+    await chunks.until(
+      'the orphans to be deleted',
+      () => lost.every((name) => chunks.bucket.get(name) === undefined),
+      600,
+    );
+    await chunks.until('the upload to be aborted', () => chunks.bucket.uploadCount === 0, 600);
     expect(namesIn(chunks)).toEqual(expect.arrayContaining(kept));
     checkReferenced(chunks);
   });

@@ -112,7 +112,7 @@ describe('a chunk that is only in the object store', () => {
 });
 
 it.each([
-  ['is cut off', built.bytes.subarray(0, -1)],
+  ['is truncated', built.bytes.subarray(0, -1)],
   ['has a wrong byte', built.bytes.map((byte, i, { length }) => (i === length - 1 ? ~byte : byte))],
 ])("if the stored object %s, reads succeed again once a holder's copy is available", async (_, damaged) => {
   const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });

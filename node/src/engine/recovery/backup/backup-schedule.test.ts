@@ -118,7 +118,7 @@ it('deletes objects an hour after newer checkpoints stop needing them', async ()
   expect(before.length).toBeGreaterThanOrEqual(3);
   chunks.cluster.nowMs += checkpointGarbageMinAgeMs;
   await load(chunks, 'd', 1);
-  await chunks.until('old checkpoints to go', () => !chunks.objects('/checkpoints/').includes(before[0] ?? ''));
+  await chunks.until('old checkpoints to be deleted', () => !chunks.objects('/checkpoints/').includes(before[0] ?? ''));
   await load(chunks, 'e', 1);
   await checkpointed(chunks);
   const { parts, garbage } = await checkpoint(chunks);
@@ -135,7 +135,7 @@ it('reports, and does not build on, checkpoints written by a copy of the cluster
   // A second copy of the same cluster from its beginning, as if all volumes had been restored from a backup.
   const copy = await ChunkCluster.start({ nodes: 3, bucket: chunks.bucket });
   await load(copy, 'b', 30);
-  await copy.until('the complaint', () =>
+  await copy.until('the error report', () =>
     copy.nodes.some(({ failures }) =>
       failures.some((text) => text.includes('published by an independent copy of this cluster')),
     ),
@@ -154,7 +154,7 @@ it('handles shards concurrently, so that one stuck shard does not block the othe
     }),
   };
   const chunks = await ChunkCluster.start({ nodes: 1, config: { initialShards: 2 }, faults });
-  await chunks.until('the other one', () => chunks.objects('/checkpoints/00000002/').length > 0);
+  await chunks.until('a checkpoint of shard 2', () => chunks.objects('/checkpoints/00000002/').length > 0);
   expect(chunks.objects('/00000001/')).toEqual([]);
 });
 

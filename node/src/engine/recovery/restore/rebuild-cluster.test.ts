@@ -97,7 +97,7 @@ describe('a cluster restored from its objects', () => {
     expect((await read(cluster, engineAt(cluster, 0), 'late0')).kind).toBe('notFound');
     const again = await write(cluster, engineAt(cluster, 1), create('a3', 'https://other/'));
     expect(again).toMatchObject({ kind: 'taken', dead: true });
-    expect(await write(cluster, engineAt(cluster, 1), retry), 'a retry meets the memory').toEqual(first);
+    expect(await write(cluster, engineAt(cluster, 1), retry), 'a retry returns the stored response').toEqual(first);
     const all = await readOne(cluster, engineAt(cluster, 0), {
       type: 'links',
       creatorId: 'me',
@@ -221,9 +221,10 @@ describe('a restore', () => {
   it('starts over automatically if a restored volume was lost before its node ever ran', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
-    await expect(rebuild(old, { resumes: true, nodes: [] }), 'another node may have it').rejects.toThrow(
-      'was already rebuilt as cluster',
-    );
+    await expect(
+      rebuild(old, { resumes: true, nodes: [] }),
+      'another node may already run the rebuilt cluster',
+    ).rejects.toThrow('was already rebuilt as cluster');
     const second = await rebuild(old, { resumes: true });
     const third = await rebuild(old, { resumes: true });
     expect([second.report.from, third.report.from]).toEqual([report.from, report.from]);

@@ -173,8 +173,8 @@ it('deduplicates a large message by producer and by idempotency key', async () =
 });
 
 it.each([
-  ['has created its stream', 'new', { create }, false],
-  ['has closed its stream', 'a', { closes: true }, false],
+  ['created the stream', 'new', { create }, false],
+  ['closed the stream', 'a', { closes: true }, false],
   ['went to a stream that has since been deleted', 'a', {}, true],
 ])('a retry returns the original response if the append %s', async (_, name, request, isDeleted) => {
   const keyed = { ...options, idempotencyKey: 'k' };
@@ -211,7 +211,7 @@ it('append conditions also apply to large messages', async () => {
 
 it.each([
   ['it is deleted', async () => streams.change('a', { action: 'erase', number: 1 }, options)],
-  ['it is cut off', async () => streams.change('a', { action: 'trim', number: 2 }, options)],
+  ['it is trimmed', async () => streams.change('a', { action: 'trim', number: 2 }, options)],
   ['its stream is deleted', async () => streams.change('a', { action: 'delete' }, options)],
   [
     'count-based retention drops it',
@@ -231,7 +231,7 @@ it.each([
 });
 
 it.each([
-  ['the end of its stream', { ...create, expiresAtMs: Date.UTC(2030, 0, 2) }, undefined],
+  ['its stream expires', { ...create, expiresAtMs: Date.UTC(2030, 0, 2) }, undefined],
   ['its retention period ends', create, 86_400],
 ])("a node whose clock is ahead does not free a message's parts before %s", async (_, settings, seconds) => {
   await streams.append('timed', { create: settings, messages: [] }, options);
