@@ -25,6 +25,7 @@ import { ChunkThreads } from './threads/chunk/chunk-threads.ts';
 import { EngineWorker } from './threads/engine/engine-worker.ts';
 import { openClientAccess } from './threads/gateway/client-access.ts';
 import { limitConnections } from './threads/shared/connection-budget.ts';
+import { keepTicksFast } from './threads/shared/fast-ticks.ts';
 import { limitHeapGrowth } from './threads/shared/heap-growth.ts';
 import { IdleHeap, keepOptimizedCode } from './threads/shared/idle-heap.ts';
 import { measureLimits } from './threads/shared/measure-limits.ts';
@@ -38,6 +39,7 @@ export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers
   const logger = newLogger({ level: given.log.level, node: given.node.name, thread: 'main' });
   limitHeapGrowth();
   keepOptimizedCode();
+  keepTicksFast();
   const limits = measureLimits();
   const { config, warnings } = fitToComponents(given, limits);
   for (const warning of warnings) logger.warn({}, warning);

@@ -9,6 +9,7 @@ import type { Config } from '../../config/options.ts';
 import { watchEventLoop } from '../../telemetry/event-loop.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
+import { keepTicksFast } from './fast-ticks.ts';
 import { IdleHeap } from './idle-heap.ts';
 import type { CommonReport, StopThreadCommand } from './messages.ts';
 import { startFailure } from './start-failure.ts';
@@ -34,6 +35,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
   readonly #needsNoStack: (error: Error) => boolean;
 
   constructor(name: ThreadName, { needsNoStack = () => false }: ThreadRootOptions = {}) {
+    keepTicksFast();
     this.data = workerData as Data;
     const { log, node } = this.data.config;
     this.#name = name;
