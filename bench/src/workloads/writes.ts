@@ -22,6 +22,7 @@ const seeds = { create: 1_000_000, put: 2_000_000, etcd: 3_000_000, bare: 4_000_
 
 /** The number of writes that a single client sends in a cold-start measurement. */
 const coldWrites = 2000;
+const warmUpTurnWrites = 1000;
 /** The time limit for runs that otherwise end after a fixed number of writes. */
 const timeoutMs = 600_000;
 
@@ -97,7 +98,9 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   for (const clients of plan.clients) {
     // Concurrent writes are batched, so per-batch code has not run often enough for the JIT compiler to optimize it.
     // Warm it up with sequential writes.
-    if (clients === 1) await warmUp(sequential(plan.warmUpWrites));
+    // The systems take turns, because a node that is idle for 30 s shrinks its heaps and discards optimized code.
+    for (let done = 0; clients === 1 && done < plan.warmUpWrites; done += warmUpTurnWrites)
+      await warmUp(sequential(Math.min(warmUpTurnWrites, plan.warmUpWrites - done)));
     const rounds = await interleave(
       targets.map((target) => async () => {
         plan.progress(`${target.name}, ${clients} clients`);
