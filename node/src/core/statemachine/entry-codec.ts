@@ -45,8 +45,8 @@ const readAhead = new WeakMap<Uint8Array, EntryContent>();
 
 /** Like `decodeEntry`, but caches the result so that decoding the entry again at apply time is free. */
 export function decodeEntryAhead(bytes: Uint8Array): EntryContent {
-  const content = decodeEntry(bytes);
-  readAhead.set(bytes, content);
+  let content = readAhead.get(bytes);
+  if (content === undefined) readAhead.set(bytes, (content = decodeEntry(bytes)));
   return content;
 }
 

@@ -74,7 +74,7 @@ import { connectBackups, connectMaintenance } from '../chunk/chunk-clients.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import type { ShardPorts } from '../shared/connect-shards.ts';
 import type { EngineShares } from '../shared/messages.ts';
-import { soon } from '../shared/port-channel.ts';
+import { atIterationEnd } from '../shared/port-channel.ts';
 import { singleSignOnOf } from './single-sign-on.ts';
 import { newWebhookServices } from './webhook-services.ts';
 import type { WebhookServices } from './webhook-services.ts';
@@ -190,7 +190,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = new CountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
-  const links = newLinksService(dependencies, policy, soon);
+  const links = newLinksService(dependencies, policy, atIterationEnd);
   const search = searchService(config, { ...dependencies, policy }, indexes);
   return {
     shards,

@@ -13,7 +13,7 @@ import { LinkVersions } from '../../engine/contract/link-versions.ts';
 import { ShardSignal } from '../../engine/contract/shard-signal.ts';
 import { noColdTier } from '../../ports/cold-tier.ts';
 import type { EngineShares } from './messages.ts';
-import { portChannel, soon } from './port-channel.ts';
+import { atIterationEnd, portChannel, soon } from './port-channel.ts';
 
 export interface ShardPorts {
   readonly engine: MessagePort;
@@ -25,7 +25,7 @@ export function connectShards(
   shares: EngineShares,
   ports: ShardPorts,
 ): { readonly engine: RemoteEngine; readonly shards: ShardsClient } {
-  const engine = new RemoteEngine(portChannel(ports.engine), soon);
+  const engine = new RemoteEngine(portChannel(ports.engine), atIterationEnd);
   const shards = new ShardsClient({
     engine,
     clock: systemClock,

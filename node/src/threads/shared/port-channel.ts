@@ -19,6 +19,24 @@ export function soon(run: () => void): void {
   setImmediate(run);
 }
 
+let isIterationEnding = false;
+
+/**
+ * Like `soon`, but work that `run` schedules with this function still runs in the same iteration. With `soon`, each
+ * stage of batching would add an iteration and its system call.
+ */
+export function atIterationEnd(run: () => void): void {
+  if (isIterationEnding) return queueMicrotask(run);
+  setImmediate(() => {
+    isIterationEnding = true;
+    try {
+      run();
+    } finally {
+      isIterationEnding = false;
+    }
+  });
+}
+
 /** Runs `run` as a microtask, so that a batch contains only the current task's messages and is sent without delay. */
 export function atOnce(run: () => void): void {
   queueMicrotask(run);
