@@ -5,7 +5,7 @@ import type { Duration, Timestamp } from '@bufbuild/protobuf/wkt';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { Consistency as ConsistencyMessage } from '@shortlink/proto/types.ts';
 import type { Consistency, ReadOptions } from '../../ports/shards.ts';
-import { readWithAge } from '../shared/read-with-age.ts';
+import { ReadAge } from '../shared/read-age.ts';
 
 /** Converts a uint64 to a number. @throws ServiceError invalid beyond 2^53 */
 export function numberOf(value: bigint | undefined, field: string): number | undefined {
@@ -45,8 +45,13 @@ export async function readAs<T>(
   { consistency, timeoutMs }: { readonly consistency: ConsistencyMessage; readonly timeoutMs: number },
   read: (options: ReadOptions) => Promise<T>,
 ): Promise<{ readonly value: T; readonly ageField: AgeField }> {
-  const { value, ageMs } = await readWithAge({ timeoutMs, consistency: consistencyOf(consistency) }, read);
-  return { value, ageField: ageFieldOf(ageMs) };
+  const age = new ReadAge();
+  try {
+    const value = await read({ timeoutMs, consistency: consistencyOf(consistency), onAge: age.onAge });
+    return { value, ageField: ageFieldOf(age.ms) };
+  } catch (error) {
+    throw age.attachTo(error);
+  }
 }
 
 /** The field that is set only in responses to stale reads. */

@@ -2,7 +2,7 @@
 // Serves the HTTP API and the web console. For each API request, the server applies CORS, looks up the operation in the
 // table that also generates the OpenAPI document, and collects the caller's credentials. `invoke` then authorizes and
 // validates the request and calls the operation's handler. Errors become problem details (RFC 9457).
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import { lenientOperations } from '@shortlink/api/released.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
@@ -10,9 +10,6 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { HostPort } from '@shortlink/common/host-port.ts';
 import type { Acks } from '../../services/acks/acks.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
-import { missingToken } from '../auth/authorization.ts';
-import type { Credentials } from '../auth/credentials.ts';
-import type { Principal } from '../auth/principals.ts';
 import { isConsolePath } from '../console/console-site.ts';
 import type { ConsoleResponse, ConsoleSite } from '../console/console-site.ts';
 import { apiCorsHeaders, preflightHeaders } from '../shared/cors.ts';
@@ -32,6 +29,7 @@ import { apiHandlers } from './handlers.ts';
 import type { ApiServices } from './handlers.ts';
 import { invoke } from './invoke.ts';
 import type { ApiResponse } from './invoke.ts';
+import { RequestAuthentication } from './request-authentication.ts';
 import { credentialsOf } from './request-credentials.ts';
 import { newRouter } from './router.ts';
 import { sessionTokenOf } from './session-cookie.ts';
@@ -106,7 +104,7 @@ export class ApiServer {
     const { metrics, onError, authenticator, origins = [] } = this.#options;
     // Without authentication, CORS stays off, because a web page could otherwise do anything, including removing nodes.
     const cors = authenticator.isConfigured ? apiCorsHeaders(origins, message.headers) : undefined;
-    for (const [name, value] of Object.entries(cors ?? {})) response.setHeader(name, value);
+    if (cors !== undefined) for (const [name, value] of Object.entries(cors)) response.setHeader(name, value);
     let result: ApiResponse;
     try {
       result = await this.#respond(message, cors !== undefined);
@@ -118,7 +116,7 @@ export class ApiServer {
     const outcome = result.status < 400 ? 'ok' : result.status < 500 ? 'clientError' : 'serverError';
     metrics.add('shortlink_node_api_requests_total', 1, { transport: 'http', outcome });
     metrics.observe('shortlink_node_api_request_seconds', (performance.now() - startMs) / 1000, { transport: 'http' });
-    await this.#send(message, response, result);
+    this.#send(message, response, result);
   }
 
   /** `isPage` is true if the request comes from an origin that CORS allows. */
@@ -127,34 +125,35 @@ export class ApiServer {
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
     if (isConsolePath(path)) return this.#serveConsole(message, path);
-    const match = this.#route(message.method ?? '', path);
-    if (this.#options.strictHostCheck === true || !lenientOperations.has(match.id)) this.#checkHost(message);
+    const { id, operation, pathValues } = this.#route(message.method ?? '', path);
+    if (this.#options.strictHostCheck === true || !lenientOperations.has(id)) this.#checkHost(message);
     // Browsers send a cross-origin POST without a CORS preflight unless the request has a JSON body, so any web page
     // can call POST operations that take no body.
-    const skipsPreflight = match.operation.method === 'POST' && match.operation.body === undefined;
-    const credentials = {
-      ...credentialsOf(message, message.headers.authorization, isPage || skipsPreflight),
-      session: sessionTokenOf(message.headers),
+    const skipsPreflight = operation.method === 'POST' && operation.body === undefined;
+    const { authorization, hasClientCertificate, team } = credentialsOf(
+      message,
+      message.headers.authorization,
+      isPage || skipsPreflight,
+    );
+    const credentials = { authorization, hasClientCertificate, team, session: sessionTokenOf(message.headers) };
+    const { authenticator, singleSignOn, timeoutMs, acks, links } = this.#options;
+    const authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
+    const request = {
+      id,
+      operation,
+      pathValues,
+      message,
+      query,
+      authentication,
+      timeoutMs,
+      acks,
+      routingHint: links.routingHint(),
     };
-    let isCharged = false;
-    let actor: string | undefined;
-    const authenticate = async (): Promise<Principal> => {
-      const principal = await this.#authenticate(credentials);
-      // A request with a body is authenticated twice, but must count towards the rate limit only once.
-      const excess = isCharged ? undefined : this.#options.authenticator.charge(credentials);
-      isCharged = true;
-      if (excess !== undefined) throw excess;
-      actor = principal.name;
-      return principal;
-    };
-    const { timeoutMs, acks, links } = this.#options;
-    const request = { ...match, message, query, authenticate, timeoutMs, acks, routingHint: links.routingHint() };
-    const response = invoke(request, this.#handlers[match.id as keyof typeof operations]);
+    const response = invoke(request, this.#handlers[id as keyof typeof operations]);
     // The steps of a sign-in wait for the identity provider, and explain their own timeouts.
-    const { operation } = match;
     const timed = operation.response.status === 303 ? response : withDeadline(response, timeoutMs);
-    if (!isAudited(match.id, operation)) return timed;
-    return audited(this.#options.events, { operation, path, actor: () => actor }, timed);
+    if (!isAudited(id, operation)) return timed;
+    return audited(this.#options.events, { operation, path, actor: () => authentication.actor }, timed);
   }
 
   async #serveConsole(message: IncomingMessage, path: string): Promise<ConsoleResponse> {
@@ -171,29 +170,14 @@ export class ApiServer {
     checkOrigin(this.#options, headers);
   }
 
-  async #authenticate(credentials: Credentials): Promise<Principal> {
-    const { authenticator } = this.#options;
-    await authenticator.load(credentials);
-    const principal = authenticator.principalOf(credentials);
-    if (principal !== undefined) return principal;
-    const days = this.#options.singleSignOn?.keyGraceDays;
-    if (days === undefined || credentials.authorization?.includes('slk_') !== true) throw missingToken();
-    const hint = `a personal key also stops working ${days} days after your last sign-in to the console, or when you leave its team`;
-    throw new ServiceError('unauthenticated', `the key is invalid, expired or revoked; ${hint}`);
-  }
-
-  async #send(
-    message: IncomingMessage,
-    response: ServerResponse,
-    { status, headers, text, bytes }: ApiResponse,
-  ): Promise<void> {
+  #send(message: IncomingMessage, response: ServerResponse, { status, headers, text, bytes }: ApiResponse): void {
     if (response.destroyed) return;
-    const all: Record<string, string | number> = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
+    const all: OutgoingHttpHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
     if (text !== undefined) all['content-type'] = 'application/json';
     if (status !== 204 && status !== 304) all['content-length'] = Buffer.byteLength(bytes ?? text ?? '');
     // Close the connection when draining, or if part of the body is unread and would be parsed as the next request.
     if (this.#draining.signal.aborted || !message.complete) all['connection'] = 'close';
-    response.writeHead(status, { ...all, ...headers });
-    await endResponse(message, response, bytes ?? text, this.#draining.signal);
+    response.writeHead(status, Object.assign(all, headers));
+    void endResponse(message, response, bytes ?? text, this.#draining.signal);
   }
 }

@@ -14,7 +14,7 @@ export interface JsonBody {
 /** @throws ServiceError malformed or tooLarge, HttpError unsupportedMediaType */
 export async function readJsonBody(message: IncomingMessage): Promise<JsonBody> {
   const { 'content-type': type, 'content-encoding': encoding } = message.headers;
-  if (type?.split(';')[0]?.trim().toLowerCase() !== 'application/json')
+  if (!/^\s*application\/json\s*(?:;|$)/i.test(type ?? ''))
     throw new HttpError('unsupportedMediaType', `Content-Type must be application/json, but is ${type ?? 'missing'}`);
   const problem = contentEncodingProblem(encoding);
   if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
@@ -26,9 +26,9 @@ export async function readJsonBody(message: IncomingMessage): Promise<JsonBody> 
   }
 }
 
-async function readBytes(message: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
+function readBytes(message: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
   const tooLarge = () => new ServiceError('tooLarge', `the request body exceeds the limit of ${maxBytes} bytes`);
-  if (Number(message.headers['content-length'] ?? 0) > maxBytes) throw tooLarge();
+  if (Number(message.headers['content-length'] ?? 0) > maxBytes) return Promise.reject(tooLarge());
   const chunks: Buffer[] = [];
   let length = 0;
   return new Promise((resolve, reject) => {
@@ -43,7 +43,7 @@ async function readBytes(message: IncomingMessage, maxBytes: number): Promise<Ui
         chunks.push(chunk);
       }
     });
-    message.on('end', () => resolve(Buffer.concat(chunks)));
+    message.on('end', () => resolve(chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks)));
     message.on('error', () =>
       reject(new ServiceError('malformed', 'the connection closed before the request body was complete')),
     );

@@ -12,11 +12,12 @@ import type { Acks } from '../../services/acks/acks.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { callerOf, hasScope, missingScope, notMember, requirePermissions } from '../auth/authorization.ts';
 import type { Principal } from '../auth/principals.ts';
-import { readWithAge } from '../shared/read-with-age.ts';
+import { ReadAge } from '../shared/read-age.ts';
 import { readJsonBody } from './body.ts';
 import { ageHeader, problemOfError } from './error-body.ts';
 import { JsonText, RawResponse } from './handler.ts';
 import type { Context } from './handler.ts';
+import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
 import { checkQueryEncoding } from './router.ts';
 import type { RouteMatch } from './router.ts';
@@ -24,8 +25,7 @@ import type { RouteMatch } from './router.ts';
 export interface ApiRequest extends RouteMatch {
   readonly message: IncomingMessage;
   readonly query: string;
-  /** @throws ServiceError unauthenticated or unavailable */
-  readonly authenticate: () => Promise<Principal>;
+  readonly authentication: RequestAuthentication;
   readonly timeoutMs: number;
   readonly acks: Acks;
   readonly routingHint: string | undefined;
@@ -45,38 +45,49 @@ export async function invoke(
   request: ApiRequest,
   handle: (input: never, context: Context) => Promise<unknown>,
 ): Promise<ApiResponse> {
-  const { operation, message, timeoutMs } = request;
-  const admitted = await admit(request);
+  const { operation, message, timeoutMs, authentication, routingHint } = request;
+  const isPublic = operation.access === 'public';
+  if (!isPublic) await authentication.load();
+  const admitted = admit(request);
   const body = operation.body && (await readJsonBody(message));
   // Authenticate again, because the token may have been revoked while the body was arriving.
-  const { principal, limited } = body === undefined ? admitted : await admit(request);
-  const input: InputOf<Operation> = {
-    ...parametersOf(request),
-    body: operation.body && validate(operation.body, body?.value, operation.bodyName),
-  };
-  if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input) ?? []);
+  if (body !== undefined && !isPublic) await authentication.load();
+  const { principal, limited } = body === undefined ? admitted : admit(request);
+  const input = parametersOf(request);
+  input['body'] = operation.body && validate(operation.body, body?.value, operation.bodyName);
+  if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
 
-  const { ack, consistency, near: requestedHint, ...conditions } = headerOptionsOf(operation, message.headers);
-  const offer = request.routingHint === undefined ? {} : { [nearHeader]: request.routingHint };
-  if (requestedHint === 'ask' && request.routingHint !== undefined) return hintRequired(offer);
+  const {
+    ack,
+    consistency,
+    idempotencyKey,
+    near: requestedHint,
+    ifRevision,
+  } = headerOptionsOf(operation, message.headers);
+  const headers: Record<string, string> = {};
+  if (routingHint !== undefined) headers[nearHeader] = routingHint;
+  if (requestedHint === 'ask' && routingHint !== undefined) return hintRequired(headers);
   const near = requestedHint === 'ask' ? undefined : requestedHint;
   const caller = principal && callerOf(principal);
   const ifCreator = operation.method === 'GET' ? principal?.owner : principal?.writeOwner;
-  const headers: Record<string, string> = { ...offer };
   const setHeader = (name: string, value: string): void => void (headers[name] = value);
-  const { value, ageMs } = await readWithAge({ timeoutMs, consistency }, async (read) => {
-    const run = async (actor: Caller | undefined): Promise<unknown> => {
-      const options = { ...read, ...conditions, near, actor, ifCreator };
-      return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
-    };
-    return ack === undefined || caller === undefined
+  const age = new ReadAge();
+  const run = (actor: Caller | undefined): Promise<unknown> => {
+    const options = { timeoutMs, consistency, onAge: age.onAge, idempotencyKey, ifRevision, near, actor, ifCreator };
+    return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
+  };
+  let value: unknown;
+  try {
+    value = await (ack === undefined || caller === undefined
       ? run(caller)
-      : request.acks.run(ack, { actor: caller, timeoutMs }, run);
-  });
+      : request.acks.run(ack, { actor: caller, timeoutMs }, run));
+  } catch (error) {
+    throw age.attachTo(error);
+  }
 
   if (value instanceof RawResponse) return value;
   if (ack !== undefined) setHeader(ackHeader, String(ack));
-  if (ageMs !== undefined) Object.assign(headers, ageHeader(ageMs));
+  if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
   if (operation.response.headers?.['ETag'] !== undefined)
     setHeader('etag', `"${(value as { readonly revision: number }).revision}"`);
   const { status, schema } = operation.response;
@@ -96,13 +107,13 @@ function hintRequired(offer: Readonly<Record<string, string>>): ApiResponse {
  * Authenticates the caller. `limited` is set if the principal lacks the operation's scope, in which case its grants
  * must be checked.
  */
-async function admit({
-  operation,
-  authenticate,
-}: ApiRequest): Promise<{ readonly principal?: Principal; readonly limited?: Principal }> {
+function admit({ operation, authentication }: ApiRequest): {
+  readonly principal?: Principal;
+  readonly limited?: Principal;
+} {
   const { access } = operation;
   if (access === 'public') return {};
-  const principal = await authenticate();
+  const principal = authentication.authenticate();
   if (principal.deniedTeam !== undefined) throw notMember(principal.deniedTeam);
   if (access === 'authenticated' || hasScope(principal, access)) return { principal };
   if (operation.permissions === undefined) throw missingScope(access);
@@ -113,6 +124,7 @@ function parametersOf({ id, operation, pathValues, query }: ApiRequest): Record<
   // Operations that redirect read the query themselves. It is either passed on to the live listener, or comes from an
   // identity provider, which may add parameters of its own.
   if (operation.response.status >= 300) return {};
+  if (operation.parameters === undefined && query === '') return {};
   const { parameters = {} } = operation;
   if (!lenientOperations.has(id)) checkQueryEncoding(query);
   const queryValues = new URLSearchParams(query);

@@ -18,7 +18,7 @@ interface HeaderOptions {
   readonly consistency: Consistency;
   readonly idempotencyKey: string | undefined;
   /** The routing hint, or `ask` if the client wants to receive a routing hint before its request is executed. */
-  readonly near?: string;
+  readonly near: string | undefined;
   readonly ifRevision: Revision | undefined;
 }
 
@@ -28,7 +28,7 @@ export function headerOptionsOf(operation: Operation, headers: IncomingHttpHeade
     ack: ackOf(operation, headers),
     consistency: operation.headers?.includes('consistency') === true ? consistencyOf(headers) : 'linearizable',
     idempotencyKey: idempotencyKeyOf(operation, headers),
-    ...nearOf(operation, headers),
+    near: nearOf(operation, headers),
     ifRevision: operation.method === 'GET' ? undefined : requiredRevision(operation, headers),
   };
 }
@@ -51,10 +51,10 @@ function ackOf(operation: Operation, headers: IncomingHttpHeaders): AckLevel | u
   return ackLevelOf(text);
 }
 
-function nearOf(operation: Operation, headers: IncomingHttpHeaders): Pick<HeaderOptions, 'near'> {
+function nearOf(operation: Operation, headers: IncomingHttpHeaders): string | undefined {
   const text = headers[nearHeader]?.toString() ?? '';
-  if (text === '' || operation.headers?.includes('near') !== true) return {};
-  return { near: text === 'ask' ? text : checkRoutingHint(text, 'X-Shortlink-Near') };
+  if (text === '' || operation.headers?.includes('near') !== true) return undefined;
+  return text === 'ask' ? text : checkRoutingHint(text, 'X-Shortlink-Near');
 }
 
 function consistencyOf(headers: IncomingHttpHeaders): Consistency {

@@ -23,6 +23,8 @@ export type Router = (method: string, path: string) => RouteMatch;
  */
 const multiSegmentParameters = new Set(['code', 'key', 'series', 'stream']);
 
+const noValues: RouteMatch['pathValues'] = new Map();
+
 export function newRouter(operations: Operations): Router {
   // Longer templates come first, so that `{stream}/messages` takes precedence over `{stream}`.
   const resources = [...Map.groupBy(Object.entries(operations), ([, { path }]) => path)]
@@ -42,6 +44,7 @@ export function newRouter(operations: Operations): Router {
       throw new HttpError('methodNotAllowed', `this path does not support ${method}; use one of: ${allow}`, { allow });
     }
     const [id, operation] = entry;
+    if (!operation.path.includes('{')) return { id, operation, pathValues: noValues };
     const groups = Object.entries(resource.pattern.exec(path)?.groups ?? {});
     return { id, operation, pathValues: new Map(groups.map(([name, text]) => [name, decode(text, name)])) };
   };

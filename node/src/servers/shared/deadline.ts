@@ -7,14 +7,20 @@ const graceMs = 1000;
 /**
  * Rejects with a timeout error if `work` hangs. This is a fallback: services normally enforce the deadline themselves.
  */
-export async function withDeadline<T>(work: Promise<T>, timeoutMs: number): Promise<T> {
-  const { promise, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    reject(new ServiceError('timeout', 'deadline exceeded; the outcome is unknown'));
-  }, timeoutMs + graceMs);
-  try {
-    return await Promise.race([work, promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+export function withDeadline<T>(work: Promise<T>, timeoutMs: number): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => {
+      reject(new ServiceError('timeout', 'deadline exceeded; the outcome is unknown'));
+    }, timeoutMs + graceMs);
+    work.then(
+      (value) => {
+        clearTimeout(timer);
+        resolve(value);
+      },
+      (error: Error) => {
+        clearTimeout(timer);
+        reject(error);
+      },
+    );
+  });
 }

@@ -30,7 +30,7 @@ export function batchCreates(
       for (const { reject } of all) reject(error);
     });
   };
-  return async (request, timeoutMs) => {
+  return (request, timeoutMs) => {
     const { promise, resolve, reject } = Promise.withResolvers<Link>();
     if (waiting.push({ request, timeoutMs, promise, resolve, reject }) === 1) soon(flush);
     return promise;

@@ -88,7 +88,7 @@ export function newLinksService(
   const createOne = batchCreates(createMany, soon);
   return {
     hostLists: policy.destinations.hostLists,
-    create: async (link, { timeoutMs, idempotencyKey, near, actor }) =>
+    create: (link, { timeoutMs, idempotencyKey, near, actor }) =>
       createOne({ link, idempotencyKey, near, actor }, timeoutMs),
     createBatch: async (links, { timeoutMs, idempotencyKey, near, actor }) => {
       if (links.length === 0 || links.length > limits.batchMaxLinks) {
