@@ -57,17 +57,12 @@ export async function invoke(
   input['body'] = operation.body && validate(operation.body, body?.value, operation.bodyName);
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
 
-  const {
-    ack,
-    consistency,
-    idempotencyKey,
-    near: requestedHint,
-    ifRevision,
-  } = headerOptionsOf(operation, message.headers);
+  const requested = headerOptionsOf(operation, message.headers);
+  const { ack, consistency, idempotencyKey, ifRevision } = requested;
   const headers: Record<string, string> = {};
   if (routingHint !== undefined) headers[nearHeader] = routingHint;
-  if (requestedHint === 'ask' && routingHint !== undefined) return hintRequired(headers);
-  const near = requestedHint === 'ask' ? undefined : requestedHint;
+  if (requested.near === 'ask' && routingHint !== undefined) return hintRequired(headers);
+  const near = requested.near === 'ask' ? undefined : requested.near;
   const caller = principal && callerOf(principal);
   const ifCreator = operation.method === 'GET' ? principal?.owner : principal?.writeOwner;
   const setHeader = (name: string, value: string): void => void (headers[name] = value);
@@ -76,20 +71,22 @@ export async function invoke(
     const options = { timeoutMs, consistency, onAge: age.onAge, idempotencyKey, ifRevision, near, actor, ifCreator };
     return handle(input as never, { options, principal, message, bodyText: body?.text ?? '', setHeader });
   };
-  let value: unknown;
   try {
-    value = await (ack === undefined || caller === undefined
+    const value = await (ack === undefined || caller === undefined
       ? run(caller)
       : request.acks.run(ack, { actor: caller, timeoutMs }, run));
+    if (ack !== undefined) setHeader(ackHeader, String(ack));
+    if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
+    return value instanceof RawResponse ? value : responseOf(request, value, headers);
   } catch (error) {
     throw age.attachTo(error);
   }
+}
 
-  if (value instanceof RawResponse) return value;
-  if (ack !== undefined) setHeader(ackHeader, String(ack));
-  if (age.ms !== undefined) Object.assign(headers, ageHeader(age.ms));
+/** @throws ServiceError preconditionFailed */
+function responseOf({ operation, message }: ApiRequest, value: unknown, headers: Record<string, string>): ApiResponse {
   if (operation.response.headers?.['ETag'] !== undefined)
-    setHeader('etag', `"${(value as { readonly revision: number }).revision}"`);
+    headers['etag'] = `"${(value as { readonly revision: number }).revision}"`;
   const { status, schema } = operation.response;
   if (schema === undefined) return { status, headers };
   if (operation.method === 'GET' && isNotModified(message.headers, headers['etag'])) return { status: 304, headers };
