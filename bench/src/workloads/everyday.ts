@@ -158,7 +158,7 @@ function render({ machine, links, seconds, operations, nodes, total, droppedClic
   ]);
   return [
     renderMachine(machine),
-    `${seconds} s on all nodes, with redirects in a Zipf distribution over ${links.toLocaleString('en-US')} links; ${droppedClicks} clicks dropped`,
+    `${seconds} s on all nodes, with redirects on keep-alive connections, in a Zipf distribution over ${links.toLocaleString('en-US')} links; ${droppedClicks} clicks dropped`,
     '',
     renderTable(['operation', 'ops/s', 'p50 ms', 'p99 ms', 'failed'], latencies),
     '',

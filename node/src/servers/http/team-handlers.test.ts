@@ -114,9 +114,9 @@ test("a contributor who changes another owner's link gets an error that states t
 
 const creatorId = 'team:ops';
 test.each<[string, () => Promise<unknown>]>([
-  ['a link', async () => admin.createLink({ body: { url, code: 'a', creatorId } })],
+  ['the link a', async () => admin.createLink({ body: { url, code: 'a', creatorId } })],
   [
-    'a link in the trash',
+    'the link a in the trash',
     async () =>
       admin.createLink({ body: { url, code: 'a', creatorId } }).then(async () => admin.deleteLink({ code: 'a' })),
   ],

@@ -71,8 +71,8 @@ it('counts every rejected peer connection and logs each address once an hour', a
   expect((await visit(port)).outcome).toBe('served');
   for (let i = 0; i < 3; i++) expect((await visit(port)).outcome).toBe('closed');
   const line = 'warn peer connection limit reached; dropping new connections {"peer":"127.0.0.1","max":1}';
-  expect(observer).toMatchObject({ refused: 3, lines: [line] });
+  expect(observer).toMatchObject({ rejected: 3, lines: [line] });
   nowMs = 3_600_000;
   expect((await visit(port)).outcome).toBe('closed');
-  expect(observer).toMatchObject({ refused: 4, lines: [line, line] });
+  expect(observer).toMatchObject({ rejected: 4, lines: [line, line] });
 });

@@ -13,7 +13,7 @@ import { shortlinkPlan } from './plan.ts';
 interface Printed {
   readonly waitingFor: string | null;
   readonly warnings: readonly string[];
-  readonly rejections: readonly string[];
+  readonly refusals: readonly string[];
   readonly steps: readonly { readonly step: string; readonly reason: string; readonly precondition: string }[];
 }
 
@@ -119,7 +119,7 @@ describe('kubectl shortlink plan', () => {
     const image = await plan(`plan -f ${file('image.yaml', '{replicas: 3, image: "x:2", storage: {size: 1Gi}}')}`);
     expect(image.steps.map(({ step }) => step)).toContain('applyObject StatefulSet links');
     const few = await plan(`plan -f ${file('few.yaml', '{replicas: 1, storage: {size: 1Gi}}')}`);
-    expect(few.rejections).toEqual([expect.stringContaining('less than the 3 replicas of each shard')]);
+    expect(few.refusals).toEqual([expect.stringContaining('less than the 3 replicas of each shard')]);
     expect(await scene.cluster()).toEqual(before);
   });
 
