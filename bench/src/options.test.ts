@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from './options.ts';
 
 describe('the command line', () => {
-  test('selects the all workload and the default flags when there are no arguments', () => {
+  test('runs the workload "all" with the default flags if there are no arguments', () => {
     expect(parseCommandLine([])).toMatchObject({
       workload: 'all',
       flags: { seconds: 5, clients: ['1', '64', '256'], output: 'text' },

@@ -10,7 +10,7 @@ export function linkKey(code: string): Uint8Array {
   return concatBytes(Uint8Array.of(namespaces.link), linkSuffix(code));
 }
 
-/** Yields batches of rows in chunk order: first the links, then the creator index. */
+/** Yields batches of rows in chunk key order: first the link rows, then the rows of the creator index. */
 export function* sortedRows(links: readonly Link[], batch: number): Generator<readonly ChunkRow[]> {
   const byCode = links.toSorted((a, b) => (a.code < b.code ? -1 : 1));
   yield* batches(byCode, batch, (link) => ({ key: linkKey(link.code), value: encodeLiveLink(link) }));

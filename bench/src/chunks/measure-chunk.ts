@@ -19,7 +19,7 @@ import { linkKey, sortedRows } from './link-rows.ts';
 export interface ChunkSizes {
   readonly links: number;
   readonly urlBytes: number;
-  /** Bytes per link, as are `filter`, `index`, `model` and `secondary`. */
+  /** The size of the data blocks. This field, `filter`, `index`, `model` and `secondary` are in bytes per link. */
   readonly data: number;
   readonly filter: number;
   readonly index: number;

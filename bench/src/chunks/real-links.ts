@@ -11,7 +11,10 @@ const yearMs = 365 * 86_400_000;
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const codeLength = 8;
 
-/** Returns the distinct URLs in a package, or an evenly spaced sample if there are more than `count`. */
+/**
+ * Returns the distinct URLs in the npm package of repository URLs, or an evenly spaced sample if there are more than
+ * `count`.
+ */
 export async function realUrls(directory: string, count: number): Promise<readonly string[]> {
   const spec = packageFiles.repositories;
   const urls = new Set<string>();

@@ -27,8 +27,8 @@ const startTimeoutMs = 30_000;
 const leaderPollMs = 100;
 
 /**
- * Starts three members on the loopback interface with etcd's defaults, which fsync the WAL before each acknowledgement.
- * The only exception is a larger storage quota, so that a long run does not exceed it.
+ * Starts three etcd members on the loopback interface. They use the default settings, so they fsync the WAL before each
+ * acknowledgement. Only the storage quota is raised, so that a long run does not exceed it.
  */
 export async function startEtcd(processes: Processes, plan: EtcdPlan): Promise<EtcdCluster> {
   const client = (i: number): string => `${host}:${plan.basePort + i}`;

@@ -9,7 +9,7 @@ function exactPercentile(latenciesMs: readonly number[], percent: number): numbe
 }
 
 describe('the latency histogram', () => {
-  test('returns percentiles that are at most one bucket above the exact ones', () => {
+  test('reports each percentile at most one bucket width above its exact value', () => {
     const latencies = fc.array(fc.double({ min: 0, max: 60_000, noNaN: true }), { minLength: 1, maxLength: 300 });
     fc.assert(
       fc.property(latencies, fc.integer({ min: 1, max: 100 }), (values, percent) => {

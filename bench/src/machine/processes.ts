@@ -18,7 +18,7 @@ const stopTimeoutMs = 15_000;
 const pollMs = 50;
 const tailBytes = 2000;
 
-/** Tracks the programs that this run started, and stops them when it exits. */
+/** Tracks the programs that the benchmark started, and stops them when the benchmark exits. */
 export class Processes {
   /** The builds and settings of the clusters that were started, for the report. */
   readonly setups = new Set<string>();

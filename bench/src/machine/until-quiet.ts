@@ -7,8 +7,8 @@ const quietCores = 0.1;
 const timeoutMs = 3_600_000;
 
 /**
- * Resolves once the processes average less than 0.1 cores each for `quietMs`. Without /proc, resolves after the first
- * poll.
+ * Resolves once the average CPU usage per process has been below 0.1 cores for `quietMs`. If /proc is unavailable,
+ * resolves after the first poll.
  */
 export async function untilQuiet(pids: readonly number[], quietMs = 1000): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
