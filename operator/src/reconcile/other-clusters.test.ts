@@ -33,16 +33,19 @@ async function statusSoon() {
 const whole = { id: 'cluster', degraded: { reason: 'Whole' } };
 
 describe('pods that are members of another cluster', () => {
-  it.each([false, true])('are reported and their map is ignored; other cluster has a quorum: %s', async (quorum) => {
-    foreignPods = ['links-2'];
-    hasQuorum = quorum;
-    const message = 'Pods that belong to a cluster other than cluster: links-2 (old).';
-    expect(await statusSoon()).toMatchObject({ id: 'cluster', degraded: { reason: 'OtherCluster', message } });
-    foreignPods = [];
-    expect(await statusSoon()).toMatchObject(whole);
-  });
+  it.each([false, true])(
+    'are reported, and their cluster map is ignored (the other cluster has a quorum: %s)',
+    async (quorum) => {
+      foreignPods = ['links-2'];
+      hasQuorum = quorum;
+      const message = 'Pods that belong to a cluster other than cluster: links-2 (old).';
+      expect(await statusSoon()).toMatchObject({ id: 'cluster', degraded: { reason: 'OtherCluster', message } });
+      foreignPods = [];
+      expect(await statusSoon()).toMatchObject(whole);
+    },
+  );
 
-  it("do not make this cluster's map look stale after the pods return to this cluster", async () => {
+  it("do not cause this cluster's map to be ignored as stale once the pods have rejoined this cluster", async () => {
     foreignPods = ['links-0', 'links-1', 'links-2'];
     hasQuorum = true;
     expect(await statusSoon()).toMatchObject({ id: 'old' });

@@ -40,7 +40,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
 }
 
 describe('the status in an outage', () => {
-  it('reports the loss of quorum, lists the lost volumes and the volume to keep, and omits outdated figures', async () => {
+  it('reports the loss of quorum, and lists the lost volumes and the volumes that hold the remaining data', async () => {
     const { suffer } = await running();
     const { status, conditions } = await suffer(leaderless, empty, empty);
     const message =
@@ -83,7 +83,7 @@ describe('the status in an outage', () => {
     );
   });
 
-  it('names the next step after a salvage', async () => {
+  it('advises recreating the cluster from the object store after a salvage', async () => {
     const { suffer } = await running();
     const salvaged: Fault = (report) => ({ ...leaderless(report), waitingFor: 'nothing: this cluster was salvaged' });
     const { conditions } = await suffer(empty, empty, salvaged);

@@ -179,7 +179,7 @@ describe('a cluster', () => {
 
   it.each([
     ['IfNotPresent', 'IfNotPresent'],
-    // If no pull policy is set, it is derived from the image name.
+    // If the operator sets no pull policy, the policy is derived from the image name.
     [undefined, 'Never'],
   ] as const)(
     'keeps the default image and pull policy of the operator that created it',
@@ -236,33 +236,37 @@ describe('a cluster', () => {
     },
   );
 
-  it('reports a rejected step, and continues with the steps that do not depend on it', { tags: ['slow'] }, async () => {
-    const scene = new Scene();
-    await formed(scene);
-    const isNew = (pod: object): boolean => JSON.stringify(pod).includes('"image":"shortlink/node:next"');
-    const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
-    // Uploads are rejected until all three pods are updated, as on nodes that were started before the cluster had an
-    // object store.
-    let news = 0;
-    scene.nodes.rejects = ({ kind }) => kind === 'upload' && news < 3;
-    const secret = { name: 'bucket-credentials' };
-    await scene.secret(secret.name);
-    const objectStore = { url: 's3://bucket/prefix', credentialsSecretRef: secret };
-    await scene.want({ image: 'shortlink/node:next', objectStore }, { [uploadAnnotation]: '2030-01-01T01:00:00Z' });
-    const reported: unknown[] = [];
-    for (let round = 0; round < 200 && news < 3; round++) {
-      await scene.round();
-      news = (await all()).filter(isNew).length;
-      const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
-      if (degraded?.reason === 'StepFailed') reported.push(degraded.message);
-    }
-    expect(reported).toContain('The operator could not request an upload of all shards: upload is rejected.');
-    const { status } = await scene.settle();
-    expect(status?.upload?.completedAt).toBeDefined();
-    expect((await all()).every(isNew)).toBe(true);
-  });
+  it(
+    'reports a rejected upload request as StepFailed, and still completes its rolling update',
+    { tags: ['slow'] },
+    async () => {
+      const scene = new Scene();
+      await formed(scene);
+      const isNew = (pod: object): boolean => JSON.stringify(pod).includes('"image":"shortlink/node:next"');
+      const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
+      // Uploads are rejected until all three pods are updated, as on nodes that were started before the cluster had an
+      // object store.
+      let news = 0;
+      scene.nodes.rejects = ({ kind }) => kind === 'upload' && news < 3;
+      const secret = { name: 'bucket-credentials' };
+      await scene.secret(secret.name);
+      const objectStore = { url: 's3://bucket/prefix', credentialsSecretRef: secret };
+      await scene.want({ image: 'shortlink/node:next', objectStore }, { [uploadAnnotation]: '2030-01-01T01:00:00Z' });
+      const reported: unknown[] = [];
+      for (let round = 0; round < 200 && news < 3; round++) {
+        await scene.round();
+        news = (await all()).filter(isNew).length;
+        const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
+        if (degraded?.reason === 'StepFailed') reported.push(degraded.message);
+      }
+      expect(reported).toContain('The operator could not request an upload of all shards: upload is rejected.');
+      const { status } = await scene.settle();
+      expect(status?.upload?.completedAt).toBeDefined();
+      expect((await all()).every(isNew)).toBe(true);
+    },
+  );
 
-  it('expands its volumes but restarts no pod while the nodes reject admin commands, and reports the error', async () => {
+  it('expands its volumes but restarts no pod while the nodes reject admin commands', async () => {
     const scene = new Scene();
     await formed(scene);
     scene.replaceOperator();
@@ -347,7 +351,7 @@ describe('a drain', () => {
   });
 
   it(
-    'no longer raises the disruption budget once a scale-down has removed the drained pod',
+    'stops raising maxUnavailable in the disruption budget once a scale-down has removed the drained pod',
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();

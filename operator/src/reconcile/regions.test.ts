@@ -85,7 +85,7 @@ describe('one operator in each region (K-I15)', () => {
     expect(regions.scene.errors).toEqual([]);
   });
 
-  it('the operator restores the first home region after it was changed with the CLI', slow, async () => {
+  it('the operator reverts a change of the first home region that was made with the CLI', slow, async () => {
     const regions = await withTwoHomes();
     const { model } = regions.scene.nodes;
     model.setRegions({ homes: ['us', 'eu'], readers: 2 });
@@ -136,22 +136,26 @@ describe('one operator in each region (K-I15)', () => {
     expect((await regions.second()).status).toMatchObject({ replicas: 1, nodes: [{ pod: 'links-us-0' }] });
   });
 
-  it('a home region cannot scale below the number of voters, or leave before its shards have moved', slow, async () => {
-    const regions = await withTwoHomes();
-    await regions.wantSecond({ replicas: 2 });
-    await regions.settle();
-    expect(conditionOf(await regions.second(), 'Degraded')?.reason).toBe('Refused');
-    await regions.wantSecond({ region: { ...secondRegion, leave: true } });
-    await regions.run(5);
-    expect((await regions.second()).status?.plan?.waitingFor).toContain('us to be removed from spec.regions.homes');
-    await regions.scene.want({ regions: { homes: ['eu'] } });
-    const { model } = regions.scene.nodes;
-    await regions.settle(() => {
-      const draining = model.nodes.filter(({ isDraining }) => isDraining).map(({ id }) => id);
-      expect(model.shards.flatMap(({ replicas }) => replicas).filter((id) => draining.includes(id))).toEqual([]);
-    });
-    expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Left');
-  });
+  it(
+    'a home region cannot scale below the number of voters, and cannot leave until its shards have moved',
+    slow,
+    async () => {
+      const regions = await withTwoHomes();
+      await regions.wantSecond({ replicas: 2 });
+      await regions.settle();
+      expect(conditionOf(await regions.second(), 'Degraded')?.reason).toBe('Refused');
+      await regions.wantSecond({ region: { ...secondRegion, leave: true } });
+      await regions.run(5);
+      expect((await regions.second()).status?.plan?.waitingFor).toContain('us to be removed from spec.regions.homes');
+      await regions.scene.want({ regions: { homes: ['eu'] } });
+      const { model } = regions.scene.nodes;
+      await regions.settle(() => {
+        const draining = model.nodes.filter(({ isDraining }) => isDraining).map(({ id }) => id);
+        expect(model.shards.flatMap(({ replicas }) => replicas).filter((id) => draining.includes(id))).toEqual([]);
+      });
+      expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Left');
+    },
+  );
 });
 
 describe('a misconfigured region', () => {
@@ -159,64 +163,68 @@ describe('a misconfigured region', () => {
     ['Unreachable', 'PeersUnreachable'],
     ['CertificateRejected', 'CertificateRejected'],
     ['NameTaken', 'DuplicateName'],
-  ])('reports a join problem %s as %s, and joins once the spec is corrected', slow, async (reason, shown) => {
-    const regions = await TwoRegions.start();
-    regions.scene.nodes.joinProblem = () => ({ reason, message: 'the cause' });
-    await regions.wantSecond({ region: { name: 'us', join: ['wrong.example.com:8083'] } });
-    await regions.run(20);
-    const message = expect.stringMatching(/^Pod links-us-\d cannot join: the cause\. /) as unknown;
-    expect(conditionOf(await regions.second(), 'RegionsHealthy')).toMatchObject({
-      status: 'False',
-      reason: shown,
-      message,
-    });
-    expect(conditionOf(await regions.second(), 'Degraded')).toMatchObject({ reason: 'RegionProblem', message });
-    expect((await regions.second()).status?.plan?.waitingFor).toContain('admission to the cluster: the cause');
-    regions.scene.nodes.joinProblem = () => undefined;
-    await regions.wantSecond({ region: secondRegion });
-    await regions.settle();
-    expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Connected');
-  });
-
-  it.each([1, 2, 3])('stops rolling out a wrong peer host, and recovers (seed %i)', slow, async (seed) => {
-    const { scene } = await TwoRegions.start(undefined, seed);
-    scene.nodes.isUndialable = (pod) => JSON.stringify(pod.spec).includes('.typo.example.com');
-    await scene.want({ region: { name: 'eu', peerHost: '{pod}.typo.example.com' } });
-    for (let round = 0; round < 60; round++) await scene.round();
-    const cluster = await scene.cluster();
-    expect(cluster.status?.plan?.waitingFor).toMatch(/^node links-\d to connect to node links-\d/);
-    expect(conditionOf(cluster, 'RegionsHealthy')).toMatchObject({
-      reason: 'PeersUnreachable',
-      message: expect.stringContaining('{pod}.typo.example.com'),
-    });
-    await scene.want({ region: { name: 'eu', peerHost: '{pod}.eu.example.com' } });
-    await scene.settle();
-    expect(conditionOf(await scene.cluster(), 'RegionsHealthy')?.reason).toBe('Connected');
-  });
-
-  it(
-    'does not become a home if it has too few nodes, and a mistyped home name removes no existing home',
+  ])(
+    'reports the join error %s with the reason %s, and joins once the spec is corrected',
     slow,
-    async () => {
-      const regions = await withReaders();
-      const { scene } = regions;
-      await scene.want({ regions: { homes: ['eu', 'us'] } });
-      await regions.settle();
-      expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toMatchObject({
-        reason: 'TooFewNodes',
-        message: expect.stringContaining('region us has 2 nodes, and a home needs 3'),
+    async (reason, shown) => {
+      const regions = await TwoRegions.start();
+      regions.scene.nodes.joinProblem = () => ({ reason, message: 'the cause' });
+      await regions.wantSecond({ region: { name: 'us', join: ['wrong.example.com:8083'] } });
+      await regions.run(20);
+      const message = expect.stringMatching(/^Pod links-us-\d cannot join: the cause\. /) as unknown;
+      expect(conditionOf(await regions.second(), 'RegionsHealthy')).toMatchObject({
+        status: 'False',
+        reason: shown,
+        message,
       });
-      await regions.wantSecond({ replicas: 3 });
+      expect(conditionOf(await regions.second(), 'Degraded')).toMatchObject({ reason: 'RegionProblem', message });
+      expect((await regions.second()).status?.plan?.waitingFor).toContain('admission to the cluster: the cause');
+      regions.scene.nodes.joinProblem = () => undefined;
+      await regions.wantSecond({ region: secondRegion });
       await regions.settle();
-      await scene.want({ regions: { homes: ['eu', 'usa'] } });
-      await regions.settle();
-      expect(conditionOf(await scene.cluster(), 'Degraded')?.message).toContain('region usa has 0 nodes');
-      expect(scene.nodes.model.regions?.homes).toEqual(['eu', 'us']);
+      expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Connected');
     },
   );
 
+  it.each([1, 2, 3])(
+    'stops a rolling update that sets an unreachable peerHost, and recovers once the host is corrected (seed %i)',
+    slow,
+    async (seed) => {
+      const { scene } = await TwoRegions.start(undefined, seed);
+      scene.nodes.isUndialable = (pod) => JSON.stringify(pod.spec).includes('.typo.example.com');
+      await scene.want({ region: { name: 'eu', peerHost: '{pod}.typo.example.com' } });
+      for (let round = 0; round < 60; round++) await scene.round();
+      const cluster = await scene.cluster();
+      expect(cluster.status?.plan?.waitingFor).toMatch(/^node links-\d to connect to node links-\d/);
+      expect(conditionOf(cluster, 'RegionsHealthy')).toMatchObject({
+        reason: 'PeersUnreachable',
+        message: expect.stringContaining('{pod}.typo.example.com'),
+      });
+      await scene.want({ region: { name: 'eu', peerHost: '{pod}.eu.example.com' } });
+      await scene.settle();
+      expect(conditionOf(await scene.cluster(), 'RegionsHealthy')?.reason).toBe('Connected');
+    },
+  );
+
+  it('is rejected as a home region if it has too few nodes or its name is mistyped', slow, async () => {
+    const regions = await withReaders();
+    const { scene } = regions;
+    await scene.want({ regions: { homes: ['eu', 'us'] } });
+    await regions.settle();
+    expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toMatchObject({
+      reason: 'TooFewNodes',
+      message: expect.stringContaining('region us has 2 nodes, and a home needs 3'),
+    });
+    await regions.wantSecond({ replicas: 3 });
+    await regions.settle();
+    await scene.want({ regions: { homes: ['eu', 'usa'] } });
+    await regions.settle();
+    expect(conditionOf(await scene.cluster(), 'Degraded')?.message).toContain('region usa has 0 nodes');
+    expect(scene.nodes.model.regions?.homes).toEqual(['eu', 'us']);
+  });
+
   it(
-    "reports DuplicateName if it reuses another region's name, and leaves that region's operator epoch unchanged",
+    'reports DuplicateName if it uses the name of another region, and does not change the operator epoch',
     slow,
     async () => {
       const regions = await TwoRegions.start();

@@ -55,7 +55,7 @@ describe('the helm test pod', () => {
     expect(await found()).toEqual({ images: ['proxy:1', 'shortlink/node:0.2.0'], phase: 'Pending' });
   });
 
-  it('keeps an image set in the chart values', async () => {
+  it('is not modified if the chart values set its image', async () => {
     await runTest({});
     expect(await found()).toEqual({ images: ['proxy:1', 'shortlink/node:0.2.0'], phase: 'Pending' });
   });

@@ -27,17 +27,21 @@ async function deleteCluster(): Promise<void> {
 }
 
 describe('a recreated cluster', () => {
-  it('gets volumes from its new storage class if the first class did not exist', { tags: ['slow'] }, async () => {
-    await scene.want({ storage: { size: '1Gi', storageClassName: 'fast-ssd' } });
-    await rounds(20);
-    await deleteCluster();
-    expect(await classes()).toEqual(['fast-ssd', 'fast-ssd', 'fast-ssd']);
-    await scene.want({ storage: { size: '1Gi', storageClassName: 'standard' } });
-    await scene.settle();
-    expect(await classes()).toEqual(['standard', 'standard', 'standard']);
-  });
+  it(
+    'gets volumes from the new storage class if the previous storage class did not exist',
+    { tags: ['slow'] },
+    async () => {
+      await scene.want({ storage: { size: '1Gi', storageClassName: 'fast-ssd' } });
+      await rounds(20);
+      await deleteCluster();
+      expect(await classes()).toEqual(['fast-ssd', 'fast-ssd', 'fast-ssd']);
+      await scene.want({ storage: { size: '1Gi', storageClassName: 'standard' } });
+      await scene.settle();
+      expect(await classes()).toEqual(['standard', 'standard', 'standard']);
+    },
+  );
 
-  it('gets volumes from its new storage class if there was no default class', async () => {
+  it('gets volumes from the new storage class if the previous claims were unbound for lack of a default class', async () => {
     const [standard] = (await scene.kubectl.list(storageClasses, {}, never)).items;
     const { apiVersion, kind } = storageClasses;
     await scene.kubectl.delete(storageClasses, { namespace: undefined, name: 'standard' }, {}, never);
@@ -75,7 +79,7 @@ test('an unbound claim follows a size change in the spec', async () => {
   expect(sizes).toEqual(['2Gi', '2Gi', '2Gi']);
 });
 
-test('a scale-up blocked by a quota can be reverted without leaving a claim', async () => {
+test('reverting a scale-up that a quota blocked leaves no extra volume claims', async () => {
   await scene.want({});
   await scene.settle();
   scene.double.core.admission = ({ kind, metadata }) =>

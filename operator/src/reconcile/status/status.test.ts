@@ -104,7 +104,7 @@ function status(change: Partial<StatusInput> = {}): ShortLinkClusterStatus {
 const condition = (of: ShortLinkClusterStatus, type: string) => of.conditions?.find((one) => one.type === type);
 
 describe('the status', () => {
-  it('reports the feature level and what blocks the next level, and keeps the last value if no node responds', () => {
+  it('reports the feature level, and keeps the last known level if no node responds', () => {
     const later = 'Level 2 follows.';
     const level = { current: 1, possible: 2, message: later };
     expect(status({ plan: { ...idle, later } }).level).toEqual(level);
@@ -114,7 +114,7 @@ describe('the status', () => {
     expect(status({ cluster: cluster({}, { level }), observed: older }).level).toBeUndefined();
   });
 
-  it('contains what the cluster reports', () => {
+  it('contains the nodes, shards, ring and chunk counts that the cluster reports', () => {
     expect(status()).toMatchObject({
       observedGeneration: 3,
       clusterID: 'c',
@@ -203,7 +203,7 @@ describe('conditions', () => {
     );
   });
 
-  it('do not report a balanced ring from chunk counts that predate a ring change', () => {
+  it('do not report the ring as balanced while the chunk counts predate the last ring change', () => {
     const chunks = { total: 9, underReplicated: 0, moving: 0 };
     const at = (seconds: number, ringEpoch: number, before?: ShortLinkClusterStatus) =>
       status({

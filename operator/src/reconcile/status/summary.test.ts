@@ -22,12 +22,15 @@ function lostMachine(liveness: Liveness, brake = '', problem?: string): Observed
 }
 
 describe('after a machine with two pods has failed', () => {
-  it.each(['suspect', 'down', 'unknown'] as const)('the ring is not balanced while its nodes are %s', (liveness) => {
-    const seen = status(lostMachine(liveness));
-    expect(seen.condition('RingBalanced')).toMatchObject({ status: 'False', reason: 'CopiesUnreachable' });
-    expect(seen.condition('RingBalanced')?.message).toMatch(/links-3.*links-4/);
-    expect(seen.ring?.balanced).toBe(false);
-  });
+  it.each(['suspect', 'down', 'unknown'] as const)(
+    'the ring is reported as unbalanced while the two nodes are %s',
+    (liveness) => {
+      const seen = status(lostMachine(liveness));
+      expect(seen.condition('RingBalanced')).toMatchObject({ status: 'False', reason: 'CopiesUnreachable' });
+      expect(seen.condition('RingBalanced')?.message).toMatch(/links-3.*links-4/);
+      expect(seen.ring?.balanced).toBe(false);
+    },
+  );
 
   it('the ring is balanced again once the nodes are OUT and their chunks are copied', () => {
     const seen = status(lostMachine('out'));

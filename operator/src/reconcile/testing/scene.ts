@@ -21,7 +21,10 @@ const roundMs = 1000;
 
 type Spec = Readonly<Record<string, unknown>>;
 
-/** A Kubernetes double, the nodes of one cluster, and operators that may crash at any time. */
+/**
+ * A test environment with a simulated Kubernetes API, the simulated nodes of one cluster, and an operator that may
+ * crash at any time.
+ */
 export class Scene {
   readonly nodes = new ClusterDouble();
   readonly double: KubeDouble;
@@ -72,7 +75,7 @@ export class Scene {
     this.operator = new OperatorProcess(this.double, this.nodes, new CrashPoints(crash), installation);
   }
 
-  /** Runs the Kubernetes double, the nodes and the operator for one step each. */
+  /** Advances the simulated Kubernetes cluster, the nodes and the operator by one step each. */
   async round(check: () => void = () => {}): Promise<void> {
     await this.double.settle();
     this.nodes.step();

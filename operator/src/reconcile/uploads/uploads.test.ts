@@ -99,7 +99,7 @@ describe('a scheduled upload', () => {
     expect(dueUpload(cluster({ spec: daily, upload }), Date.parse(first))).toMatchObject({ reason: 'Schedule' });
   });
 
-  it('runs once after the operator was down for days', () => {
+  it('runs only once to catch up after the operator was down for several days', () => {
     const late = Date.parse('2026-01-09T12:00:00Z');
     const missed = cluster({ spec: daily, upload: { nextScheduleTime: first } });
     const requested = defined(dueUpload(missed, late), 'due');
@@ -127,7 +127,7 @@ describe('a scheduled upload', () => {
     expect(uploadStatus(cluster({ upload }), quiet)).toBeUndefined();
   });
 
-  it('runs only once on the day that daylight saving time ends, and never if it is scheduled for February 30', () => {
+  it('runs once on the day that daylight saving time ends, and never runs if it is scheduled for February 30', () => {
     const schedule = uploadSchedule(cluster({ spec: daily }));
     assert(schedule !== undefined && 'after' in schedule, 'a schedule');
     const once = schedule.after(Date.parse('2026-10-24T22:00:00Z'));
