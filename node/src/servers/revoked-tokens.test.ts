@@ -64,7 +64,7 @@ function follow({ client }: GrpcFixture, token: string) {
 it.each([
   ['watch', watch],
   ['follower', follow],
-] as const)('a revocation closes a gRPC %s, and does not affect other tokens', async (_, open) => {
+] as const)('revoking a token closes its gRPC %s, and does not affect other tokens', async (_, open) => {
   const { grpc, append, deny, denied, other } = await start();
   const [ending, staying] = [open(grpc, denied), open(grpc, other)];
   await Promise.all([once(ending, 'data'), once(staying, 'data')]);
@@ -75,7 +75,7 @@ it.each([
   expect(await once(staying, 'error')).toMatchObject([{ code: status.CANCELLED }]);
 });
 
-it('a revocation disconnects an idle HTTP consumer, and does not affect other tokens', async () => {
+it('revoking a token disconnects its idle HTTP consumer, and does not affect other tokens', async () => {
   const { grpc, authenticator, append, deny, denied, other } = await start();
   const tools = { clock: grpc.signed.clock, timers: systemTimers, random: new SystemRandom(), timeoutMs: 5000 };
   const server = new LiveServer({

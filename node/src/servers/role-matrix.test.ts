@@ -87,7 +87,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
     }
   });
 
-  test('is denied all remaining HTTP and gRPC operations, unless it is admin', async () => {
+  test('is denied the HTTP and gRPC operations that do not act on links, unless the role is admin', async () => {
     const { api, caller } = await start(role);
     const isCovered = (name: string): boolean =>
       forEveryone.has(name) || linkOperations.some((one) => one.name === name);
@@ -146,7 +146,9 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
 
 const forEveryone = new Set(['getDestinationPolicy', 'LinksService.GetRoutingHint']);
 
-/** Some permissions depend on the request, and are checked only if the request is valid and names a resource. */
+/**
+ * Valid request bodies for operations whose permission check runs only if the request is valid and names a resource.
+ */
 const bodies: Record<string, unknown> = {
   addToSeries: { sums: { views: 1 } },
   configureSeries: { keepSeconds: 86_400 },

@@ -5,7 +5,7 @@ import { startLive } from './live/testing/live-fixture.ts';
 const options = { timeoutMs: 5000, checkNew: async () => undefined };
 
 test(
-  'a transfer is reported to the old and new owners’ watches, and removing a team member closes their watch',
+  'a link transfer is reported to the watches of both owners, and a removed team member loses the team watch',
   { tags: ['slow'] },
   async () => {
     const live = await startLive();

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RequestReader } from './request-reader.ts';
 
-/** Returns the requests and errors that a connection would read from these packets. */
+/** Feeds the packets to a request reader, and describes each request or error that the reader returns. */
 function readAll(packets: readonly Buffer[]): string[] {
   const reader = new RequestReader();
   const seen: string[] = [];
@@ -25,7 +25,7 @@ function read(text: string): string[] {
 
 const host = 'Host: a\r\n';
 
-describe('accepts', () => {
+describe('the request reader accepts', () => {
   test.each([
     [`GET /abc HTTP/1.1\r\n${host}\r\n`, 'GET "abc"'],
     [`HEAD /abc HTTP/1.1\r\n${host}\r\n`, 'HEAD "abc"'],
@@ -72,7 +72,7 @@ test('waits for the whole body of a form, and then closes the connection', () =>
   expect(reader.next()).toMatchObject({ code: 'abc', form: 'a=b', keepAlive: false });
 });
 
-describe('rejects', () => {
+describe('the request reader rejects', () => {
   test.each([
     [`PUT /abc HTTP/1.1\r\n${host}Content-Length: 3\r\n\r\nabc`, 405],
     [`POST /abc HTTP/1.1\r\n${host}Content-Length: 1025\r\n\r\n`, 405],

@@ -4,7 +4,7 @@ import { browser, callOptions, startRedirects } from './testing/redirect-fixture
 
 const summaryOf = (response: string): string => `${response.slice(9, 12)} ${/<h1>(.*?)</.exec(response)?.[1]}`;
 
-it('explains to browsers why a link does not redirect, and gives other clients the minimal page', async () => {
+it('shows browsers why a link does not redirect, and sends a minimal error page to other clients', async () => {
   const { create, get, links, shards, quorum } = await startRedirects();
   await create('expired', { expiresAtMs: shards.nowMs + 1 });
   await create('used', { maxVisits: 1 });
@@ -52,7 +52,7 @@ it('HTML-escapes the organization and the contact URL, and sends the correct Con
   expect(await (await startRedirects()).get('/a', ...browser)).not.toMatch(/<header|<footer/);
 });
 
-it('reports a blocked link as blocked instead of stripping punctuation and redirecting to another link', async () => {
+it('shows the blocked page for a blocked code that ends in punctuation, even if the code without punctuation exists', async () => {
   const { create, get, links } = await startRedirects();
   for (const code of ['scam', 'scam.']) await create(code);
   await links.setBlocked('scam.', true, callOptions);

@@ -88,7 +88,7 @@ it("closes a subscriber's connection when its subscription is interrupted", asyn
   expect(await other.call('SUBSCRIBE a')).toEqual(['subscribe', 'a', ':1']);
 });
 
-it('requires room grants', async () => {
+it('requires a room grant to publish, subscribe or inspect channels', async () => {
   const { connect } = await start();
   using client = await connect(pageToken);
   const commands = [
@@ -109,7 +109,7 @@ it('closes the slowest connections when the buffered output of all connections e
   await stalled.call('SUBSCRIBE a');
   stalled.socket.pause();
   const message = 'x'.repeat(2 ** 19);
-  // The total is below the output limit of a single connection, but more than the kernel can buffer.
+  // The test publishes more data than the kernel can buffer, but less than the output limit of a single connection.
   for (let i = 0; i < 60 && server.connectionCount === 2; i++) await publisher.call(['PUBLISH', 'a', message]);
   await expect.poll(() => server.connectionCount).toBe(1);
   expect(await publisher.call('PING')).toBe('+PONG');

@@ -72,7 +72,7 @@ afterEach(() => void vi.useRealTimers());
 describe.each([
   ['at the owner', true],
   ['through another node', false],
-])('%s', (_, isOwner) => {
+])('a RESP client connected %s', (_, isOwner) => {
   it('executes a pipeline in order across errors and SELECT', async () => {
     const { client } = await start({ isOwner });
     const commands = [
@@ -167,7 +167,7 @@ describe('a RESP connection', () => {
     await expect(client.read()).rejects.toThrow('connection closed');
   });
 
-  it('flushes only the caches that have a database number', async () => {
+  it('FLUSHALL clears only the caches that have a database number', async () => {
     const { client } = await start();
     const fill = ['SET a 1', 'SELECT 1', 'SET a 1', 'SELECT private', 'SET a 1'];
     const replies = await client.pipeline([...fill, 'FLUSHALL', 'DBSIZE', 'SELECT 1', 'DBSIZE', 'SELECT 0', 'DBSIZE']);
@@ -199,7 +199,7 @@ describe('a RESP connection', () => {
   });
 });
 
-it('counts the unread replies of all listeners against one budget', async () => {
+it('applies one shared output budget to the unread replies of all listeners', async () => {
   // A connection pauses at 16 MiB of unread output, so it takes two connections to exceed the budget.
   const outputBudget = new OutputBudget(20 * 2 ** 20);
   const listeners = [await start({ outputBudget }), await start({ outputBudget })];

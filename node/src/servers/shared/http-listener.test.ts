@@ -24,7 +24,8 @@ function newPair() {
 }
 
 /**
- * Blocks the thread for longer than both the drain grace period and the second that Node.js adds to the idle timeout.
+ * Blocks the thread for longer than the drain grace period, and longer than the 1 s that Node.js adds to the idle
+ * timeout.
  */
 function stall(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
@@ -68,7 +69,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     return text(socket);
   }
 
-  it('is closed by a drain if it is unused (browser preconnect), but first finishes any in-flight request', async () => {
+  it('is closed by a drain if it is unused (browser preconnect), but stays open until an in-flight request completes', async () => {
     const pendingRequest = Promise.withResolvers<ServerResponse>();
     const { listener, open } = await start(600_000, (_, response) => pendingRequest.resolve(response));
     const silent = await open();

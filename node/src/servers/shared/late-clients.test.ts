@@ -51,6 +51,6 @@ test('closes the port after the lame-duck period even if clients keep connecting
   await over;
 });
 
-test('does not wait if the lame-duck period is zero', async () => {
+test('closes the port without waiting if the lame-duck period is zero', async () => {
   await Promise.race([waitUntilQuiet(server, 0), sleep(0).then(() => expect.fail('it waits'))]);
 });

@@ -41,7 +41,7 @@ async function start(port: string) {
 describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
   const [ready, unready] = ['200 no-store ready\n', '503 no-store not ready\n'];
 
-  it('reports each state without a token, and is not counted as a request', async () => {
+  it('reports each readiness state without requiring a token, and is not counted in the request metrics', async () => {
     const { main, server, add, request } = await start(port);
     const check = async () => Promise.all(['/~ready', '/~ready?allow=stale'].map(async (path) => request(path)));
     expect(await check()).toEqual([unready, unready]);
@@ -64,7 +64,7 @@ describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
   });
 });
 
-it('a health check neither uses nor is subject to the miss limit', async () => {
+it('a health check does not count against the miss limit, and succeeds even when the limit is exceeded', async () => {
   const { main, request } = await start('redirect');
   main.set('ready');
   const statuses: string[] = [];

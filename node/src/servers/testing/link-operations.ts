@@ -33,9 +33,15 @@ interface Target {
 export interface LinkOperation {
   /** The operation ID, the gRPC method or the live route. */
   readonly name: string;
-  /** `watchCode` differs from `read`, because a watch of one code does not filter by creator. */
+  /**
+   * The permission that the operation needs. `watchCode` is separate from `read`, because a watch of one code does not
+   * filter by creator.
+   */
   readonly needs: 'read' | 'watchCode' | 'create' | 'write' | 'transfer' | 'admin';
-  /** Resolves to whether the caller saw or changed the link. It rejects on errors other than a denial. */
+  /**
+   * Resolves to true if the caller read or changed the link, and to false if access was denied. Rejects on any other
+   * error.
+   */
   readonly run: (caller: Caller, target: Target) => Promise<boolean>;
 }
 

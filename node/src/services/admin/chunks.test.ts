@@ -186,7 +186,7 @@ describe('list', () => {
   });
 });
 
-test('a generation is retired only once its chunk is in the chunk set', async () => {
+test('isRetired returns true only after the chunk of the generation is in the chunk set', async () => {
   await put('a');
   expect(await chunks.isRetired(1, 1, options)).toBe(false);
   await chunks.upload(1, options);

@@ -93,7 +93,7 @@ export async function startRedirects(settings: Settings = {}) {
     get,
     post: async (target: string, body: string, ...fields: string[]) =>
       send(`POST ${target}`, [`Content-Length: ${body.length}`, ...fields], body),
-    /** Returns the status and any destination. */
+    /** Sends a GET request, and returns the response status followed by the Location header, if there is one. */
     visit: async (target: string, ...fields: string[]) => outcomeOf(await get(target, ...fields)),
     create: async (code: string, link: Partial<NewLink> = {}) =>
       links.create({ code, url: `https://example.org/${code}`, ...link }, callOptions),
