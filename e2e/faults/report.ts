@@ -39,8 +39,8 @@ export function trialLine(trial: Trial): string {
 }
 
 /**
- * Renders a Markdown table with one row per kind of fault. The time columns for responses and recovery show the worst
- * case.
+ * Renders a Markdown table with one row per kind of fault. The `slowest` and `accepted after` columns show the maximum
+ * over all trials.
  */
 export function renderReport(report: FaultsReport): string {
   const byFault = [...Map.groupBy(report.trials, ({ fault }) => fault)].toSorted(([a], [b]) => (a < b ? -1 : 1));

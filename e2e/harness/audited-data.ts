@@ -14,8 +14,8 @@ const creatorId = `team:${team.name}`;
 const patienceMs = 60_000;
 
 /**
- * Test data that consists of a team, its blocked links at both ends of the key space, their audit events, and a webhook
- * that receives the `link.blocked` events.
+ * Test data for the audit log: a team, blocked links that the team owns, their audit events, and a webhook for
+ * `link.blocked` events. The links are at both ends of the key space.
  */
 export class AuditedData implements Disposable {
   readonly #receiver: Receiver;
@@ -43,8 +43,8 @@ export class AuditedData implements Disposable {
   }
 
   /**
-   * Checks that the data is still stored and that the webhook still signs deliveries with its secret. The webhook is
-   * expected to be paused after a restore.
+   * Checks that the data is still stored and that webhook deliveries are still signed with the original secret. After a
+   * restore, the webhook must be paused.
    */
   async expectStored(api: Api.Methods, { isRestored = false } = {}): Promise<void> {
     const { teams } = await api.listTeams();

@@ -6,8 +6,8 @@ interface Waiting {
 }
 
 /**
- * A FIFO queue that runs each callback after its delay, unless the queue is held. Order is preserved even if the delay
- * changes.
+ * A FIFO queue that runs each callback after a delay, and can be paused with `hold`. Order is preserved even if the
+ * delay changes.
  */
 export class DelayLine {
   readonly #waiting: Waiting[] = [];

@@ -108,8 +108,8 @@ export class EveryKind {
   }
 
   /**
-   * Makes buffered additions to series while `work` runs, and checks that each is counted exactly once. `work` must not
-   * kill a node, because that would lose buffered additions.
+   * Sends buffered additions to several series while `work` runs, and checks that each addition is counted exactly
+   * once. `work` must not kill a node, because the node would lose its buffered additions.
    */
   async countDuring(work: () => Promise<void>): Promise<void> {
     const { api } = this.#client;

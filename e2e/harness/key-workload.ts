@@ -15,8 +15,8 @@ const keys = 4;
 const pauseMs = 60;
 const retryPauseMs = 200;
 /**
- * Each client moves to new keys after this many operations. This keeps partitions small, because the checker must try
- * many orders of the operations with unknown outcomes.
+ * Each client switches to new keys after this many operations. This keeps the history of each key short, because the
+ * checker must try many orderings of operations whose outcome is unknown.
  */
 const operationsPerKeys = 50;
 

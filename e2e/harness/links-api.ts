@@ -92,7 +92,7 @@ export async function visitWithRetry(node: LinksTarget, code: string): ReturnTyp
   return result;
 }
 
-/** Like `visit`, but also returns `isStale`. A node marks a redirect as stale when it serves it without a quorum. */
+/** Like `visit`, but also returns `isStale`, which is true if the node served the redirect without a quorum. */
 export async function follow(node: LinksTarget, code: string) {
   const response = await fetch(`${node.redirect}/${code}`, {
     redirect: 'manual',

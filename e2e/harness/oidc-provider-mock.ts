@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs oidc-provider-mock, an OpenID Connect provider that is built on Python's Authlib and so shares no code with
-// openid-client or oidc-provider. It is installed once below node_modules.
+// openid-client or oidc-provider. It is installed under node_modules on first use.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { eventually } from './wait.ts';
 const requirements = ['oidc-provider-mock==0.3.4', 'authlib<1.7'];
 const folder = join(root, 'node_modules', '.cache', 'oidc-provider-mock-0.3.4');
 
-/** Returns why the provider is unavailable, or undefined once it is installed. */
+/** Installs the provider if necessary. Returns undefined on success, or the reason why the provider is unavailable. */
 export async function installProviderMock(): Promise<string | undefined> {
   if (findOnPath('python3') === undefined) return 'python3 is not on the PATH';
   if (existsSync(folder)) return undefined;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs oidc-provider, a certified OpenID Connect implementation, on loopback. Its sign-in page has a button per account.
+// Runs oidc-provider, a certified OpenID Connect implementation, on the loopback interface. Its sign-in page has a
+// button per account.
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { freeBasePort, freePorts } from './ports.ts';
 
-it('gives each cluster its own ports, so that leftover nodes of an earlier cluster cannot connect to a new one', async () => {
+it('gives each cluster its own ports, so that leftover nodes cannot connect to a later cluster', async () => {
   const bases = [await freeBasePort(3), await freeBasePort(3), await freeBasePort(3)];
   expect(new Set(bases).size).toBe(3);
 });

@@ -89,13 +89,16 @@ export class PrometheusServer implements AsyncDisposable {
   }
 
   /**
-   * Waits for a period in which all `targets` targets are scraped successfully, and returns an instant in that period
-   * that is later than this call. This is needed because a scrape fails if it takes longer than its interval, which
-   * hides the target's series until the next scrape. Calls `meanwhile` repeatedly while waiting.
+   * Waits for a period in which every scrape succeeds, and returns an instant in that period. The instant is later than
+   * the start of this call. `targets` is the number of scrape targets, and `meanwhile` is called repeatedly during the
+   * wait.
+   *
+   * A scrape fails if it takes longer than the scrape interval, and the target's series are then missing until the next
+   * scrape.
    */
   async wellScrapedInstant(targets: number, meanwhile: () => Promise<unknown>): Promise<Date> {
     // Successful scrapes in the 4 s before the instant ensure that the rules have seen the data. Successful scrapes in
-    // the 2 s after it show that no failing scrape was in flight.
+    // the 2 s after the instant prove that no failing scrape was in progress.
     const afterMs = 2000;
     const expression = 'min_over_time(up[6s]) == 1 and count_over_time(up[6s]) >= 5';
     const earliestMs = Date.now() + 4000;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Delays and partitions the connections between the regions of a local cluster. A router takes over each node's peer port.
-// The first message of a peer connection contains the ID of the dialling node, from which the router learns its region.
+// Delays and partitions the connections between the regions of a local cluster. A TCP proxy listens on each node's peer
+// port. To determine the source region of a connection, the proxy reads the node ID in the connection's first message.
 import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 import type { Socket } from 'node:net';
@@ -27,7 +27,7 @@ export class RegionNetwork implements Disposable {
     this.#oneWayMs = roundTripMs / 2;
   }
 
-  /** Restarts the cluster behind the routers. */
+  /** Restarts every node behind a proxy. */
   static async insert(cluster: TestCluster, members: readonly Member[], roundTripMs: number): Promise<RegionNetwork> {
     const network = new RegionNetwork(members, roundTripMs);
     await Promise.all(cluster.nodes.map(async (node) => node.terminate()));

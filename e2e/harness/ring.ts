@@ -34,8 +34,8 @@ export async function stateOf(cluster: TestCluster, node: TestNode): Promise<str
 }
 
 /**
- * Returns true if there are at least `atLeast` chunks, with two copies of each. The counts in one response are sampled
- * at different times, so they take a while to agree.
+ * Returns true if there are at least `atLeast` chunks, with two copies of each. The counts in a response are sampled at
+ * different times, so they may be temporarily inconsistent.
  */
 export function hasTwoCopies({ nodes, chunks }: RingView, atLeast: number): boolean {
   const copies = nodes.reduce((sum, node) => sum + node.chunksHeld, 0);
@@ -43,8 +43,8 @@ export function hasTwoCopies({ nodes, chunks }: RingView, atLeast: number): bool
 }
 
 /**
- * Runs `ring hasten` for a dead node, and retries only if the command reports that the node is ALIVE. A leader that was
- * just elected, or has just resumed after a pause, initially considers every node ALIVE.
+ * Runs `ring hasten` for a dead node, and retries while the command reports that the node is ALIVE. A meta group leader
+ * initially considers every node ALIVE after an election or a pause.
  */
 export async function hasten(cluster: CommandTarget, node: TestNode): Promise<CommandResult | undefined> {
   let result: CommandResult | undefined;

@@ -27,7 +27,7 @@ export function whyNoS3Servers(): string | undefined {
   return hasGo ? undefined : 'the Go toolchain, which builds S3 servers, is not on the PATH';
 }
 
-/** The settings that a client needs to use a prefix in the server's bucket. */
+/** The settings that a client needs to access a prefix in the server's bucket. */
 export interface S3Location {
   readonly bucket: string;
   readonly prefix: string;

@@ -2,8 +2,8 @@
 import { eventually } from './wait.ts';
 
 /**
- * Resolves when all nodes accept streams. A new cluster reaches the required feature level once every node has reported
- * the level that it supports.
+ * Resolves when all nodes serve streams. A new cluster reaches the required feature level only after every node has
+ * reported its supported level.
  */
 export async function streamsReady(liveAddresses: readonly string[]): Promise<void> {
   await eventually('all nodes to serve streams', async () => {

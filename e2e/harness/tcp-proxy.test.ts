@@ -47,7 +47,7 @@ it('forwards bytes in order after the delay, and passes them to the observer', a
   socket.destroy();
 });
 
-it('closes open and new connections until the proxy is healed', async () => {
+it('closes existing and new connections after cut() until heal() is called', async () => {
   using server = await echoServer();
   await using proxy = await TcpProxy.open({ host: '127.0.0.1', port: server.port });
   const socket = await connect(proxy.port);
@@ -81,7 +81,7 @@ it('forwards all data to a slow reader, even after the server has closed its con
   expect(got).toBe(bytes.length);
 });
 
-it('holds all bytes until it is healed, and preserves order when the delay changes', async () => {
+it('buffers all bytes between hold() and heal(), and preserves their order when the delay changes', async () => {
   using server = await echoServer();
   await using proxy = await TcpProxy.open({ host: '127.0.0.1', port: server.port, delayMs: 30 });
   const socket = await connect(proxy.port);

@@ -52,8 +52,8 @@ export class TcpProxy implements AsyncDisposable {
   }
 
   /**
-   * Buffers all traffic until `heal` is called. This simulates temporary packet loss, in which neither side is
-   * notified.
+   * Buffers all traffic until `heal` is called. This simulates temporary packet loss, so neither side sees a connection
+   * error.
    */
   hold(): void {
     this.#isHeld = true;
@@ -104,8 +104,8 @@ export class TcpProxy implements AsyncDisposable {
       this.#sockets.delete(from);
       line.push(this.#delayMs, () => {
         this.#lines.delete(line);
-        // After a graceful close, the other side may still have bytes to read, so only a broken connection is
-        // destroyed.
+        // Destroy the other socket only if this connection broke. After a graceful close, the other side may still have
+        // bytes to read.
         if (!from.readableEnded) to.destroy();
       });
     });
