@@ -47,9 +47,8 @@ function apply(maps: Maps, record: LogRecord): void {
 }
 
 /**
- * The data on one node's disk, shared by its successive processes. It consists of the rows that a synchronous write has
- * made durable and of the unsynced log records. As in a write-ahead log, a crash keeps a prefix of the unsynced
- * records.
+ * The data on one node's disk, which persists across process restarts. It consists of the durable rows and the log
+ * records that are not yet synced. As in a write-ahead log, a crash keeps a prefix of the unsynced records.
  */
 export class FakePlatter {
   readonly #durable: Maps;
@@ -122,7 +121,10 @@ export interface FakeDiskOptions {
 
 type Condition = 'open' | 'failed' | 'closed' | 'crashed';
 
-/** A KvEngine in memory that behaves like a write-ahead log in a crash. Only one engine at a time can use a platter. */
+/**
+ * An in-memory KvEngine that, like a write-ahead log, may lose its unsynced writes in a crash. Only one engine at a
+ * time can use a platter.
+ */
 export class FakeDisk implements KvEngine {
   readonly #platter: FakePlatter;
   readonly #maps: Maps;
@@ -148,8 +150,8 @@ export class FakeDisk implements KvEngine {
   }
 
   /**
-   * Makes the next write or range delete fail. Whether its data reached the disk is decided by the crash that must
-   * follow.
+   * Makes the next write or range delete fail. The caller must then call `crash`, which decides whether the failed
+   * write reached the disk.
    */
   failNextWrite(): void {
     this.#failNext = true;

@@ -14,7 +14,8 @@ export interface StoreHooks {
   /** Called before each write. Throwing simulates a crash in which no part of the write reaches the platter. */
   readonly beforeWrite: (sync: boolean) => void;
   /**
-   * Called after each write. Throwing simulates a crash, which the write is guaranteed to survive if `sync` is true.
+   * Called after each write. Throwing simulates a crash. If `sync` is true, the write is guaranteed to survive that
+   * crash.
    */
   readonly afterWrite: (sync: boolean) => void;
   /** False for a mutant that ignores `sync`. */

@@ -76,7 +76,7 @@ export class SortedBytesMap {
     return { pages: [...this.#pages] };
   }
 
-  /** Returns the rows of a range one by one, from its end if `reverse` is true. The caller stops when it has enough. */
+  /** Iterates lazily over the rows of a range, in descending key order if `reverse` is true. */
   *iterate(range: KeyRange, reverse = false): Generator<Row, void, undefined> {
     yield* iterateRows(this.#pages, range, reverse);
   }

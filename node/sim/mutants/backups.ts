@@ -3,9 +3,9 @@
 import type { Mutant, Mutation } from '../run/mutant.ts';
 import { quietChunks } from './base/profiles.ts';
 
-/** Loses all machines at the end of the run. */
+/** Destroys all machines at the end of the run, so that the cluster must be rebuilt from the object store. */
 const rebuilt: Mutation = { profile: quietChunks({ isRebuilt: true }) };
-/** Also restores a backup afterwards. */
+/** Like `rebuilt`, but also restores a backup afterwards. */
 const backedUp: Mutation = { profile: quietChunks({ isRebuilt: true, isBackedUp: true }) };
 const scrubbed: Mutation = { profile: quietChunks({ isScrubbed: true }) };
 

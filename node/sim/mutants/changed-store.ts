@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replaces methods of the object store, of RocksDB's reader or of the chunk files, for mutants.
+// Helpers that let mutants override methods of the object store, the RocksDB reader and the chunk files.
 import type { ChunkFiles } from '../../src/ports/chunk-files.ts';
 import type { KvReader } from '../../src/ports/kv-engine.ts';
 import type { ObjectStore } from '../../src/ports/object-store.ts';

@@ -27,7 +27,8 @@ function conflictIsSuccess(store: ObjectStore): ObjectStore {
 }
 
 /**
- * Resubmits an `exported` command as if the first response was lost, and misreads `late` as another exporter's success.
+ * Resubmits an `exported` command as if the first response had been lost. It then misreads the `late` verdict as a sign
+ * that another exporter's object was accepted.
  */
 function deletesOwnExport(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
@@ -168,7 +169,8 @@ export const exportMutants: readonly Mutant[] = [
   {
     name: 'uploads are not verified',
     knownFrom: 'NATS #7549: only a read-back detects bytes that were stored incorrectly',
-    // Other nodes detect the corruption when they copy the object, and reject it. Generations then stop retiring.
+    // Other nodes detect the corruption when they copy the object, and reject the copy. Generations can then no longer
+    // be retired, which violates liveness.
     breaks: 'rows survive',
     alsoAccepts: ['liveness'],
     mutation: { chunkPorts: trustsThePut, objectStore: storesWrongBytes },
@@ -183,7 +185,8 @@ export const exportMutants: readonly Mutant[] = [
     name: 'object names are reused',
     knownFrom: 'Neon RFC-025: a new generation in every key, never overwrite; SlateDB RFC-0026',
     breaks: 'one object per generation',
-    // The shard rejects the name and retires no generation until the first object is deleted, which takes a whole run.
+    // The shard rejects the reused name and retires no generation until the first object with that name is deleted.
+    // That deletion takes as long as a whole run.
     alsoAccepts: ['referenced objects are retained', 'garbage grace period', 'liveness'],
     mutation: { chunkPorts: (ports) => namesAgain(needsSecondAttempts(ports)) },
   },

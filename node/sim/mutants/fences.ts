@@ -71,9 +71,9 @@ function withShortGenerations(settings: ChunkWorkSettings): ChunkWorkSettings {
 const replayAfterMs = 4_000;
 
 /**
- * Runs many low-latency clients without faults. They switch keys often, because a constantly written key stays hot and
- * needs no fence. The object store is reliable, because one timeout there would block retirement for longer than any
- * lookup takes.
+ * Runs many low-latency clients without faults. The clients switch keys often, because a constantly written key stays
+ * hot and needs no fence. The object store is reliable, because a single timeout would block retirement for longer than
+ * any lookup takes.
  */
 function withPassingKeys(profile: Profile): Profile {
   const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));

@@ -44,7 +44,7 @@ function newKeyForEachAttempt({ engine }: ProcessParts): EngineApi {
   });
 }
 
-/** Permanently rejects all writes after one fails, even once the cause is resolved. */
+/** After one write fails, rejects all later writes, even when the cause of the failure has been resolved. */
 function staysClosed({ engine }: ProcessParts): EngineApi {
   let isClosed = false;
   return changedEngine(engine, {

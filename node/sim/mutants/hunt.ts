@@ -10,8 +10,8 @@ const faultyUs = 40_000_000;
 const checkEveryUs = 5_000_000;
 
 /**
- * Invariants whose violations appear only, or mostly, after the faults are healed. For example, objects are not old
- * enough to be deleted before that phase.
+ * Invariants that are violated only, or mostly, in the final phase of a run, after the faults are healed. For example,
+ * objects are not old enough to be deleted before that phase.
  */
 const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'liveness',

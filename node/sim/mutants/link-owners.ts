@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each omit transfers or blocks from a list of command types, or from a check.
+// Mutants that each omit link transfers or link blocks from a list of command types or from a check.
 import type { Mutant } from '../run/mutant.ts';
 import { popularLinks } from './base/profiles.ts';
 

@@ -12,7 +12,10 @@ import { changedReader } from './changed-store.ts';
 
 const waitLimitMs = 300;
 
-/** Treats cold tier errors and timeouts as misses, for queries that request only the given kind of data. */
+/**
+ * Treats cold tier errors and timeouts as misses. This applies only to queries whose needs are all of the kind
+ * `needKind`.
+ */
 function failuresAreMisses(needKind: ColdNeed['kind']): NonNullable<Mutation['coldTier']> {
   return (tier, { timers }) => ({
     query: async (query, timeoutMs) => {
@@ -40,7 +43,7 @@ function nothing({ kind }: ColdNeed): ColdFound {
   }
 }
 
-/** Changes the rows of the chunk set when they are read. */
+/** Returns a reader that applies `change` to the chunk records that each scan of the chunk set returns. */
 function changedChunks(
   reader: KvReader,
   change: (chunks: readonly ChunkRecord[], rows: readonly Row[]) => ChunkRecord[],

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each break one rule of readers (docs/spec/regions.md).
+// Mutants that each break one rule of readers, the non-voting replicas in other regions (docs/spec/regions.md).
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 import { popularLinks } from './base/profiles.ts';
 
 const grantor = 'core/lease/lease-grantor.ts';
 
-/** The third node of the second region has no replica, so it reads under the leases of the other nodes. */
+/** The third node of the second region has no replica, so its reads rely on the read leases of other nodes. */
 const withReaders: Partial<Profile> = { spares: 3, regions: { roundTripUs: 250_000, hasTwoHomes: false } };
 const oftenEdited: Partial<Profile> = {
   thinkMs: 20_000,
@@ -48,7 +48,8 @@ export const regionMutants: readonly Mutant[] = [
     knownFrom: 'invariant RG-I3: a read under the lease of another node performs the same checks as a local read',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
-    // The new destination is wrong only while an isolated replica still serves the old one under its lease.
+    // Returning the new destination is a violation only while an isolated replica still serves the old destination
+    // under its lease.
     mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['disconnect'] }) },
   },
 ];

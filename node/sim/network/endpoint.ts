@@ -24,7 +24,7 @@ export interface NetworkOptions {
   readonly onSend?: ((from: Endpoint, frame: PeerFrame) => void) | undefined;
 }
 
-/** The part of the network that a stream uses. */
+/** The subset of the Network class that a NetworkStream uses. */
 export interface StreamNetwork {
   readonly world: World;
   readonly random: SimRandom;

@@ -9,8 +9,8 @@ interface InFlight {
 }
 
 /**
- * The maximum number of frames that wait for a slow or blocked direction. Further frames are dropped, as in a transport
- * with a bounded queue.
+ * The maximum number of frames in flight on one stream, which accumulate if the link is slow or blocked. Further frames
+ * are dropped, as in a transport with a bounded queue.
  */
 const maxInFlight = 4_000;
 /** The delay of late frames after their stream broke. */
@@ -106,8 +106,8 @@ export class NetworkStream {
   }
 
   /**
-   * Delivers a frame's Raft messages late, because Raft tolerates stale and duplicate messages. Requests and responses
-   * are dropped, because a stream guarantees their order.
+   * Delivers a frame's Raft messages late, because Raft tolerates stale and duplicate messages. The frame's requests
+   * and responses are dropped, because they rely on the stream's in-order delivery.
    */
   #deliverLate(frame: PeerFrame): void {
     const { world, random } = this.#network;
@@ -122,7 +122,7 @@ export class NetworkStream {
   }
 }
 
-/** Copies a frame as a wire would, because the sender may modify its arrays later. */
+/** Copies a frame, as serialization would, because the sender may modify the frame's arrays later. */
 function copyFrame(frame: PeerFrame): PeerFrame {
   return {
     raft: frame.raft.map(({ shard, message }) => ({

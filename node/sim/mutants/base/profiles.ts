@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Profiles that expose a mutant quickly, where random settings would rarely do so.
+// Simulation profiles that quickly expose mutants that random settings would rarely expose.
 import { chunkProfileOf } from '../../run/chunk-profile.ts';
 import type { FaultName, Profile } from '../../run/profile.ts';
 import { SimRandom } from '../../world/sim-random.ts';
