@@ -11,7 +11,7 @@ const members = levelMembers(mapOf(state));
 const raised = applyMetaCommand(state, { type: 'raiseLevel', to: 2, members }).state;
 
 describe('raising the feature level', () => {
-  it('updates the map, and bumps its version so that release 0.1 rejects it', () => {
+  it('updates the cluster map and increments the map version, so that release 0.1 rejects the map', () => {
     expect(mapOf(raised)).toMatchObject({ level: 2, version: 3 });
     expect(raised.events.at(-1)).toMatchObject({ kind: 'levelRaised' });
   });
@@ -23,7 +23,7 @@ describe('raising the feature level', () => {
     expect(applyMetaCommand(raised, { type: 'raiseLevel', to: 2, members }).state).toBe(raised);
   });
 
-  it('stops a node that does not support the new level, unless the command is rejected', () => {
+  it('stops a node that does not support the new level, but only if the command is accepted', () => {
     const to = newestLevel + 1;
     expect(applyMetaCommand(state, { type: 'raiseLevel', to, members: [] }).result.ok).toBe(false);
     expect(() => applyMetaCommand(state, { type: 'raiseLevel', to, members })).toThrow(

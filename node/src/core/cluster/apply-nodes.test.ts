@@ -11,7 +11,7 @@ import { formed, mapOf, nodeInfo, run } from './testing/maps.ts';
 const ids = (state: MetaState): string[] => ringMembers(mapOf(state).nodes).map(({ id }) => id);
 
 describe('marking a node OUT', () => {
-  it('removes the node from the ring but keeps it in the map, and the node rejoins the ring when it returns', () => {
+  it('removes the node from the ring until it returns, but keeps it in the cluster map', () => {
     const state = formed({ nodes: 3, shards: 1 });
     const out = run(state, { type: 'markOut', nodeId: 'n1', ringEpoch: 1, reason: 'silent' });
     expect(ids(out)).toEqual(['n0', 'n2']);
@@ -99,7 +99,7 @@ describe('the event log', () => {
     });
   });
 
-  it('keeps a limited number of events, and continues their ID sequence after dropping the oldest', () => {
+  it('drops the oldest events at the size limit, and does not reuse their IDs', () => {
     let state = formed({ nodes: 3, shards: 1 });
     for (let i = 0; i < maxEvents; i++) {
       state = run(state, { type: 'setNodeState', nodeId: 'n1', state: i % 2 === 0 ? 'draining' : 'active' });
@@ -127,7 +127,7 @@ describe('the event log', () => {
     expect(same.events).toEqual(state.events);
   });
 
-  it('records that a node is draining because a new node has taken its name', () => {
+  it('records why a node is draining when a new node takes the same name', () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('new'), name: 'n2' } });
     expect(state.events.slice(-2)).toMatchObject([
       { kind: 'nodeJoined', nodeId: 'new' },

@@ -80,7 +80,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(mapOf(kept).nodes.find(({ id }) => id === 'n1')?.state).toBe('active');
   });
 
-  it('keep: cannot cancel the drain of a node whose name a new node has taken', () => {
+  it("keep: cannot cancel a node's drain after a new node has taken the same name", () => {
     const state = formed({ nodes: 3, shards: 1 });
     const replaced = run(state, { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     expect(applyCommand(replaced, 0, { type: 'keep', nodeId: 'n1' }).result).toEqual({

@@ -21,7 +21,7 @@ function revoke(state: MetaState, ids: readonly string[], nowMs = 0, entryMs = n
   return { ...outcome, lists: mapOf(outcome.state).deniedTokens ?? [] };
 }
 
-it('revoking a token twice changes the map once, and leaves the ring and the event log unchanged', () => {
+it('revoking the same token twice changes the cluster map once, and does not affect the ring or the event log', () => {
   const { state, lists } = revoke(revoke(empty, idsOf(1, 1)).state, [...idsOf(1, 1), 'no id']);
   expect(lists).toMatchObject([{ ids: idsOf(1, 1), issuedUpToMs: 0 }]);
   expect(mapOf(state)).toEqual({ ...mapOf(empty), epoch: mapOf(empty).epoch + 1, deniedTokens: lists });
@@ -33,7 +33,7 @@ it('a revocation is rejected below the feature level for signed tokens', () => {
   expect(revoke(old, idsOf(1, 1))).toMatchObject({ result: { ok: false }, lists: [] });
 });
 
-it("a revocation is dropped once both the leader's and the gateway's clocks pass the token's expiry plus a margin", () => {
+it("a revocation is dropped after the token's expiry plus a margin, by both the leader's and the gateway's clock", () => {
   const { state } = revoke(empty, idsOf(1, 1));
   const overMs = endsAtMs + revocationLimits.marginMs;
   expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
@@ -41,7 +41,7 @@ it("a revocation is dropped once both the leader's and the gateway's clocks pass
   expect(revoke(state, [], overMs).lists).toEqual([]);
 });
 
-it("an issuer's full revocation list replaces its oldest IDs with a cutoff time, and other lists are unchanged", () => {
+it("when an issuer's revocation list is full, the oldest IDs of that list are replaced with a cutoff time", () => {
   const many = idsOf(2, revocationLimits.idsOfIssuer + 10);
   expect(revoke(empty, [...idsOf(1, 200), ...many.toReversed()]).lists).toMatchObject([
     { ids: idsOf(1, 200), issuedUpToMs: 0 },

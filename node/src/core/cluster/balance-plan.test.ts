@@ -145,7 +145,10 @@ describe('replicas that share a machine (P-I16)', () => {
 });
 
 describe('a shard with a learner', () => {
-  /** Returns a cluster in which a learner on n3 is to replace the replica of shard 1 on n0, in the same zone. */
+  /**
+   * Returns a cluster in which a learner on n3 will replace the replica of shard 1 on n0. Both nodes are in the same
+   * zone.
+   */
   function moving(): FakeGroups {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 3, zones: ['a', 'b', 'c'] }));
     cluster.settle();
@@ -162,7 +165,7 @@ describe('a shard with a learner', () => {
     cluster.leaders.set(shard, replicasOf(cluster.map, shard)?.find(({ nodeId }) => nodeId === node)?.id ?? 0);
   }
 
-  it('keeps all its zones when the replica that is to be replaced has become its leader', () => {
+  it('still spans all zones if the replica that the learner replaces has become the leader', () => {
     const cluster = moving();
     lead(cluster, 1, 'n0');
     for (let round = 0; round < 4; round++) {

@@ -39,7 +39,7 @@ describe('caches in the cluster map', () => {
     expect(problemOf(full, put('c0', 1, 1))).toBe('database 1 is already assigned to cache c1');
   });
 
-  it('accept only the first of two competing ownership claims, and no claim made before the cache was recreated', () => {
+  it('reject an ownership claim if a competing claim was applied first, or if the cache has been recreated', () => {
     const state = run(empty, put('a'));
     expect(problemOf(run(state, claim(state, 'n1')), claim(state, 'n2'))).toMatch(/new owner/);
     expect(problemOf(run(state, { type: 'deleteCache', name: 'a' }, put('a')), claim(state, 'n1'))).toMatch(

@@ -40,7 +40,7 @@ describe('the brake (P-I7)', () => {
   const isPaused = (list: readonly NodeInfo[], historyOf: (id: string) => HeartbeatHistory): boolean =>
     assessLiveness(list, historyOf, settings).brake !== undefined;
 
-  it('stays off when one of three or five nodes is DOWN, and lists the DOWN nodes when it is on', () => {
+  it('stays off if one node of three or five is DOWN, and is on if two of five are DOWN', () => {
     expect(isPaused(nodes(3), silence(0, 0, 20_000))).toBe(false);
     expect(isPaused(nodes(5), silence(0, 0, 20_000))).toBe(false);
     expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(

@@ -37,7 +37,7 @@ describe('the membership plan', () => {
     }
   });
 
-  it('drains a node: moves leaderships, swaps voters in joint changes, then removes it', () => {
+  it('drains a node by replacing its voters through joint consensus, and then removes the node', () => {
     const state = applyMetaCommand(formed({ nodes: 3, shards: 4 }), { type: 'putNode', node: nodeInfo('n3') }).state;
     const cluster = new FakeGroups(
       applyMetaCommand(state, { type: 'setNodeState', nodeId: 'n0', state: 'draining' }).state,
@@ -131,7 +131,7 @@ describe('the membership plan', () => {
     expect(new Set(zones)).toEqual(new Set(['a', 'b', 'c']));
   });
 
-  it('changes no joint configuration, and promotes no learner that has not caught up', () => {
+  it('does not change a group that is in a joint configuration, and does not promote a lagging learner', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
     const joint = cluster.observe().map((o) => ({ ...o, confState: { ...o.confState, votersOutgoing: [1] } }));
     expect(
@@ -147,14 +147,14 @@ describe('the membership plan', () => {
     expect(promoted).toBe(false);
   });
 
-  it('moves replicas to a new node while another node has at least two more replicas', () => {
+  it('moves replicas to a new node until the replica counts are balanced', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 4 }));
     cluster.settle();
     cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo('n3') });
     cluster.settle();
     const loads = cluster.map.nodes.map(({ id }) => shardReplicasOn(cluster.map, id));
     expect(loads.reduce((sum, load) => sum + load, 0)).toBe(12);
-    // Leaders are not moved, so the difference may be one more than ideal.
+    // Leader replicas are not moved, so the most and least loaded nodes may differ by two replicas instead of one.
     expect(Math.max(...loads) - Math.min(...loads)).toBeLessThanOrEqual(2);
     expect(loads[3]).toBeGreaterThanOrEqual(2);
     cluster.expectVoters(3);
@@ -179,7 +179,7 @@ function shardReplicasOn(map: ClusterMap, nodeId: string): number {
 }
 
 describe('repair', () => {
-  it('replaces the voters of a node that is OUT by learners, each in one joint change (P-I8)', () => {
+  it('replaces each voter on an OUT node with a learner, in a single joint configuration change (P-I8)', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 4 }));
     cluster.settle();
     cluster.lose('n0');
@@ -274,7 +274,7 @@ describe('repair', () => {
     expect(cluster.replicasOn('n3')).toBe(2);
   });
 
-  it('keeps the remaining replicas of a node that returns before all of them were moved', () => {
+  it('leaves three voters in each group if a lost node returns while its replicas are being moved', () => {
     const cluster = new FakeGroups(formed({ nodes: 4, shards: 3 }));
     cluster.settle();
     cluster.lose('n0');

@@ -35,7 +35,7 @@ describe('the meta group’s state', () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  it('also places replicas of the shards on nodes without a replica of the meta group', () => {
+  it('places shard replicas on all nodes, including nodes that have no meta group replica', () => {
     const map = mapOf(formed({ nodes: 5, shards: 5 }));
     const used = new Set(map.shards.flatMap((shard) => shard.replicas.map((replica) => replica.nodeId)));
     expect(used.size).toBe(5);
@@ -121,7 +121,7 @@ describe('the meta group’s state', () => {
     expect(applyMetaCommand(drained, { type: 'setNodeState', nodeId: 'n1', state: 'draining' }).result.ok).toBe(false);
   });
 
-  it("drains a node when a new node takes its name, because the old node's volume is lost", () => {
+  it("drains a node when a new node takes the same name, which means that the old node's volume is lost", () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     const map = mapOf(state);
     expect(map.nodes.find((node) => node.id === 'n1')?.state).toBe('draining');
@@ -161,7 +161,7 @@ describe('initial shards', () => {
     }
   });
 
-  it('that are reserved for streams divide the streams evenly and hold no links', () => {
+  it('divide streams evenly among the shards reserved for streams, and keep links out of those shards', () => {
     const ranges = initialRanges({ links: 3, streams: 4 });
     const shardOfKey = (key: Uint8Array) => ranges.findLast(({ start }) => compareBytes(start, key) <= 0)?.id;
     const counts = new Map<number | undefined, number>();

@@ -82,7 +82,7 @@ describe('readers (RG-I1)', () => {
     expect(settled(groups).map.nodes.map(({ id }) => id)).toEqual(['n0', 'n1', 'n2', 'us1']);
   });
 
-  it('are removed once all nodes of their unavailable region are drained', () => {
+  it('are removed from an unavailable region once all nodes in that region are drained', () => {
     const groups = settled(new FakeGroups(withUs(2, 1)));
     groups.silent.add('us0').add('us1');
     expect(settled(groups, drain('us0')).map.nodes).toHaveLength(4);
@@ -90,7 +90,7 @@ describe('readers (RG-I1)', () => {
     groups.expectVoters(3);
   });
 
-  it('do not prevent automatic splits while they are unavailable', () => {
+  it('do not prevent automatic splits when they are unavailable', () => {
     const groups = new FakeGroups(withUs(2));
     groups.silent.add('us0').add('us1');
     expect(areHomesHealthy(groups.map, groups.liveness())).toBe(true);
@@ -98,7 +98,7 @@ describe('readers (RG-I1)', () => {
     expect(areHomesHealthy(groups.map, groups.liveness())).toBe(false);
   });
 
-  it('are inherited in a split, as is the home region, and shards with different homes cannot be merged', () => {
+  it('and the home region are inherited by both shards after a split', () => {
     const groups = settled(settled(new FakeGroups(withUs(3, 2))), twoHomes);
     const plan = { kind: 'split', shard: 2, at: utf8('r') } as const;
     const map = mapOf(
@@ -114,7 +114,7 @@ describe('readers (RG-I1)', () => {
 });
 
 describe('home regions', () => {
-  it('each get a share of the shards, which move away again when the region is removed from the homes', () => {
+  it('each get a share of the shards, and lose those shards when they are no longer listed as homes', () => {
     const groups = settled(settled(new FakeGroups(withUs(3))), twoHomes);
     expect(layout(groups.map)).toEqual(['3 eu voter', inEu, inEu, inUs, inUs]);
     expect(layout(settled(groups, { type: 'setShardHome', shard: 1, region: 'us' }).map)[1]).toBe(inUs);
@@ -156,7 +156,7 @@ describe('home regions', () => {
     expect(rejection(withUs(2), command)).toContain(message);
   });
 
-  it('each need a shard, must be listed before a shard is assigned, and cannot drain their last node', () => {
+  it("reject too few shards, a shard assigned to a region that is not a home, and the drain of a home's last node", () => {
     expect(rejection(withUs(3, 1), twoHomes)).toContain('too few shards');
     expect(rejection(withUs(3), { type: 'setShardHome', shard: 1, region: 'us' })).toContain('region us is not a home');
     expect(rejection(run(withUs(3), twoHomes, drain('us0'), drain('us1')), drain('us2'))).toContain(

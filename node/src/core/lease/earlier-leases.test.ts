@@ -13,7 +13,7 @@ function group(acked: Record<number, number>) {
   return { known, leases };
 }
 
-it('a new leader can release a change once every member has acknowledged it or reported that it holds no lease', () => {
+it('a new leader releases a change once every member has either acknowledged it or reported holding no lease', () => {
   const { known, leases } = group({ 1: 9, 2: 8, 3: 0 });
   expect(leases.ackedByAll(laterMs)).toBe(0);
   known.set(3, 7);

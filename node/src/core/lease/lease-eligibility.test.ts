@@ -20,13 +20,13 @@ it.each([
   { acked: 1000, roundTripMs: 300, delayMs: 499, isAdmitted: true },
   { acked: 1000, roundTripMs: 300, delayMs: 500, isAdmitted: false },
 ])(
-  "adds a replica's round-trip time to the lag that it may have and still get a lease: %j",
+  "the maximum lag at which a replica gets a lease increases by the replica's round-trip time: %j",
   ({ isAdmitted, ...applicant }) => {
     expect(afterOneSecond().admits({ id: 2, ...applicant }, leader)).toBe(isAdmitted);
   },
 );
 
-it('a lagging replica gets no lease until it reaches the index that had been released when its lag was detected', () => {
+it('a lagging replica gets no lease until it has acknowledged all entries released before the lag was detected', () => {
   const eligibility = afterOneSecond();
   const admits = (acked: number) => eligibility.admits({ id: 2, acked, roundTripMs: 0, delayMs: undefined }, leader);
   expect([admits(1), admits(999), admits(1000)]).toEqual([false, false, true]);

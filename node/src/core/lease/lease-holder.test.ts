@@ -21,7 +21,7 @@ function grantOf(requestId: number, more: Partial<LeaseGrant> = {}): LeaseGrant 
   };
 }
 
-it("a lease is usable once the grant's index is settled, and lasts from the request time minus the drift margin", () => {
+it('a lease starts once the granted index is settled, and expires at request time + duration - drift margin', () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask));

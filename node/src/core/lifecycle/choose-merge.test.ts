@@ -15,7 +15,7 @@ const chunk = (generations: readonly [number, number], sizeBytes: number): Chunk
 interface Outcome {
   /** Bytes written by merges for each byte that was sealed. */
   readonly amplification: number;
-  /** The largest number of runs before and after merges. */
+  /** The largest number of runs before a merge. `after` is the largest number after a merge. */
   readonly before: number;
   readonly after: number;
 }

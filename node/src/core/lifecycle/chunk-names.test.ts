@@ -14,7 +14,7 @@ it("a chunk's name identifies its generation, index and term", () => {
   expect(parseChunkName(cluster, 7, name)).toEqual(parts);
 });
 
-it("names of other shards' chunks and of non-chunks are not parsed", () => {
+it('parseChunkName returns undefined for a chunk of another shard, and for an object that is not a chunk', () => {
   const name = chunkName(cluster, 7, parts, random);
   const others = [chunkName(cluster, 8, parts, random), `${name}x`, name.replace('chunk', 'junk'), `${name}/x`];
   expect(others.map((other) => parseChunkName(cluster, 7, other))).toEqual(others.map(() => undefined));

@@ -82,7 +82,7 @@ it.each([
   expect(garbageWait(garbage, { timeMs: garbage.unlinkedAtMs + shardMs }, rule)).toBe(wait);
 });
 
-it('CL-I13: old garbage is not deleted until a manifest without it has been published', () => {
+it('CL-I13: garbage is not deleted until a manifest that no longer references it has been published', () => {
   const rule = { minAgeMs: 3000, knownForMs: () => 3000 };
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 5 })).toBe('manifest');
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 4 })).toBeUndefined();

@@ -91,7 +91,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('retires only the oldest generation, with the chunk set version that it saw', () => {
+  it('proposes to retire only the oldest generation, and includes the current chunk set version', () => {
     const ready = { object, readback: digest, placement, holders: ['n1', 'n2'] };
     const work = planGenerations(input([record(ready), record({ ...ready, id: 2 })]));
     expect(work).toEqual([
