@@ -62,7 +62,10 @@ export function cpuRatioOf(comparison: Comparison): number | undefined {
   return pairedRatio(comparison, ({ serverCores = Number.NaN, opsPerSecond }) => serverCores / opsPerSecond);
 }
 
-/** Returns the median of the ratios within each round, which is insensitive to changes in the machine's speed between rounds. */
+/**
+ * Computes the ratio between the two systems for each round, and returns the median. This is insensitive to changes in
+ * the machine's speed between rounds.
+ */
 function pairedRatio({ ours, peer }: Comparison, figureOf: (round: Round) => number): number | undefined {
   const ratios = ours.rounds
     .map((round, i) => (peer?.rounds[i] === undefined ? Number.NaN : figureOf(round) / figureOf(peer.rounds[i])))

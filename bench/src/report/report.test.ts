@@ -36,13 +36,13 @@ describe('the report', () => {
     });
   });
 
-  test('compares the rates of the same round, so that a slowdown of the machine cancels out', () => {
+  test('compares rates within each round, so that a slowdown of the machine does not affect the ratio', () => {
     const ours = contender('shortlink', [round(9000), round(4500), round(4000)]);
     const peer = contender('etcd 3', [round(3000), round(1500), round(3000)]);
     expect(ratioOf({ ...comparison, ours, peer })).toBe(3);
   });
 
-  test('compares the CPU time per operation of the same round', () => {
+  test('compares the CPU time per operation within each round', () => {
     const ours = contender('with keys', [round(1000, { serverCores: 1.5 }), round(500, { serverCores: 1.5 })]);
     const peer = contender('without', [round(1000, { serverCores: 1 }), round(750, { serverCores: 1.5 })]);
     expect(cpuRatioOf({ ...comparison, ours, peer })).toBeCloseTo(1.5);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** Names a build and the settings that differ from the defaults, including those that nodes inherit from `env`. */
+/** Describes a build and its non-default settings, including the settings that nodes inherit from `env`. */
 export function describeSetup(build: string, settings: readonly string[], env: NodeJS.ProcessEnv): string {
   const inherited = Object.keys(env).filter((name) => name.startsWith('SHORTLINK_'));
   const shown = [...settings, ...inherited.map((name) => `${name}=${env[name]}`)].map((setting) =>

@@ -19,7 +19,10 @@ import { historyDays, historyVisits } from './click-history.ts';
 const options = { timeoutMs: 60_000 };
 const link = { code: 'history', createRevision: 1, creatorId: 'ann' } as Link;
 
-/** Returns the milliseconds of CPU time of each read, including the garbage collector's and the compiler's threads. */
+/**
+ * Returns the CPU time of each read in milliseconds, including time spent on the garbage collector and compiler
+ * threads.
+ */
 export async function measureHistoryReads(reads: number): Promise<readonly number[]> {
   const dependencies = fakeDependencies(new FakeShards());
   const counts = new CountBuffer({ ...dependencies, timers: systemTimers, metrics: noMetrics });

@@ -26,7 +26,7 @@ function fakeStream() {
 const request = (id: number): Message => ({ requestId: BigInt(id), text: `request ${id}` });
 
 describe('pipelined calls', () => {
-  test('match responses that arrive out of order', async () => {
+  test('are matched with their responses when the responses arrive out of order', async () => {
     const stream = fakeStream();
     const responses = [0, 1, 2].map((id) => stream.calls.call(BigInt(id), request(id)));
     for (const id of [2, 0, 1]) stream.respond({ requestId: BigInt(id), text: `response ${id}` });

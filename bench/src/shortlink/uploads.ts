@@ -56,7 +56,7 @@ export async function uploadOnce(node: TestNode): Promise<void> {
 }
 
 /**
- * Waits until no generation awaits retirement. The metric is updated at least once a second, so the function first
+ * Waits until all sealed generations are retired. The metric is updated at least once a second, so the function first
  * sleeps for two update intervals to ensure that the metric includes a newly sealed generation.
  */
 export async function untilRetired(node: TestNode): Promise<void> {

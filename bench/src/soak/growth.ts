@@ -6,7 +6,7 @@ export interface Growth {
   readonly hasGrown: boolean;
 }
 
-/** Compiled code and the phase of the memtables can cause this much growth without a leak. */
+/** JIT-compiled code and varying memtable sizes can cause this much growth without a leak. */
 const tolerance = 0.1;
 
 /**

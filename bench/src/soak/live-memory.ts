@@ -35,14 +35,15 @@ export class LiveMemory {
     this.env = { NODE_OPTIONS: `--import=${probe.href}`, SHORTLINK_SOAK_HEAPS: directory };
   }
 
-  /** Returns the total of these processes. */
+  /** Returns the total live memory of the given processes. */
   async measure(pids: readonly number[]): Promise<LiveBytes> {
     let heapBytes = 0;
     let mallocBytes = 0;
     for (const pid of pids) {
       const threads = await this.#collect(pid);
       heapBytes += threads.reduce((sum, thread) => sum + thread.heapBytes, 0);
-      // Each thread reports the whole process. The lowest figure is from after the last collection.
+      // Each thread reports the malloc size of the whole process. The lowest value is the one measured after the last
+      // thread's garbage collection.
       mallocBytes += Math.min(...threads.map((thread) => thread.mallocBytes));
     }
     return { heapBytes, mallocBytes };

@@ -4,7 +4,7 @@ import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { rowSource } from '../load/rows.ts';
 import type { SeededLink } from '../shortlink/seed-links.ts';
 
-/** The repeating request sequence. Creates and deletes balance, so the number of links stays constant. */
+/** The repeating request sequence. It contains as many creates as deletes, so the number of links stays constant. */
 const turn = [
   'redirect',
   'read',
@@ -97,8 +97,8 @@ async function answerOf(url: string, { method = 'GET', body, status, location }:
     ...(body === undefined ? {} : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
   });
   const text = await response.text();
-  if (response.status !== status) throw new Error(`${method} was answered with ${response.status}, not ${status}`);
+  if (response.status !== status) throw new Error(`${method} returned status ${response.status}, expected ${status}`);
   if (location !== undefined && response.headers.get('location') !== location)
-    throw new Error('a redirect led to another URL');
+    throw new Error('a redirect returned the wrong URL');
   return response.headers.get('content-type')?.includes('json') === true ? JSON.parse(text) : undefined;
 }

@@ -47,7 +47,7 @@ export function appendTarget(cluster: TestCluster, stream: string, value: Buffer
   };
 }
 
-/** A new cluster accepts streams only after every node has reported that it supports them. */
+/** Waits until an append succeeds. A new cluster rejects appends until every node has reported support for streams. */
 export async function untilStreamsWork(target: Target): Promise<void> {
   const session = await target.open();
   const deadlineMs = performance.now() + startTimeoutMs;

@@ -13,7 +13,10 @@ import type { IdleClients } from './idle-clients.ts';
 export interface ReconnectTimes {
   /** Time from the reconnect until every client has received a bookmark. */
   readonly markedMs: number;
-  /** Redirect latency while the clients are idle, and while they disconnect and reconnect. */
+  /**
+   * The p99 redirect latency while the watch clients are idle. `p99MeanwhileMs` is the same figure while they
+   * disconnect and reconnect.
+   */
   readonly p99BeforeMs: number;
   readonly p99MeanwhileMs: number;
 }
@@ -21,7 +24,9 @@ export interface ReconnectTimes {
 /** Times are medians. */
 export interface Reconnects {
   readonly onSharedCores: ReconnectTimes;
-  /** With a core reserved for the redirect threads and the visitor; undefined if no core can be reserved. */
+  /**
+   * The times with a core reserved for the redirect threads and the visitor, or undefined if no core can be reserved.
+   */
   readonly onOwnCore: ReconnectTimes | undefined;
   /** The node's memory after an idle minute, before the first reconnect and after the last. */
   readonly bytesBefore: number;

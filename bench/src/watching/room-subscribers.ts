@@ -5,7 +5,9 @@ import type { Socket } from 'node:net';
 /** Number of connections opened concurrently. */
 const wave = 250;
 
-/** Many HTTP subscribers, each with its own share of the rooms `room.0`, `room.1` and so on. */
+/**
+ * A set of HTTP subscribers, each of which subscribes to a different subset of the rooms `room.0`, `room.1` and so on.
+ */
 export class RoomSubscribers implements Disposable {
   /** The latency of each received message. A message starts with the `performance.now()` value at which it was sent. */
   readonly latenciesMs: number[] = [];

@@ -34,7 +34,8 @@ const none = Buffer.alloc(0);
 /**
  * A minimal plaintext HTTP/2 client for gRPC. The load generator shares CPU cores with the servers, so its overhead
  * slows them down: a unary call costs 0.25 ms with @grpc/grpc-js, 0.12 ms with node:http2, and 0.03 ms with this
- * client. It does not decode response headers, and detects a failed call by the missing message.
+ * client. The client does not decode response headers. Instead, it treats a response without a message as a failed
+ * call.
  */
 export class Http2Connection {
   readonly address: string;

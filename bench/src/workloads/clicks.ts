@@ -56,7 +56,7 @@ export interface ClicksReport {
   readonly comparisons: readonly Comparison[];
   /** The cluster's CPU time that counting adds to a redirect under the Zipf load. */
   readonly addedClusterUs: number;
-  /** The peak redirect rate with counting, divided by the peak rate without counting. */
+  /** The peak redirect rate with click counting, divided by the peak rate without click counting. */
   readonly peakRatio: number;
   readonly historyReadsMs: readonly number[];
   readonly text: string;
@@ -176,7 +176,7 @@ interface Target {
   readonly node: TestNode;
   readonly isCounting: boolean;
   readonly connections: number;
-  /** How long an uncounted round idles after its load. */
+  /** How long a round without click counting stays idle after its load stops. */
   readonly waitMs: number;
 }
 

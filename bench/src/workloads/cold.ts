@@ -43,7 +43,7 @@ const chunksMax = 12;
 /** Minimum number of chunks to read from each holder. */
 const chunksOfEach = 2;
 const creators = 10_000;
-/** More rows than fit in a block of 32,512 bytes. */
+/** A number of rows that is too large to fit in one block of 32,512 bytes. */
 const blockRows = 500;
 
 const settings = [

@@ -104,7 +104,7 @@ export async function benchEventReads(plan: EventsPlan, processes: Processes): P
   let count = 0;
   for (let page: Api.EventPage | undefined; page?.more !== false; count += page.events.length)
     page = await api.listEvents({ type: ['link.created'], limit: 1000, cursor: page?.cursor });
-  if (count !== plan.links) throw new Error(`${plan.links} creates have ${count} events`);
+  if (count !== plan.links) throw new Error(`expected ${plan.links} link.created events, but found ${count}`);
   const exported = `exported ${count} events in ${((performance.now() - startMs) / 1000).toFixed(1)} s`;
   return { text: `${renderTable(['page of 100', 'median ms', 'max ms'], rows)}\n\n${exported}` };
 }

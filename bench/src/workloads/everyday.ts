@@ -72,8 +72,8 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
   const codes = (await seedLinks(leader, links, seed)).map(({ code }) => code);
   await untilQuiet(cluster.pids());
 
-  // Warm up for at least one flush interval and measure a whole number of intervals, so that the measurement includes
-  // the commits of as many clicks as it generates.
+  // Warm up for at least one click flush interval, and measure for a whole number of intervals. The nodes then commit
+  // as many clicks during the measurement as the load generates.
   const warmUpMs = Math.max(plan.firstWarmUpMs, maxFlushMs);
   const measureMs = Math.ceil(plan.measureMs / maxFlushMs) * maxFlushMs;
   const seconds = measureMs / 1000;
