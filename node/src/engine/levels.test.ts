@@ -63,7 +63,7 @@ describe('the feature level of a cluster', () => {
     expect(levelsOf(cluster)).toEqual(Array(3).fill(newestLevel));
   });
 
-  it('reaches the shards immediately, even if the collection of expired links runs rarely', async () => {
+  it('is applied to the shards immediately, even if expired links are collected rarely', async () => {
     const cluster = await formedCluster(3, { collectTicks: 864_000 });
     await cluster.until('the level of all shards', () => shardLevels(cluster).every((level) => level === newestLevel));
   });
@@ -139,7 +139,7 @@ describe('the feature level of a cluster', () => {
     });
   });
 
-  it('prevents a node that does not support it from joining, and that node reports the reason', async () => {
+  it('prevents a node with a lower supported level from joining, and the node reports the reason', async () => {
     const cluster = await formedCluster(3);
     await cluster.until('the newest level', () => levelsOf(cluster).every((level) => level === newestLevel));
     const late = cluster.start(3, old);
@@ -161,7 +161,10 @@ describe('a newly formed cluster', () => {
     return cluster;
   }
 
-  /** Starts all nodes with the current release. Returns their levels a few seconds after a raise became possible. */
+  /**
+   * Starts all nodes with the current release. Returns their feature levels a few seconds after the level could first
+   * be raised.
+   */
   async function levelsAfterStart(cluster: TestCluster): Promise<number[]> {
     for (const i of [0, 1, 2]) cluster.start(i, { supportedLevel: newestLevel });
     await cluster.until('heartbeats from all nodes', () =>
@@ -175,7 +178,7 @@ describe('a newly formed cluster', () => {
     expect(await levelsAfterStart(await stoppedAtFormation())).toEqual(Array(3).fill(newestLevel));
   });
 
-  it('can still roll back to release 0.1 if that release formed it', async () => {
+  it('stays at level 1 if release 0.1 formed it, so that a rollback remains possible', async () => {
     const cluster = await stoppedAtFormation(old);
     expect(await levelsAfterStart(cluster)).toEqual([1, 1, 1]);
     expect(leaderOf(cluster).volume.map?.policy).toStrictEqual({ shardReplicas: 3, reuseDeadCodes: false });
@@ -258,7 +261,7 @@ describe('a log entry that raises the feature level', () => {
   });
 });
 
-it('a cluster with stream shards does not form while an initial node lacks support for them', async () => {
+it('a cluster with stream shards does not form until every initial node supports streams', async () => {
   const cluster = new TestCluster(3, { initialShards: { links: 1, streams: 1 } });
   await cluster.stop(2);
   cluster.start(2, old);

@@ -55,7 +55,8 @@ it('rejects malformed requests from other nodes and keeps serving', async () => 
     await cluster.until(what, () => responses.length > 0);
     expect(responses, what).toEqual(['refused']);
   }
-  // A read that may reveal an unreleased change is inspected a second time, which must also tolerate malformed input.
+  // While a change is waiting to be released, the node also decodes each read to check whether it could reveal the
+  // change. That check must tolerate malformed input too.
   const leases = engine.replicas.byShard.get(1)?.leases;
   Object.defineProperty(leases, 'isWaiting', { get: () => true });
   const responses: string[] = [];

@@ -128,7 +128,7 @@ it('lease: a node without a lease uses a barrier', async () => {
   expect(await apiAt(cluster, engineAt(cluster, 1)).read('lease')).toMatchObject({ hasAsked: true });
 });
 
-it('stale: reports the maximum staleness of the result', async () => {
+it('stale: a read reports the maximum staleness of its result', async () => {
   const { cluster, leader, follower, api } = await leasedCluster();
   expect((await api.read('stale')).ageMs).toBeLessThan(2000);
   cluster.network.cut(follower.nodeId);

@@ -20,7 +20,7 @@ it('removes expired records and their index entries, page by page', () => {
     hasObjectStore: false,
   });
   shard.applyAll(...housekeeping.due(shard.state, shard.timeMs, true));
-  // The second page does not wait for the next collection.
+  // The second page is removed without waiting for the next collection interval.
   shard.applyAll(...housekeeping.due(shard.state, shard.timeMs, false));
   for (const namespace of [namespaces.record, namespaces.trash])
     expect(shard.memory.rows().filter(({ key }) => key[0] === namespace)).toHaveLength(1);

@@ -56,14 +56,14 @@ it('skips a long retained stream, and stays busy until a deleted stream is compl
   expect(rows()).toBe(2502);
 });
 
-it('keeps the row of a producer that has written to the recreated stream since the sweep step was planned', () => {
+it("keeps a producer's row if the producer writes to the recreated stream after the sweep step was planned", () => {
   const { shard, step } = newWorld();
   shard.applyAll(appendStream('a', ['old'], { producer }), changeStream('a', 'delete'));
   shard.applyAll(appendStream('a', ['new'], { producer }), ...step());
   expect(shard.apply(appendStream('a', ['new'], { producer }))).toMatchObject({ verdict: 'repeated' });
 });
 
-it('a reader gets the updated head if batches are freed during its read', () => {
+it('a reader gets the new stream head if the sweep frees batches during the read', () => {
   const { shard, step, fill, read } = newWorld();
   fill('a', 3);
   vi.spyOn(shard.memory, 'scan').mockImplementationOnce((...args) => {
@@ -91,7 +91,7 @@ it('a sweep step stops after 1 MiB, even if it has read only a few rows', () => 
 
 const keepFor = (seconds: number) => changeStream('a', 'keep', { retention: { ...keepAll, seconds } });
 
-it('an idle shard frees expired messages, and the sweep writes no entries before or after the expiry', () => {
+it('an idle shard frees expired messages, and the sweep writes log entries only when they expire', () => {
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));

@@ -61,7 +61,7 @@ it('a checkpoint writes only the changed rows, or all rows if the log has been c
   const second = await checkpoint(chunks);
   expect(second.parts.slice(0, first.parts.length)).toEqual(first.parts);
   expect(second.parts.at(-1)).toMatchObject({ kind: 'changes', after: first.index, object: { rows: 4 } });
-  // More entries than the log keeps.
+  // Writes more entries than the Raft log retains.
   await load(chunks, 'c', 260);
   await checkpointed(chunks);
   const third = await checkpoint(chunks);
@@ -73,7 +73,7 @@ it('a checkpoint writes only the changed rows, or all rows if the log has been c
 });
 
 it('full checkpoints do not rewrite a sealed generation that is waiting for upload', { tags: ['slow'] }, async () => {
-  // More entries than the log keeps. Two such loads fill a generation.
+  // Each load writes more entries than the Raft log retains. Two loads fill a generation.
   const links = 260;
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
   const written = new Map<string, number>();
@@ -88,7 +88,7 @@ it('full checkpoints do not rewrite a sealed generation that is waiting for uplo
       found += rows.filter(({ key }) => key[0] === namespaces.link).length;
     expect(found).toBe((i + 1) * links + i);
     expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
-    // The part that was just written lacks this link, although the link belongs to the same generation.
+    // This link belongs to the same generation as the checkpoint part that was just written, but is not in that part.
     await load(chunks, `late-${prefix}`, 1);
     chunks.isHeld = ({ type }) => type === 'digest';
     await checkpointed(chunks);
@@ -108,7 +108,7 @@ it('writes nothing while nothing changes', async () => {
   expect(chunks.objects('')).toEqual(names);
 });
 
-it('deletes objects an hour after newer checkpoints stop needing them', async () => {
+it('deletes a checkpoint object an hour after the newest checkpoint stops referencing it', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 1_000_000 });
   for (const prefix of ['a', 'b', 'c']) {
     await load(chunks, prefix, 3);
@@ -127,12 +127,13 @@ it('deletes objects an hour after newer checkpoints stop needing them', async ()
   expect(garbage.map(({ name }) => name)).not.toContain(before[0]);
 });
 
-it('reports, and does not build on, checkpoints written by a copy of the cluster', async () => {
+it('reports an error and writes no checkpoints if a copy of the cluster has published newer checkpoints', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
   await load(chunks, 'a', 60);
   await chunks.until('a chunk', () => chunks.objects('/manifests/00000001/').length > 1);
   const names = chunks.objects('/checkpoints/');
-  // A second copy of the same cluster from its beginning, as if all volumes had been restored from a backup.
+  // Starts a second cluster with the same identity and an empty history, as if all volumes had been restored from a
+  // backup.
   const copy = await ChunkCluster.start({ nodes: 3, bucket: chunks.bucket });
   await load(copy, 'b', 30);
   await copy.until('the error report', () =>

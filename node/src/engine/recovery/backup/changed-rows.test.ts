@@ -48,7 +48,7 @@ const large = 'x'.repeat(cursorPageBytes / 4);
 it.each([
   { what: 'messages', command: (): Command => appendStream('large', [large]), rows: 32 + 1 + 32 },
   { what: 'values', command: (i: number): Command => kvPut(`large${i}`, large), rows: 32 + 32 },
-])('reads large $what a few at a time', async ({ command, rows }) => {
+])('an incremental checkpoint reads large $what in small batches', async ({ command, rows }) => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, config: { compactBytes: 1e9 } });
   await checkpointed(chunks);
   await writeAll(

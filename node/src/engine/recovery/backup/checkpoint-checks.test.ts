@@ -23,7 +23,10 @@ const damages = {
 };
 const kinds = ['changed', 'missing', 'truncated'] as const;
 
-/** Starts a cluster whose first checkpoint has one part, with all rows of a sealed generation that is not uploaded. */
+/**
+ * Starts a cluster whose first checkpoint has a single part. The part holds all rows of a sealed generation that has
+ * not been uploaded.
+ */
 async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkCluster; part: string }> {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, faults });
   chunks.isHeld = ({ type }) => type === 'digest';
@@ -50,7 +53,7 @@ it.each(kinds)(
   },
 );
 
-it('a part that is damaged after its first check is replaced a day later', async () => {
+it('a checkpoint part that is damaged after its first check is replaced a day later', async () => {
   const { chunks, part } = await withSealedPart();
   await idleFor(chunks, 50);
   damages.changed(chunks.bucket, part);
@@ -97,7 +100,7 @@ it('a restore uses an older checkpoint if a part of the newest checkpoint is tru
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [expect.stringContaining(name)] });
 });
 
-it('a part that is repeatedly unreadable is replaced, but not reported as corrupt', async () => {
+it('a checkpoint part that repeatedly fails to be read is replaced, but not reported as corrupt', async () => {
   const { chunks, part } = await withSealedPart();
   const node = defined(chunks.nodes[0], 'node');
   const { objects } = node.context;

@@ -35,7 +35,7 @@ function rejectNextDocument({ nodes }: ChunkCluster): void {
   });
 }
 
-it("deletes an earlier leader's orphaned parts, but keeps recent parts, parts of later indexes and unknown names", async () => {
+it('deletes checkpoint parts that an earlier leader orphaned, and keeps recent, future and unrecognised objects', async () => {
   const chunks = await start(5 * hourMs);
   const { clusterId, index } = await checkpointWith(chunks, 'a');
   const { bucket, cluster } = chunks;
@@ -56,7 +56,7 @@ it("deletes an earlier leader's orphaned parts, but keeps recent parts, parts of
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
 });
 
-it("deletes a corrupt checkpoint's parts, but not while a recent checkpoint references them", async () => {
+it('deletes the parts of a corrupt checkpoint once no recent checkpoint references them', async () => {
   const chunks = await start(5 * hourMs);
   const [old] = (await checkpointWith(chunks, 'a')).parts;
   await idleFor(chunks, 6 * 60, 60);

@@ -23,7 +23,7 @@ async function rounds(chunks: ChunkCluster, count: number): Promise<void> {
   for (let round = 0; round < count; round++) await chunks.round();
 }
 
-it('garbage gets its full grace period if its checkpoint is stored hours after the last write', async () => {
+it('garbage gets its full grace period even if the checkpoint that lists it is stored hours after the last write', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   const first = chunks.objects('/checkpoints/').at(-1);
@@ -72,7 +72,7 @@ it('a queued checkpoint is skipped once another node has become leader', async (
   expect(chunks.objects('/checkpoint')).toEqual(before);
 });
 
-it('a leader verifies the existing checkpoint if its put finds that the name is already taken', async () => {
+it('a leader verifies the stored checkpoint if its put reports that the object already exists', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   await idleFor(chunks, 50);
@@ -126,7 +126,8 @@ describe('with a full object store, the cluster', () => {
       rejectPuts(defined(chunks.nodes[0], 'node'));
       await idleFor(chunks, 90);
       if (test.leader === 'a new') {
-        // Shard time advances, so the garbage is due before the new leader has checked anything.
+        // This write advances shard time, so the garbage is due for deletion before the new leader has verified the
+        // checkpoint.
         await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'forget', objects: [] });
         if (!test.isIdle) await addLink(chunks, 'd');
         rejectPuts(chunks.restarted(0));

@@ -23,7 +23,7 @@ async function withManifest(
   return { chunks, name };
 }
 
-describe.each(['changed', 'missing'] as const)('a manifest that is %s', (kind) => {
+describe.each(['changed', 'missing'] as const)('a shard manifest that is %s', (kind) => {
   it('is reported and written again', async () => {
     const { chunks, name } = await withManifest(kind);
     await idleFor(chunks, 50);
@@ -54,7 +54,7 @@ it('a damaged manifest does not count as published while it cannot be replaced',
   vi.spyOn(context.objects, 'delete').mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
   await idleFor(chunks, 50);
   expect(driver.backups.publishedVersion(1)).toBe(-1);
-  // A node that is not the leader queries the object store.
+  // After the restart, the node is not the leader, so it asks the object store which manifest is published.
   const { collector } = chunks.restarted(0).driver;
   const garbage = [{ name: 'unlinked', sizeBytes: 1, unlinkedVersion: 1, unlinkedAtMs: 0 }];
   await chunks.atRest(collector.learnPublished(defined(name.split('/')[0], 'cluster'), 1, 1));
@@ -103,7 +103,7 @@ it("a restore finds a checkpoint's manifest even if the listing omits it", async
   expect(report).toMatchObject({ problems: [], shards: [{ chunkSetVersion: 1, checkpointRows: 1 }] });
 });
 
-it('a replaced manifest is rewritten if a delayed delete removes it', async () => {
+it('a repaired manifest is written again if a delayed delete removes it', async () => {
   const { chunks, name } = await withManifest('changed');
   const damaged = chunks.bucket.get(name)?.join();
   chunks.cluster.nowMs += 10 * 60_000;

@@ -40,7 +40,7 @@ async function addLink({ cluster }: ChunkCluster, code: string): Promise<void> {
 }
 
 // docs/performance.md extrapolates these figures to a month.
-it('a checkpoint costs two puts and two gets, plus one get per node and interval', async () => {
+it('a checkpoint costs two puts and two gets, and each node makes one more get per checkpoint interval', async () => {
   const requests = new RequestCount();
   const chunks = await start(requests);
   const startMs = chunks.cluster.nowMs;
@@ -56,7 +56,7 @@ it('a checkpoint costs two puts and two gets, plus one get per node and interval
   expect(others).toEqual({});
 });
 
-it('an idle cluster makes one get per node and checkpoint interval, and writes nothing', async () => {
+it('in an idle cluster, each node makes one get per checkpoint interval and writes nothing', async () => {
   const requests = new RequestCount();
   const chunks = await start(requests);
   const endMs = chunks.cluster.nowMs + checkpoints * checkpointEveryMs;

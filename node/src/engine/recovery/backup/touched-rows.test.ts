@@ -35,7 +35,7 @@ it('includes the idempotency key of every link in a batch', async () => {
   expect(dedupKeys).toEqual([command.dedup, ...linkDedups].map(({ key }) => key));
 });
 
-it('copies keys instead of retaining whole entries, even from RocksDB Buffers', async () => {
+it('copies keys so that whole log entries are not kept in memory, even if RocksDB returns Buffers', async () => {
   const { points, dedupKeys } = await touchedBy(kvPut('key', 'x'.repeat(100_000)));
   expect([...points.map(({ suffix }) => suffix), ...dedupKeys].map(({ buffer }) => buffer.byteLength)).toEqual([3, 16]);
 });

@@ -71,7 +71,7 @@ async function addChunk(chunks: ChunkCluster, place: number): Promise<void> {
 const small = { sealAfterBytes: 4000 };
 
 describe('a backup (M-I10)', () => {
-  it('has every acknowledged write, and restores from the backup store alone', async () => {
+  it('contains every acknowledged write, and can be restored from the backup store alone', async () => {
     const { chunks, bucket, run } = await start({}, small);
     await addChunk(chunks, 0);
     const { large } = servingThread(defined(chunks.cluster.engines[0], 'engine'), chunks.nodes[0]?.cold);
@@ -97,7 +97,7 @@ describe('a backup (M-I10)', () => {
     );
   });
 
-  it('includes cache definitions and token revocations, even if the cluster map with them is not yet published', async () => {
+  it('includes cache definitions and token revocations from a cluster map that is not yet published', async () => {
     const { chunks, bucket, run } = await start();
     await run('create', 'earlier');
     const published = chunks.objects('/manifests/cluster/');
@@ -176,7 +176,7 @@ describe('a backup (M-I10)', () => {
 });
 
 it.each(['/chunks/', '/checkpoint-rows/'])(
-  'verification reports an object in %s that has one flipped byte, and the next backup repairs the object',
+  'verification reports a corrupt byte in an object under %s, and the next backup repairs the object',
   async (part) => {
     const { chunks, bucket, run, status } = await start({}, small);
     await addChunk(chunks, 0);
@@ -195,7 +195,7 @@ it.each(['/chunks/', '/checkpoint-rows/'])(
   },
 );
 
-it('a backup locks its objects for as long as its manifest, and reports if it cannot extend their locks', async () => {
+it("a backup extends the locks on its objects to match its manifest's lock, and reports a failure to do so", async () => {
   const lock = { mode: 'COMPLIANCE', untilMs: Date.UTC(2100, 0) } as const;
   const locks = new Map<string, ObjectLock>();
   let isAllowed = false;
@@ -220,7 +220,7 @@ it('a backup locks its objects for as long as its manifest, and reports if it ca
   expect(await status()).toMatchObject({ lockedUntilMs: lock.untilMs, problem: undefined });
 });
 
-describe('a damaged backup in the status', () => {
+describe('the BackupDamaged problem in the backup status', () => {
   /** Returns a cluster whose backup `first` was just found to be damaged. */
   async function damaged(policy: Partial<BackupPolicy>) {
     const started = await start(policy);
@@ -238,7 +238,7 @@ describe('a damaged backup in the status', () => {
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('comes with advice to verify the newer backup if no verification is scheduled, and is cleared when deleted', async () => {
+  it('advises a manual verification if none is scheduled, and is cleared when the damaged backup is deleted', async () => {
     const { run, status } = await damaged({});
     await run('create', 'second');
     expect((await status()).problem?.message).toMatch(/; verify the newer backup second$/);
@@ -246,7 +246,7 @@ describe('a damaged backup in the status', () => {
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('is cleared when that backup expires', async () => {
+  it('is cleared when the damaged backup expires', async () => {
     const { chunks, run, ended, status } = await damaged({});
     const { id } = await run('create', 'second');
     chunks.cluster.nowMs += 31 * dayMs;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes and reads a few keys in the first shard of a test cluster, and restores them.
+// Test helpers that write and read a few keys in the first shard of a cluster, and restore the cluster.
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { backupLevel } from '@shortlink/common/levels.ts';
@@ -14,7 +14,7 @@ import { rebuildContext, rebuildInMemory } from '../../restore/testing/rebuild-i
 
 export const keyCount = 8;
 
-/** Starts a cluster, and waits for the feature level of backups. */
+/** Starts a cluster, and waits until its feature level supports backups. */
 export async function clusterWithBackups(options: ChunkClusterOptions): Promise<ChunkCluster> {
   const chunks = await ChunkCluster.start(options);
   await chunks.until('the level', () =>
