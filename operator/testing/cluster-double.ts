@@ -27,7 +27,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly scripted = new ScriptedRuntime();
   /** The feature level that each older image supports, by image name. */
   readonly oldImages = new Map<string, number>();
-  /** The version that nodes report unless they run release 0.1. */
+  /** The version that nodes report, except for nodes that run release 0.1. */
   version = '0.2.0';
   backupReport: BackupReport = {
     earliestMs: undefined,
@@ -38,7 +38,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   };
   /** Returns whether the nodes reject an admin command. */
   rejects: (command: ClusterCommand) => boolean = () => false;
-  /** The feature level that all other images support. */
+  /** The feature level of every image that is not in `oldImages`. */
   supportedLevel = usualLevel;
   /** Returns why a pod's node cannot join, or undefined if it can. Called once, when the pod starts. */
   joinProblem: (pod: Pod) => JoinProblem | undefined = () => undefined;

@@ -6,7 +6,7 @@ import { LevelModel } from './level-model.ts';
 export interface ModelNode {
   readonly id: string;
   readonly name: string;
-  /** Empty for a node of the first region that has no region option. */
+  /** The node's region. It is empty for a node in the first region that was started without the region option. */
   readonly region: string;
   isDraining: boolean;
   liveness: 'alive' | 'down' | 'out';
@@ -17,10 +17,10 @@ export interface ModelNode {
 
 export interface ModelShard {
   readonly id: number;
-  /** Node IDs. */
+  /** The IDs of the nodes that hold a replica. */
   replicas: readonly string[];
   leader: string | undefined;
-  /** Undefined for the first region. */
+  /** The shard's home region. Undefined means the first region. */
   home?: string | undefined;
 }
 
@@ -58,7 +58,7 @@ export class ClusterModel {
     this.caches.set(name, { name, sizeBytes, database });
   }
 
-  /** Adds a node. If a node of the same name exists, that node is assumed to have lost its volume, and is drained. */
+  /** Adds a node. An existing node with the same name is assumed to have lost its volume, and is drained. */
   join(name: string, supports = usualLevel, region = ''): string {
     const id = `node-${this.#ids++}`;
     for (const node of this.nodes) if (node.name === name) node.isDraining = true;

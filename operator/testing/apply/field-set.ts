@@ -73,7 +73,10 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return out;
 }
 
-/** Returns the fields that are in both sets, or undefined if there are none. A leaf covers everything below it. */
+/**
+ * Returns the fields that are in both sets, or undefined if there are none. A path that ends at a field also includes
+ * all fields nested in that field.
+ */
 export function overlap(a: FieldSet, b: FieldSet): FieldSet | undefined {
   if (isEnd(a)) return b;
   if (isEnd(b)) return a;
@@ -85,7 +88,7 @@ export function overlap(a: FieldSet, b: FieldSet): FieldSet | undefined {
   );
 }
 
-/** Removes everything that `taken` covers; undefined when nothing is left. */
+/** Returns `set` without the fields in `taken`, or undefined if no fields remain. */
 export function subtract(set: FieldSet, taken: FieldSet): FieldSet | undefined {
   if (isEnd(taken)) return undefined;
   if (isEnd(set)) return set;
@@ -97,7 +100,7 @@ export function subtract(set: FieldSet, taken: FieldSet): FieldSet | undefined {
   );
 }
 
-/** Removes paths that do not exist in `value`; undefined when nothing is left. */
+/** Returns `set` without the paths that do not exist in `value`, or undefined if no paths remain. */
 export function existing(set: FieldSet, value: Json, schema: Schema | undefined): FieldSet | undefined {
   if (isEnd(set)) return set;
   const stored = new Map((members(value, schema) ?? []).map((one) => [one.segment, one]));

@@ -37,7 +37,7 @@ function update(live: JsonMap, spec: JsonMap): JsonMap {
 }
 
 describe('apply', () => {
-  test("merges list items by key, using key defaults and the applier's order", () => {
+  test('merges list items by key, fills in default key values, and keeps the order of the applied list', () => {
     const live = apply(undefined, 'a', { ports: [{ port: 1 }, { port: 2, name: 'two' }] });
     const after = apply(live, 'b', { ports: [{ port: 3 }, { port: 2, protocol: 'TCP', extra: 'x' }] });
     expect(after['spec']).toEqual({
@@ -57,7 +57,7 @@ describe('apply', () => {
     expect(() => apply(live, 'b', { whole: { p: '1' } })).toThrow('.spec.whole');
   });
 
-  test("removes an omitted list item, but keeps the item's fields that another manager owns", () => {
+  test('removes a list item that is no longer applied, except for fields that another manager owns', () => {
     const live = update(apply(undefined, 'a', { ports: [{ port: 1, name: 'one' }] }), {
       ports: [{ port: 1, name: 'one', node: 7 }],
     });

@@ -7,7 +7,8 @@ import { itemKey, membersOf } from './schema.ts';
 import type { Schema } from './schema.ts';
 
 /**
- * Merges `applied` over `live`: maps field by field, lists item by item if they have keys, everything else as a whole.
+ * Merges `applied` into `live`. Maps are merged field by field, and keyed lists item by item. Any other value is
+ * replaced as a whole.
  */
 export function merge(live: Json | undefined, applied: Json, schema: Schema | undefined): Json {
   const old = members(live, schema);
@@ -18,7 +19,9 @@ export function merge(live: Json | undefined, applied: Json, schema: Schema | un
   return assemble(applied, inOrder(old, merged));
 }
 
-/** Orders merged items. An item that is only in the live list stays before the item that followed it. */
+/**
+ * Orders the merged items. An item that exists only in the live list keeps its position before its original successor.
+ */
 function inOrder(old: readonly Member[], wanted: readonly Member[]): readonly Member[] {
   const named = new Set(wanted.map((one) => one.segment));
   const out: Member[] = [];

@@ -22,7 +22,7 @@ test('keeps declared fields and all fields under preserve-unknown-fields', () =>
   expect(pruned(object, schema)).toEqual(object);
 });
 
-test('keeps null only in open schemas and nullable fields', () => {
+test('keeps a null value only if the field is nullable or the schema allows undeclared fields', () => {
   const nulls: Schema = fields({
     spec: { ...fields({ kept: { nullable: true }, gone: {} }), additionalProperties: true },
   });

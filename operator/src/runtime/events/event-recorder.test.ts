@@ -74,7 +74,7 @@ test('events for a cluster-scoped object go to the default namespace', async () 
   expect(api.objects(events)[0]?.metadata.namespace).toBe('default');
 });
 
-test('keeps the original `regarding`, because the API server rejects changes to it', async () => {
+test('a repeated event keeps its original `regarding` field, because the API server rejects changes to that field', async () => {
   recorder.record(input());
   await clock.advance(0);
   recorder.record(input({ regarding: widget('links', { uid: 'uid-9', resourceVersion: '6' }) }));
@@ -167,7 +167,7 @@ describe('a failed write of an event', () => {
     expect([api.calls.length, counted('dropped')]).toEqual([6, 2]);
   });
 
-  test('is retried if the API server hangs, and does not block the caller', async () => {
+  test('is retried after the API server hangs, without blocking the caller', async () => {
     api.before = async (_call, signal) => {
       await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
     };

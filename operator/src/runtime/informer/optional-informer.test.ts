@@ -91,7 +91,7 @@ test('watches a kind only while the server serves it', async () => {
   expect(rig.api.watchers).toBe(0);
 });
 
-test('retries failed discovery soon, without blocking callers', async () => {
+test('retries failed API discovery within a minute, and does not block callers in the meantime', async () => {
   let fails = true;
   rig = optionalRig(() => {
     if (fails) throw new KubeError('broken', { status: 503, reason: 'ServiceUnavailable' });

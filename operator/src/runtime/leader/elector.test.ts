@@ -106,7 +106,7 @@ describe('a leader', () => {
     expect(one.lost).toEqual(['the lease could not be renewed in time']);
   });
 
-  test('survives a hung request by retrying in time', async () => {
+  test('keeps leading if a renewal request hangs, because it retries before the deadline', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     let hangs = true;
@@ -132,7 +132,7 @@ describe('a leader', () => {
     expect([one.elector.isLeader(), rig.lease?.transitions]).toEqual([true, 0]);
   });
 
-  test('reports the loss of leadership immediately after its event loop was blocked past the renewal deadline', async () => {
+  test('reports the loss of leadership at once if its event loop was blocked past the renewal deadline', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     const [leadership] = one.elected;
@@ -196,7 +196,7 @@ describe('a leader', () => {
 });
 
 describe('a fenced API', () => {
-  test('always allows reads, but writes only while leadership holds', async () => {
+  test('always allows reads, but allows writes only while the process is the leader', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     const [leadership] = one.elected;

@@ -43,7 +43,9 @@ export class ManualClock implements Clock, Timers {
     return () => void this.#timers.delete(timer);
   }
 
-  /** Advances time from timer to timer. Everything that a timer starts runs before the next one fires. */
+  /**
+   * Advances time and fires the due timers in order. The work that one timer starts runs before the next timer fires.
+   */
   async advance(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
     await settle();

@@ -68,7 +68,7 @@ export class MemoryKubeApi implements KubeApi {
     return [...this.#objects].filter(([id]) => id.startsWith(`${resource.plural}:`)).map(([, object]) => object);
   }
 
-  /** Discards all history, so watches from older versions and continued lists fail. */
+  /** Discards all history. Afterwards, a watch from an older version and a list with a continue token fail. */
   compact(): void {
     this.#oldest = this.#version;
     this.#snapshots.clear();
@@ -252,7 +252,7 @@ export class MemoryKubeApi implements KubeApi {
   }
 }
 
-/** Returns whether the object is in `namespace`. Undefined matches all namespaces. */
+/** Returns whether the object is in `namespace`. An undefined `namespace` matches every object. */
 function isIn(namespace: string | undefined, { metadata }: KubeObject): boolean {
   return namespace === undefined || namespace === metadata.namespace;
 }

@@ -63,7 +63,7 @@ test('does not rewrite an unchanged object after a restart', async () => {
   expect(await reconcile(newApplier(), sized(1))).toBeUndefined();
 });
 
-test('applies the intent again when it changes, even if the change only removes a field', async () => {
+test('applies the desired object again when it changes, even if the change only removes a field', async () => {
   const applier = newApplier();
   await reconcile(applier, { ...widget('a', { labels: { one: '1' } }), ...sized(1) });
   await reconcile(applier, { ...sized(1), metadata: { ...key, labels: { one: '1' } } });
@@ -97,7 +97,7 @@ test('forces field ownership only when the object is identified by UID', async (
 });
 
 describe('when the server normalizes values', () => {
-  test('the intent is applied once, and once more after a restart', async () => {
+  test('the desired object is applied only once, and once more after an operator restart', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));
@@ -118,7 +118,7 @@ describe('when the server normalizes values', () => {
     expect(await reconcile(applier, sized('1024Mi'))).toBe('drifted');
   });
 
-  test('a recreated object with the same name is compared with the intent again', async () => {
+  test('a recreated object with the same name is compared with the desired object again', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));

@@ -68,12 +68,12 @@ function disconnect(): { readonly back: () => void } {
   };
 }
 
-test('a key without writes waits for nothing', () => {
+test('a reconcile key that has written nothing does not wait for the cache', () => {
   expect(expectations.awaited('owner')).toBeUndefined();
 });
 
-describe('after a write', () => {
-  test('the writing key waits until the cache shows the write, and other keys do not wait', async () => {
+describe('waiting for the cache after a write', () => {
+  test('only the reconcile key that made the write waits until the cache contains the write', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -174,7 +174,7 @@ describe('after a write', () => {
   });
 });
 
-describe('after a deletion', () => {
+describe('waiting for the cache after a deletion', () => {
   test('the key waits until the object has left the cache', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
@@ -207,7 +207,7 @@ describe('after a deletion', () => {
   });
 });
 
-test('a forgotten key does not wait', async () => {
+test('a reconcile key no longer waits for the cache after forget()', async () => {
   disconnect();
   await applySize(2);
   expectations.forget('owner');

@@ -53,7 +53,7 @@ describe('covers()', () => {
     expect(covers(observed, intent)).toBe(false);
   });
 
-  test('accepts an observed object that equals the intent', () => {
+  test('accepts an observed object that equals the desired object', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(covers(value, value)).toBe(true);
@@ -62,7 +62,7 @@ describe('covers()', () => {
   });
 });
 
-test('a projection contains only the fields of the intent', () => {
+test('a projection contains only the observed fields that the desired object also sets', () => {
   const intent = { spec: { a: 1, list: [{ name: 'x', v: 1 }] } };
   const observed = { spec: { a: 3, z: 1, list: [{ name: 'y' }, { name: 'x', v: 2, w: 5 }] }, status: 1 };
   expect(project(intent, observed)).toEqual({ spec: { a: 3, list: [{ name: 'x', v: 2 }] } });
