@@ -38,7 +38,7 @@ export interface ExistingCluster extends Launch {
 
 const run = promisify(execFile);
 const startTimeoutMs = 120_000;
-/** Ports are reserved for this number of additional nodes, which `addNode` creates. */
+/** The number of extra nodes for which ports are reserved, so that `addNode` can create them later. */
 const spareNodes = 2;
 
 /** Real node processes on the loopback interface. */
@@ -53,7 +53,7 @@ export class TestCluster implements AsyncDisposable {
   #hasStarted = false;
   readonly #killNow = (): void => {
     for (const node of this.nodes) node.stopIfRunning();
-    // Signal `shortlink dev` too, because it can stop nodes that have not written their pid file yet.
+    // Also signal `shortlink dev`, because it can stop the nodes that have not yet written their pid file.
     this.#dev?.kill('SIGTERM');
   };
 
@@ -113,8 +113,8 @@ export class TestCluster implements AsyncDisposable {
    */
   async ready(nodes: readonly TestNode[] = this.nodes, timeoutMs = this.#startTimeoutMs): Promise<void> {
     const areWritable = async (): Promise<boolean> => {
-      // Ignore the exit code after startup, because `shortlink dev` also fails if a test kills all nodes before the
-      // command's readiness check has passed.
+      // Ignore the exit code after startup. `shortlink dev` also exits with an error if a test kills all nodes before
+      // the command has seen them become ready.
       if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
       return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
     };

@@ -13,8 +13,8 @@ export interface Launch {
   /** Environment variables for the nodes, in addition to those of this process. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /**
-   * Starts each restarted node in its own session, as `shortlink dev` does. This matters because Linux divides CPU time
-   * between sessions before it divides it between processes.
+   * Starts each restarted node in its own process session, as `shortlink dev` does. This affects performance, because
+   * Linux shares CPU time equally among sessions, and only then among the processes of each session.
    */
   readonly isDetached?: boolean;
   /** Serves Redis clients, as with `shortlink dev --resp`. */

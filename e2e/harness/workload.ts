@@ -25,10 +25,10 @@ export interface WorkloadOptions {
   readonly createPauseMs?: number;
   /**
    * How long an operation with an unknown outcome is retried; 0 disables retries. A retried write keeps its idempotency
-   * key. In HTTP, the client is responsible for retrying a request that it sent while the connection was closing.
+   * key. Retries are needed because an HTTP request can fail if it is sent while the server is closing the connection.
    */
   readonly retryMs?: number;
-  /** The number of read-only clients per node, which visit the shared codes through that node. */
+  /** The number of read-only clients per node. Each requests redirects for the shared codes from its node. */
   readonly visitors?: number;
   /** The fraction of reads that use the API instead of the redirect listener. */
   readonly apiReads?: number;

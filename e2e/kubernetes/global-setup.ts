@@ -17,7 +17,8 @@ const reports = join(root, '.reports', 'kubernetes');
 const buildTag = 'e2e';
 const buildLimitMs = 30 * 60_000;
 /**
- * A resource quota that is large enough for every scenario. It makes Kubernetes reject pods without resource requests.
+ * A resource quota that is large enough for every scenario. With a quota in place, Kubernetes rejects pods that have no
+ * resource requests.
  */
 const quota = { pods: '10', 'requests.cpu': '2', 'requests.memory': '4Gi' } as const;
 const programs = ['node', 'operator'] as const;
@@ -129,7 +130,7 @@ interface Tags {
   readonly nextTag: string;
 }
 
-/** Returns the tags of preloaded images from E2E_TAG, or undefined if it is not set. */
+/** Returns the tags of the preloaded images, or undefined if E2E_TAG is not set. */
 function givenTags(): Tags | undefined {
   const tag = process.env['E2E_TAG'];
   return tag === undefined ? undefined : { tag, nextTag: `${tag}-next` };

@@ -105,7 +105,7 @@ export interface Machines {
   reconnect(machine: string): Promise<void>;
 }
 
-/** A Kubernetes cluster with the operator installed, and the means to inject faults into both. */
+/** A Kubernetes cluster with the operator installed. It can inject faults into both Kubernetes and the operator. */
 export interface Provider extends AsyncDisposable {
   readonly name: 'kind' | 'existing' | 'process';
   readonly kube: KubeApi;
@@ -134,7 +134,7 @@ export interface Provider extends AsyncDisposable {
   clusterChart(): ClusterChart;
   readonly machines: Machines;
   readonly apiServer: { stop(): Promise<void>; start(): Promise<void> };
-  /** Returns the reason why this provider lacks a capability, or undefined if it has it. */
+  /** Returns the reason why this provider lacks a capability, or undefined if the capability is available. */
   whyNot(capability: Capability): string | undefined;
   expose(cluster: ClusterName): Promise<Exposed>;
   objectStore(): Promise<ObjectStore>;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks a TLS-terminating proxy against the requirements in docs/operations/reverse-proxy.md. The proxy listens on the
-// loopback interface, the host of the API is `localhost`, and the process must trust the proxy's certificates.
+// Checks a TLS-terminating proxy against the requirements in docs/operations/reverse-proxy.md. The proxy must listen on
+// the loopback interface and serve the API at `localhost`, and the test process must trust the proxy's certificates.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -33,7 +33,7 @@ export async function visitThrough(
   return { status: response.resume().statusCode, location: response.headers.location };
 }
 
-/** Checks the API, the live port and the console, and redirects on `linksHost`. */
+/** Checks that the proxy serves the API, the live port and the console, and that it serves redirects on `linksHost`. */
 export async function checkProxy(proxy: Proxy, linksHost: string): Promise<void> {
   const client = clientThrough(proxy);
   const api = `https://localhost:${proxy.port}`;
@@ -56,7 +56,7 @@ export async function checkProxy(proxy: Proxy, linksHost: string): Promise<void>
   const created = await fetch(stream, { method: 'PUT', headers, body: new Uint8Array(3_000_000) });
   expect([created.status, created.headers.get('location')]).toEqual([201, stream]);
 
-  // The URL of this watch is 24 kB long, and its events must arrive while the response is open.
+  // This watch has a 24 kB URL. The proxy must forward its events without waiting for the response to end.
   const links = [link.code, ...Array.from({ length: 999 }, (_, i) => `a-long-code-${i}`)];
   let isUpdated = false;
   for await (const { changes, mark } of client.watch({ links, signal: AbortSignal.timeout(120_000) })) {

@@ -26,8 +26,8 @@ export interface Traefik extends AsyncDisposable {
 
 /**
  * Starts Traefik with the IngressClass `traefik` and the Gateway `public`. Each host gets a TLS Secret and a Gateway
- * listener, both named after the host, except that the first host's listener is named `https`. This process trusts the
- * certificates until disposal.
+ * listener, both named after the host. As an exception, the first host's listener is named `https`. The test process
+ * trusts the certificates until the returned object is disposed.
  */
 export async function startTraefik({ provider, namespace }: World, hosts: readonly string[]): Promise<Traefik> {
   await using stack = new AsyncDisposableStack();

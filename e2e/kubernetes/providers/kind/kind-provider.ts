@@ -49,9 +49,9 @@ async function isUp(kubeconfig: string): Promise<boolean> {
 }
 
 /**
- * Deletes the machine's connection tracking entries for a port. Attempts to reach a pod on a powered-off machine stay
- * in the NAT table for two minutes (SYN_SENT). If Docker's proxy reuses such a source port, the new connection goes to
- * the pod's old address, where another pod may now refuse it.
+ * Deletes the machine's connection tracking entries for a port. A connection attempt to a pod on a powered-off machine
+ * leaves a NAT entry (SYN_SENT) for two minutes. If Docker's proxy reuses the source port of such an entry, the new
+ * connection is sent to the pod's old address, and may be refused by another pod that now has that address.
  */
 async function forgetConnections(controlPlane: string, nodePort: number): Promise<void> {
   // conntrack fails when there is nothing to delete.

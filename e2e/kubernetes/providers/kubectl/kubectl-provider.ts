@@ -26,7 +26,7 @@ import { exposeNodePorts } from './node-ports.ts';
 import type { Route } from './node-ports.ts';
 import { run } from './run.ts';
 
-/** Longer than `kubectl shortlink upload --wait` may take. */
+/** This limit exceeds the longest time that `kubectl shortlink upload --wait` may take. */
 const kubectlLimitMs = 300_000;
 
 /** The operations that differ between a kind cluster and an existing Kubernetes cluster. */

@@ -19,8 +19,8 @@ const reachLimitMs = 240_000;
 export type Route = (nodePort: number) => Promise<string | undefined>;
 
 /**
- * Creates an additional NodePort Service for the tests. kube-proxy forwards its connections to ready pods, so access
- * depends neither on the API server nor on any machine other than the one that the test connects to.
+ * Creates an additional NodePort Service for the tests. kube-proxy forwards connections to the ready pods, so the
+ * Service keeps working without the API server. It needs only the machine that the test connects to.
  */
 export async function exposeNodePorts(
   objects: Objects,

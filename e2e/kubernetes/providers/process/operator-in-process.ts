@@ -69,7 +69,7 @@ export class OperatorInProcess {
     this.#operator.close();
   }
 
-  /** Simulates SIGKILL: the operator has no further effects. Does not wait for work in progress. */
+  /** Simulates SIGKILL by blocking all further actions of the operator. Does not wait for work in progress. */
   kill(): void {
     this.#points.end();
     this.#acting.abort(new Error('SIGKILL'));

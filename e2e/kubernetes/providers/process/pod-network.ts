@@ -20,9 +20,7 @@ export interface PodNetwork {
   resolved(text: string): string;
 }
 
-/**
- * Replaces each pod DNS name, such as `links-0.links-nodes.web.svc`, by calling `replace` with that name and its pod.
- */
+/** Replaces each pod DNS name, such as `links-0.links-nodes.web.svc`, with the result of `replace(name, pod)`. */
 export function replacePodNames(text: string, replace: (name: string, pod: string) => string): string {
   const names = /\b([a-z0-9-]+)\.[a-z0-9-]+-nodes\.([a-z0-9-]+)\.svc\b/g;
   return text.replaceAll(names, (name, pod: string, namespace: string) => replace(name, `${namespace}/${pod}`));
