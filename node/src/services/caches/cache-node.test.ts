@@ -80,7 +80,7 @@ class Cluster {
     return work;
   }
 
-  /** Returns the reply, or the error. */
+  /** Runs a command on the cache `c` through the node `id`, and returns the reply or the error. */
   async call(id: string, ...args: readonly string[]): Promise<unknown> {
     const replies = this.node(id).execute({ cache: 'c', commands: [args], isAtomic: true }, 5000);
     return this.finish(
@@ -118,14 +118,14 @@ describe('the owner of a cache', () => {
     expect(cluster.cache.epoch).toBeGreaterThan(epoch);
   });
 
-  it("evicts entries before the cache is full if the node has less memory than the cache's size", async () => {
+  it('evicts entries below the configured cache size if the node has less memory than that size', async () => {
     const cluster = await Cluster.start(2 ** 20);
     for (const key of ['a', 'b', 'c']) await cluster.call('n1', 'set', key, 'x'.repeat(400_000));
     expect(await cluster.call('n1', 'keys', '*')).toEqual(['b', 'c']);
   });
 });
 
-describe('forwarding', () => {
+describe('a node that forwards commands to the cache owner', () => {
   it('does not repeat a command whose response was lost', async () => {
     const cluster = await Cluster.start();
     cluster.intercept = async (_, deliver) => deliver().then(() => ({ type: 'unknown' }));
@@ -172,7 +172,7 @@ describe('a handover', () => {
     expect(cluster.outcomes).toEqual(Array.from({ length: 9 }, () => 'complete'));
   });
 
-  it("keeps the received cache and the receiver's own caches within the receiver's memory limit", async () => {
+  it("keeps the total size of all caches on the receiving node within that node's memory limit", async () => {
     const capacityBytes = 2 ** 20;
     const cluster = await Cluster.start(capacityBytes);
     for (const name of 'de') cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.defaultBytes } });
@@ -204,7 +204,7 @@ describe('a handover', () => {
     expect([cluster.cache.owner, await cluster.call('n2', 'get', 'a')]).toEqual(['n1', '1']);
   });
 
-  it('skips a node that is also shutting down', async () => {
+  it('does not choose a target node that is also shutting down', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'a', '1');
     await cluster.finish(Promise.all(['n1', 'n0'].map(async (id) => cluster.node(id).handovers.leave(5000))));

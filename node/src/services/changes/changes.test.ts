@@ -24,34 +24,37 @@ function partsOf(n: number): readonly Change[] {
   ];
 }
 
-it.each([true, false])('a watcher sees a change atomically at each bookmark (local replica: %s)', async (here) => {
-  const shards = new FakeShards(['i']);
-  shards.hasReplicas = here;
-  const time = new FakeTime();
-  const tools = { ...fakeDependencies(shards), clock: time, timers: time };
-  const changes = newChangeService(tools, policy);
-  const client = new WatchingClient();
-  const marks: (readonly (string | undefined)[])[] = [];
-  client.onMark = (known) =>
-    void marks.push([known.get('/hello')?.slice(20), known.get('hello'), known.get('stream {hello}')]);
-  const interest = { codes: ['hello'], keys: [utf8('hello')], ranges: [], streams: ['{hello}'] };
-  client.connect(newWatchService(tools), interest);
-  for (let n = 1; n <= 100; n++) {
-    const passing = time.pass(20 * (n % 5));
-    await changes.change(partsOf(n), options);
-    await passing;
-  }
-  await time.pass(12_000);
-  client.close();
-  for (const [url, value, next] of marks) {
-    expect(value).toBe(url);
-    expect(next).toBe(url === undefined ? undefined : `${Number(url) + 1}`);
-  }
-  expect(marks.at(-1)).toEqual(['100', '100', '101']);
-  expect(new Set(marks.map(([url]) => url)).size).toBeGreaterThan(5);
-});
+it.each([true, false])(
+  'at every bookmark, a watcher has seen either all or none of a transaction (local replica: %s)',
+  async (here) => {
+    const shards = new FakeShards(['i']);
+    shards.hasReplicas = here;
+    const time = new FakeTime();
+    const tools = { ...fakeDependencies(shards), clock: time, timers: time };
+    const changes = newChangeService(tools, policy);
+    const client = new WatchingClient();
+    const marks: (readonly (string | undefined)[])[] = [];
+    client.onMark = (known) =>
+      void marks.push([known.get('/hello')?.slice(20), known.get('hello'), known.get('stream {hello}')]);
+    const interest = { codes: ['hello'], keys: [utf8('hello')], ranges: [], streams: ['{hello}'] };
+    client.connect(newWatchService(tools), interest);
+    for (let n = 1; n <= 100; n++) {
+      const passing = time.pass(20 * (n % 5));
+      await changes.change(partsOf(n), options);
+      await passing;
+    }
+    await time.pass(12_000);
+    client.close();
+    for (const [url, value, next] of marks) {
+      expect(value).toBe(url);
+      expect(next).toBe(url === undefined ? undefined : `${Number(url) + 1}`);
+    }
+    expect(marks.at(-1)).toEqual(['100', '100', '101']);
+    expect(new Set(marks.map(([url]) => url)).size).toBeGreaterThan(5);
+  },
+);
 
-it('recognizes a retry even if a cluster default or policy has changed', async () => {
+it('recognizes a retried transaction even if a cluster default or policy has changed', async () => {
   const shards = new FakeShards();
   const first = newChangeService({ ...fakeDependencies(shards), streamMaxBytes: 1000 }, policy);
   const later = newChangeService({ ...fakeDependencies(shards), streamMaxBytes: 2000 }, { ...policy, codeLength: 9 });

@@ -8,7 +8,7 @@ import type { CountAddition } from '../series/pending-series.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { clickShape, countVisits, dayMs, overviewSeries } from './click-series.ts';
 
-it('does not report the click totals of the cluster or a creator as written keys', () => {
+it('writtenKeys omits the series that hold the click totals of the cluster or of a creator', () => {
   const link = linkSeries({ code: 'launch', createRevision: 7 });
   const empty = { caps: [], defaultRetentionMs: undefined, totals: new Map(), buckets: [] };
   const names = [link, overviewSeries(undefined), overviewSeries('anonymous'), 'signups'];

@@ -13,7 +13,7 @@ import { selectionLimits } from './link-selection.ts';
 const options = { timeoutMs: 1000 };
 const todayMs = Date.parse('2030-03-10');
 
-/** Link `i` has `clicks[i]` clicks today. Lower numbers are newer. */
+/** Returns a service in which link `i` has `clicks[i]` clicks today. Link 0 is the newest. */
 function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
   const shards = new FakeShards();
   [shards.level, shards.nowMs] = [4, todayMs + 1];
@@ -58,14 +58,14 @@ test('for a tag with more links than the limit, counts the most clicked links an
   });
 });
 
-test('reports the top links as incomplete only if an omitted link could have enough clicks to be among them', async () => {
+test('reports the top links as incomplete only if a link that was not read could rank among the top links', async () => {
   const service = serviceWith([...ones(selectionLimits.links + 5), 500, 8]);
   const top = async (count: number) => service.stats({ top: count, interval: 'day' }, options);
   expect(await top(2)).toMatchObject({ topLinks: [{ clicks: 500 }, { clicks: 8 }], caveats: [] });
   expect((await top(3)).caveats).toEqual(['topLinksIncomplete']);
 });
 
-test('adds a caveat if the period exceeds the retention, and omits a previous period that exceeds it', async () => {
+test('adds a caveat for a period that exceeds the retention, and omits a previous period that exceeds the retention', async () => {
   const stats = async (days: number) => {
     const from = { ms: todayMs - (days - 1) * dayMs, isDate: true };
     return serviceWith([1], 9).stats({ from, interval: 'day', includePrevious: true }, options);

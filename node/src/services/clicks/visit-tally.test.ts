@@ -67,16 +67,19 @@ test.each([
   [1000, 20_000, 6000],
   [9000, 20_000, 20_000],
   [9000, 0, 2000],
-])('with %i pending links and maxFlushMs %i, commits after %i ms', async (links, maxFlushMs, expectedMs) => {
-  const { tally, time, amounts } = start({ maxFlushMs });
-  for (let i = 0; i < links; i++) tally.add(linkOf(i), person, 0);
-  await time.pass(expectedMs - 1);
-  expect(amounts['visits']).toBeUndefined();
-  await time.pass(1);
-  expect(amounts['visits']).toBe(links);
-});
+])(
+  'with %i pending links and maxFlushMs set to %i, the tally commits after %i ms',
+  async (links, maxFlushMs, expectedMs) => {
+    const { tally, time, amounts } = start({ maxFlushMs });
+    for (let i = 0; i < links; i++) tally.add(linkOf(i), person, 0);
+    await time.pass(expectedMs - 1);
+    expect(amounts['visits']).toBeUndefined();
+    await time.pass(1);
+    expect(amounts['visits']).toBe(links);
+  },
+);
 
-test('commits early when it holds too many links or referrers', () => {
+test('the tally commits early when it holds too many links or referrers', () => {
   const small = start({ maxBytes: 60 * 1024 });
   for (let i = 0; i < 25; i++) small.tally.add(linkOf(i), person, 0);
   expect(small.amounts['visits']).toBe(20);

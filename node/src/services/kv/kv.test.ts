@@ -115,7 +115,7 @@ describe('batched write requests', () => {
     expect(writes.map(({ shard }) => shard)).toEqual(level === 1 ? [1, 1, 1, 1, 1, 1, 3] : [1, 1, 1, 3]);
   });
 
-  test('fail only if their own shard fails', async () => {
+  test('to healthy shards succeed when another shard fails', async () => {
     shards.failures.set(3, new ServiceError('unavailable', 'no leader'));
     expect(await responses([write('a', '1'), write('z', '1'), write('b', '1')])).toEqual([false, 'unavailable', false]);
   });
@@ -169,13 +169,16 @@ describe('range', () => {
     for (const key of all) await put(key, key.repeat(10));
   });
 
-  test.each([1, 2, 3, 5, 100])('pages of %i cross shards in key order, in both directions', async (limit) => {
-    expect(await collect({}, limit)).toEqual(all);
-    expect(await collect({ reverse: true }, limit)).toEqual([...all].reverse());
-    expect(await collect({ gte: utf8('c'), lt: utf8('q') }, limit)).toEqual(['c', 'g', 'h', 'i', 'p']);
-    expect(await collect({ gte: utf8('c'), lt: utf8('q'), reverse: true }, limit)).toEqual(['p', 'i', 'h', 'g', 'c']);
-    expect(await collect({ gte: utf8('d'), lt: utf8('g') }, limit)).toEqual([]);
-  });
+  test.each([1, 2, 3, 5, 100])(
+    'with page size %i, returns the keys of all shards in order, in both directions',
+    async (limit) => {
+      expect(await collect({}, limit)).toEqual(all);
+      expect(await collect({ reverse: true }, limit)).toEqual([...all].reverse());
+      expect(await collect({ gte: utf8('c'), lt: utf8('q') }, limit)).toEqual(['c', 'g', 'h', 'i', 'p']);
+      expect(await collect({ gte: utf8('c'), lt: utf8('q'), reverse: true }, limit)).toEqual(['p', 'i', 'h', 'g', 'c']);
+      expect(await collect({ gte: utf8('d'), lt: utf8('g') }, limit)).toEqual([]);
+    },
+  );
 
   test('reads only the shards that overlap the range', async () => {
     shards.calls.length = 0;

@@ -38,7 +38,7 @@ it('normalizes attributes, and returns them from a create, its retry and a read'
   await expect(links.create({ ...typed, title: 'x' }, keyed)).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
 });
 
-it('an update keeps the attributes that it omits, and clears those that it sets to null or empty', async () => {
+it('an update keeps omitted attributes, and clears attributes that are set to null or empty', async () => {
   const { code } = await links.create({ url, ...attributes }, options);
   expect(await links.update(code, { disabled: true }, options)).toMatchObject(attributes);
   const link = await links.update(code, { title: null, tags: [] }, options);
@@ -106,7 +106,7 @@ it.each(booleanOptionNames)(
   },
 );
 
-it('imports a row only if the feature level supports the options in both its link and its history', async () => {
+it('rejects an imported row if the link or its history uses an option that needs a higher feature level', async () => {
   const importLinks = newImportLinks({ ...fakeDependencies(shards), policy });
   const history = [
     { url, action: 'updated', timeMs: 2 },

@@ -52,7 +52,7 @@ it('records the actor and changed fields of each version, and restores a deleted
   expect(await trashed({ limit: 9 })).toEqual([]);
 });
 
-it('restores a chosen version, or undoes the last change once per idempotency key', async () => {
+it('restores a chosen version or undoes the last change, and a retried undo takes effect only once', async () => {
   const first = await create('a');
   await expect(links.restore('a', options)).rejects.toMatchObject({ kind: 'notFound', field: 'revision' });
   for (const title of ['1', '2']) await links.update('a', { title }, options);
@@ -101,7 +101,7 @@ it('does not restore a URL that the policy no longer allows', async () => {
   await expect(strict.restore('a', options)).rejects.toMatchObject({ kind: 'invalid', field: 'url' });
 });
 
-it.each([1, 7, 1000])('lists the trash of all shards, latest first, in pages of %i', async (limit) => {
+it.each([1, 7, 1000])('lists the trash of all shards, latest first, with page size %i', async (limit) => {
   const codes = Array.from({ length: limit === 1 ? 9 : 170 }, (_, i) => `${'aaaajz'[i % 6]}${i}`);
   for (const [i, code] of codes.entries()) {
     const expires = i % 5 === 0;
@@ -114,7 +114,7 @@ it.each([1, 7, 1000])('lists the trash of all shards, latest first, in pages of 
   await expect(trashed({ limit, cursor: 'not-a-cursor' })).rejects.toMatchObject({ field: 'cursor' });
 });
 
-it('restores an expired link whose ifRevision was read before the link was garbage collected', async () => {
+it('restores an expired link with a revision that was read before the link was garbage collected', async () => {
   const expiresAtMs = shards.nowMs + 1;
   await create('a', { expiresAtMs });
   shards.nowMs++;
@@ -127,7 +127,7 @@ it('restores an expired link whose ifRevision was read before the link was garba
   });
 });
 
-it("keeps other creators' codes out of a trash cursor", async () => {
+it('a trash cursor does not reveal the codes of other creators', async () => {
   await create('mine');
   await links.delete('mine', options);
   await links.createBatch(

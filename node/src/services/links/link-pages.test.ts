@@ -46,12 +46,15 @@ async function createSome(count: number): Promise<string[]> {
   return codes;
 }
 
-test.each([1, 7, 40, 1000])("pages of %i return each of the creator's links once, in a stable order", async (limit) => {
-  const created = await createSome(100);
-  const listed = await listAll(limit);
-  expect([...listed].sort()).toEqual([...created].sort());
-  expect(listed).toEqual(await listAll(1000));
-});
+test.each([1, 7, 40, 1000])(
+  "with page size %i, lists each of the creator's links once, in a stable order",
+  async (limit) => {
+    const created = await createSome(100);
+    const listed = await listAll(limit);
+    expect([...listed].sort()).toEqual([...created].sort());
+    expect(listed).toEqual(await listAll(1000));
+  },
+);
 
 test('a page ends at maxBytes, and the next page continues directly after it', async () => {
   const long = `${url}?${'a'.repeat(8000)}`;
@@ -76,7 +79,7 @@ test('omits deleted links and continues past a page of only deleted links', asyn
   expect((await listAll(3)).sort()).toEqual(created.slice(60).sort());
 });
 
-test('a link that is created between two pages does not shift the others', async () => {
+test('creating a link between two page requests does not cause other links to be skipped or repeated', async () => {
   await createSome(30);
   const before = await listAll(1000);
   const first = await links.list({ creatorId: 'me', limit: 10 }, query);

@@ -116,7 +116,7 @@ describe('create', () => {
     expect(calls).toBe(18);
   });
 
-  test('reports a client error if no free code of the requested length is left', async () => {
+  test('reports a client error if all codes of the requested length are taken', async () => {
     shards.write = async (_shard, commands) =>
       commands.map((command): CommandResult => {
         if (command.type !== 'createLinks')
@@ -151,7 +151,7 @@ describe('idempotency', () => {
     expect(await links.createBatch(rows, withKey)).toEqual(first);
   });
 
-  test('if no free code of some length is left, fails only the rows that request that length', async () => {
+  test('if all codes of one length are taken, fails only the rows that request that length', async () => {
     const write = shards.write.bind(shards);
     shards.write = async (shard, commands, callOptions) => {
       if (commands.some((command) => command.type === 'createLink' && command.codeLength === 4))
@@ -229,7 +229,7 @@ describe('batch', () => {
     ]);
   });
 
-  test('a shard without a leader fails its own rows only', async () => {
+  test('a shard without a leader fails only the rows that belong to that shard', async () => {
     shards.failures.set(3, new ServiceError('unavailable', 'no leader'));
     const outcomes = await links.createBatch(
       [
@@ -269,7 +269,7 @@ describe('batch', () => {
         const command = commands[i];
         if (command?.type !== 'createLinks' || result.kind !== 'linksCreated') return result;
         counts.push(command.count);
-        // Every second row lost its code to another proposal.
+        // Simulates that another proposal has taken the code of every second row.
         if (command.count === 1) return result;
         const { created } = result;
         const lost = Array.from({ length: command.count }, (_, row) => row).filter((row) => row % 2 === 1);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pastedCode } from './pasted-code.ts';
 
-/** Returns the fallback codes that are looked up, in order, if neither the path nor an earlier fallback exists. */
+/** Returns, in order, the fallback codes that are tried when `path` and all earlier fallbacks match no link. */
 function candidates(path: string): string[] {
   const code = pastedCode(path);
   return code === undefined ? [] : [code, ...candidates(code)];
@@ -21,7 +21,7 @@ it.each(['/hello', '//hello)', ' hello', 'hel\u00ADlo', 'hel\r\nlo'])('repairs %
   expect(candidates(path)).toEqual(['hello']);
 });
 
-it('tries a code with its trailing period before trying it without', () => {
+it('tries a code with its trailing period first, and then without the period', () => {
   expect(candidates('etc.)')).toEqual(['etc.', 'etc']);
 });
 

@@ -76,7 +76,7 @@ test('a batched create returns the result of an earlier single create with the s
   ]);
 });
 
-test('a failing shard fails its own rows only, and does not hold up the others', async () => {
+test('a failing shard does not fail or delay the rows of other shards', async () => {
   const gate = Promise.withResolvers<void>();
   const write = shards.write.bind(shards);
   shards.write = async (shard, commands, callOptions) => {
@@ -104,7 +104,7 @@ test('retries row by row when one row causes a proposal to be rejected', async (
   expect(await settled([row('a'), row('bad'), row('c')])).toEqual(['a', 'invalid', 'c']);
 });
 
-test('proposes each code length separately, so that running out of codes of one length fails no other rows', async () => {
+test('uses separate commands for each code length, so that an exhausted length does not fail other rows', async () => {
   const rows = Array.from({ length: 40 }, (_, i): CreateRequest => {
     const idempotencyKey = i < 20 ? `k${i}` : undefined;
     return i % 2 === 0 ? row(undefined, idempotencyKey) : { link: { url, codeLength: 20 }, idempotencyKey };

@@ -59,7 +59,7 @@ test('returns the URL and expiry of a live link, and "gone" once the link has ex
   expect(await kindsOf(['z'])).toEqual(['gone']);
 });
 
-test('a shard without a leader makes only its own codes unavailable', async () => {
+test('if a shard has no leader, only the codes of that shard are unavailable', async () => {
   shards.failures.set(1, new ServiceError('unavailable', 'no leader'));
   expect(await kindsOf(['a', 'z', 'not a code'])).toEqual(['unavailable', 'found', 'impossibleCode']);
 });
@@ -107,8 +107,8 @@ test.each([undefined, { find: () => undefined }])(
 );
 
 /**
- * Creates a service that simulates an outage: while `quorum.fault` is set, linearizable reads call it instead of the
- * shards.
+ * Creates a service that simulates an outage. While `quorum.fault` is set, linearizable reads call that function
+ * instead of the shards.
  */
 function outage(fault: Shards['resolve'] | undefined) {
   vi.useFakeTimers();
@@ -140,7 +140,7 @@ describe('without quorum', () => {
     throw new ServiceError('unavailable', 'no quorum');
   };
 
-  test('serves stale redirects for live links as soon as a read is rejected, and reports other codes as unavailable', async () => {
+  test('serves live links from stale data as soon as a read is rejected, and reports other codes as unavailable', async () => {
     expect(await outage(reject).follow('a', 'off', 'dead', 'none')).toEqual([
       stale,
       unavailable,
@@ -152,7 +152,7 @@ describe('without quorum', () => {
   test.each([
     ['the shard', async () => never],
     ['the release of a change', async () => [never]],
-  ])('a visitor waits exactly staleAfterMs for %s', async (_what, fault) => {
+  ])('serves a stale redirect after waiting exactly staleAfterMs for %s', async (_what, fault) => {
     const responded = vi.fn<(resolutions: unknown) => void>();
     void outage(fault).follow('a').then(responded);
     await vi.advanceTimersByTimeAsync(2999);
@@ -161,13 +161,13 @@ describe('without quorum', () => {
     expect(responded).toHaveBeenCalledWith([stale]);
   });
 
-  test('a slow lookup in a shard that has a quorum is not reported as a stale miss', async () => {
+  test('reports "unavailable" rather than a stale miss if a lookup is slow but the shard has a quorum', async () => {
     const responded = outage(async () => [never]).follow('none');
     await vi.advanceTimersByTimeAsync(3000);
     expect(await responded).toEqual([unavailable]);
   });
 
-  test('sends one probe read at a time, and serves stale redirects to later visitors without waiting for it', async () => {
+  test('sends one probe read at a time, and serves stale redirects without waiting for the probe', async () => {
     const { quorum, follow } = outage(reject);
     await follow('a');
     quorum.fault = async () => never;
@@ -192,7 +192,7 @@ describe('without quorum', () => {
     expect(last).toMatchObject([{ kind: 'found' }]);
   });
 
-  test('a redirect reports the age of its data and fails beyond staleMaxMs (L-I7)', async () => {
+  test('a stale redirect reports the age of its data, and fails if that age exceeds staleMaxMs (L-I7)', async () => {
     const { follow } = outage(reject);
     shards.staleAgeMs = 60_000;
     expect(await follow('a')).toEqual([{ ...stale, ageMs: 60_000 }]);

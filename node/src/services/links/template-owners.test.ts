@@ -36,14 +36,14 @@ it('every way of creating a link rejects a code beneath another owner’s templa
   expect(results[0]?.message).toContain('"jira" has another owner');
 });
 
-it('allows a code beneath a template link for its owner and for callers who may change any link', async () => {
+it('allows the owner of a template link, and callers who may change any link, to create codes beneath the template', async () => {
   const { links } = await withTemplates();
   await expect(links.create({ url, code: 'jira/a' }, asOwner('ann'))).resolves.toBeDefined();
   await expect(links.create({ url, code: 'jira/b' }, { timeoutMs, actor: { name: 'eve' } })).resolves.toBeDefined();
 });
 
 it.each(['JIRA/a', 'Jira'])(
-  'rejects %s, which matches another owner’s template only if case is ignored, on go-link domains only',
+  'on go-link domains only, rejects %s because it matches another owner’s template case-insensitively',
   async (code) => {
     const [plain, go] = [await withTemplates(), await withTemplates(['default'])];
     await expect(plain.links.create({ url, code }, asOwner('bob'))).resolves.toMatchObject({ code });

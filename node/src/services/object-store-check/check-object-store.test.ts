@@ -274,7 +274,7 @@ it('rates a store as safe if it discards a multipart upload that lost a race', a
   expect((await check(store)).verdict).toBe('safe');
 });
 
-it('rejects a store that overwrites objects, with a reason that names Google Cloud Storage', async () => {
+it('rates a store that overwrites objects as unsafe, and mentions Google Cloud Storage in the reason', async () => {
   const report = await check(overwrites(conforming()), 'short');
   expect(verdictLine(report)).toMatch(/Details: .* succeeded in creating .* Google Cloud Storage, cannot/);
 });
@@ -288,7 +288,7 @@ describe('a store with failing requests', () => {
     await expect(check(changed(conforming().store, { list: unavailable }))).rejects.toThrow('it is unavailable');
   });
 
-  it('gets "unknown" for the affected guarantee, and as the overall verdict only if that guarantee is required', async () => {
+  it('is rated "unknown" if a required guarantee could not be checked, and "safe" if the guarantee is optional', async () => {
     const ranges = await check(changed(conforming().store, { getRange: unavailable }));
     expect(ranges.verdict).toBe('unknown');
     expect(ranges.promises.find(({ id }) => id === 'ranges')).toMatchObject({
