@@ -50,7 +50,7 @@ it('keeps the path prefix of an advertised live URL', async () => {
 });
 
 it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-resource"}'])(
-  "throws instead of reporting missing data if a 404 is not the API's not-found error: %s",
+  "throws an error for a 404 response that is not the API's not-found error: %s",
   async (body) => {
     respondWith(() => new Response(body, { status: 404 }));
     const shortlink = connect({ nodes: [proxy] });
@@ -73,7 +73,7 @@ it('rejects a write if the response is an HTML page or an opaque redirect', asyn
   await expect(shortlink.links.delete('a')).rejects.toThrow('redirects to another URL');
 });
 
-it('reports which node a watch cannot reach', async () => {
+it('a watch reports the address of an unreachable node in its error', async () => {
   respondWith(() => {
     throw new TypeError('fetch failed');
   });
@@ -88,7 +88,7 @@ it.each([
   { uploadsMs: [6000], timeoutMs: 10_000 },
   { uploadsMs: [14_000, 14_000], timeoutMs: 30_000 },
   { uploadsMs: [3_600_000, 100], timeoutMs: 10_000 },
-])('completes a large write whose attempts take $uploadsMs ms', async ({ uploadsMs, timeoutMs }) => {
+])('completes a large write when the upload attempts take $uploadsMs ms', async ({ uploadsMs, timeoutMs }) => {
   vi.useFakeTimers();
   let attempts = 0;
   vi.stubGlobal(

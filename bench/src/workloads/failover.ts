@@ -36,8 +36,8 @@ export interface FailoverReport {
 const popular = 'popular';
 const edited = 'edited';
 /**
- * Two delays before a leader is killed: the first lets the nodes acquire read leases, and the second lets the visitors
- * start.
+ * Before a leader is killed, the benchmark waits `settleMs` for the nodes to acquire read leases, and then
+ * `visitorsFirstMs` for the visitors to start.
  */
 const settleMs = 3000;
 const visitorsFirstMs = 300;

@@ -44,7 +44,7 @@ const seed = 12_000_000;
 const links = 10_000;
 const creates = 64;
 
-/** Alternately measures a node with many idle streams and a node with none. */
+/** Measures two nodes in alternating rounds: one with many idle streams, and one without streams. */
 export async function benchIdleStreams(plan: IdleStreamsPlan, processes: Processes): Promise<IdleStreamsReport> {
   const start = async (name: string, ports: number): Promise<Contender> => {
     const directory = join(plan.directory, name);

@@ -23,7 +23,7 @@ interface IdleProcess extends ProcessMemory {
 
 /** The mean CPU seconds that a node uses until its cluster is ready. */
 interface Startup {
-  /** The first start, which forms the cluster and has an empty compile cache. */
+  /** The CPU time of the first start, which forms the cluster and runs with an empty compile cache. */
   readonly first: number;
   readonly later: number;
 }
@@ -70,8 +70,8 @@ export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<
 }
 
 /**
- * Starts the cluster twice, because nodes that start with an empty compile cache retain the memory that they used for
- * compilation.
+ * Starts the cluster twice, so that the measured nodes start with a populated compile cache. A node that starts with an
+ * empty cache retains the memory that it used for compilation.
  */
 async function startNodes(
   plan: BenchPlan,

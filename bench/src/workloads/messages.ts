@@ -39,7 +39,10 @@ const nodes = 3;
 const sampleMs = 100;
 const type = { 'content-type': 'application/octet-stream' };
 
-/** Appends the same number of bytes in messages of each size to a new cluster, and reads them through another node. */
+/**
+ * For each message size, starts a new cluster, appends the same total number of bytes, and reads the messages back
+ * through another node.
+ */
 export async function benchMessages(plan: BenchPlan, processes: Processes): Promise<MessagesReport> {
   const machine = describeMachine(plan.directory);
   const results: MessagesResult[] = [];

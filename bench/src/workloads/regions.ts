@@ -29,7 +29,8 @@ type Operation = (node: TestNode) => Promise<unknown>;
 const body = { url: 'https://example.com/' };
 const samples = 300;
 /**
- * The time limit for each cell of the table. Cross-region operations reach it before they have collected all samples.
+ * The time limit for measuring one cell of the result table. Cross-region operations reach this limit before all
+ * samples are collected.
  */
 const cellMaxMs = 3000;
 const copyMs = 5000;

@@ -42,7 +42,7 @@ interface Workload {
   readonly targetOf: (cluster: TestCluster) => Promise<Target>;
   /**
    * Whether the workload generates clicks. Clicks are committed seconds later, so such a workload uses long rounds and
-   * waits for the commits after each.
+   * waits for the commits after each round.
    */
   readonly countsClicks?: boolean;
 }

@@ -24,7 +24,7 @@ const rooms = 100_000;
 const connections = 5000;
 const messagesPerSecond = 5000;
 const messageBytes = 100;
-/** Each request publishes the messages of this interval. */
+/** The interval between publish requests. Each request contains all messages that are due in its interval. */
 const intervalMs = 10;
 /** Coprime with the number of rooms, so that messages visit every room in a scattered order. */
 const roomStride = 7919;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the search index on one node: build time, memory, query latency, and its cost to create throughput.
+// Measures the search index on one node: build time, memory, query latency, and the effect on the throughput of
+// creates.
 import { readFileSync, statSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -39,7 +40,7 @@ type Query = Record<string, string>;
 const creators = 1000;
 const queriesPerKind = 100;
 const createClients = 64;
-/** Threads release their startup garbage after some idle seconds. Memory is measured after that. */
+/** Memory is measured after this delay, because threads free their startup garbage only after several idle seconds. */
 const settleMs = 15_000;
 const buildTimeoutMs = 3_600_000;
 
@@ -67,7 +68,8 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
     settings,
   });
   const node = cluster.node(0);
-  // A restart stops the index until the node's next search, and discards the heap garbage from earlier load.
+  // A restart discards the heap garbage from earlier load, and disables indexing until the node receives its next
+  // search request.
   const restart = async (): Promise<void> => {
     await node.terminate();
     await node.startUntilReady();
@@ -132,7 +134,8 @@ async function measureCreates(plan: SearchPlan, cluster: TestCluster, restart: (
     await restart();
     if (state === 'on') await untilComplete(node);
     const round = await measure(createTarget(cluster, seed++), load);
-    // Let the index catch up after every round. Otherwise, log compaction would force it to scan the shard.
+    // Let the index catch up after every round. Otherwise, the Raft log would be compacted, and the index would have to
+    // scan the shard.
     const seconds = await untilComplete(node);
     if (state === 'on') lagSeconds.push(seconds);
     plan.note(`index ${state}: ${round.opsPerSecond.toFixed(0)} creates/s`);

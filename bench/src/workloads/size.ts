@@ -26,7 +26,7 @@ interface SizeResult {
   readonly links: number;
   /** Links created per second during the batch load. */
   readonly filledPerSecond: number;
-  /** Links per second, including the time to upload, verify and merge their chunks. */
+  /** Links created per second, including the time to upload, verify and merge their chunks. */
   readonly settledPerSecond: number;
   /** Time from restarting a killed node until it is ready. */
   readonly startMs: number;
@@ -88,7 +88,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
 
 /**
  * Creates the links and returns an evenly spaced sample of their codes. The sample size does not depend on the number
- * of links, so the same fraction of the sample fits in memory in every run.
+ * of links, so the same fraction of the sample fits in the link cache in every run.
  */
 async function fill(node: TestNode, { links, codes, progress }: SizePlan): Promise<string[]> {
   const nextRow = rowSource(seed);

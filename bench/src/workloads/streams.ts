@@ -17,7 +17,7 @@ import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const value = Buffer.alloc(200, 'message ');
-/** The target ratio to JetStream, by the number of clients. */
+/** The target throughput relative to JetStream, keyed by the number of clients. */
 const targetRatios: Readonly<Record<number, number>> = { 1: 1, 64: 2, 256: 2 };
 const consumers = 100;
 const batchesPerSecond = 1000;

@@ -29,7 +29,7 @@ const timeoutMs = 600_000;
 interface Protocol {
   readonly workload: string;
   readonly target: (cluster: TestCluster) => Target;
-  /** The target ratio to etcd's unary puts, by the number of clients. */
+  /** The target throughput relative to etcd's unary puts, keyed by the number of clients. */
   readonly targetRatios?: Readonly<Record<number, number>>;
 }
 
@@ -96,9 +96,9 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   await warmUp({ clients: Math.max(...plan.clients), warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
   const comparisons: Comparison[] = [];
   for (const clients of plan.clients) {
-    // Concurrent writes are batched, so per-batch code has not run often enough for the JIT compiler to optimize it.
-    // Warm it up with sequential writes.
-    // The systems take turns, because a node that is idle for 30 s shrinks its heaps and discards optimized code.
+    // The concurrent warm-up batches its writes, so the code that runs once per batch has not yet been optimized by the
+    // JIT compiler. Warm that code up with sequential writes. Alternate between the systems, because a node that is
+    // idle for 30 s shrinks its heaps and discards optimized code.
     for (let done = 0; clients === 1 && done < plan.warmUpWrites; done += warmUpTurnWrites)
       await warmUp(sequential(Math.min(warmUpTurnWrites, plan.warmUpWrites - done)));
     const rounds = await interleave(
