@@ -77,7 +77,7 @@ it.each([
     knownMs: hourMs,
     wait: 'age',
   },
-])('CL-I13: the deletion of garbage that is $what is blocked by: $wait', ({ minAgeMs, shardMs, knownMs, wait }) => {
+])('CL-I13: for garbage that is $what, garbageWait returns $wait', ({ minAgeMs, shardMs, knownMs, wait }) => {
   const rule = { minAgeMs, knownForMs: () => knownMs, isPublished: () => true };
   expect(garbageWait(garbage, { timeMs: garbage.unlinkedAtMs + shardMs }, rule)).toBe(wait);
 });

@@ -40,13 +40,14 @@ function shard(chunks: readonly ChunkRecord[], generations: readonly GenerationR
 }
 
 /**
- * Returns the names of chunks that the ring assigns to `node` if `isOwn` is true, and otherwise only to other nodes.
+ * Returns the names of the chunks that the ring assigns to `node`. If `isOwn` is false, returns all other names
+ * instead.
  */
 function names(node: string, isOwn: boolean): string[] {
   return Array.from({ length: 40 }, (_, i) => `c${i}`).filter((name) => place(ring, name, 2).includes(node) === isOwn);
 }
 
-it('downloads missing assigned chunks, those with the fewest holders first, and reports unrecorded local copies', () => {
+it('a node downloads its missing chunks, least replicated first, and reports copies that are not yet recorded', () => {
   const [a = '', b = '', c = '', d = ''] = names('n1', true);
   const shards = [shard([chunk(a, ['n2']), chunk(b), chunk(c), chunk(d, ['n1'])])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set([c, d]) });
@@ -54,7 +55,7 @@ it('downloads missing assigned chunks, those with the fewest holders first, and 
   expect(plan.reports).toEqual([{ shard: 1, holds: [c], drops: [] }]);
 });
 
-it('asks to be removed as a holder of chunks that are no longer assigned to it, even if it has no local file', () => {
+it('a node asks to be removed as a holder of chunks that it is no longer assigned, even without a local copy', () => {
   const [a = '', b = '', c = ''] = names('n1', false);
   const shards = [shard([chunk(a, ['n1', 'n2']), chunk(b, ['n1']), chunk(c)])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set([a]) });

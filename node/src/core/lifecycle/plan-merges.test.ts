@@ -49,7 +49,7 @@ describe('a merge', () => {
     expect(plan({ isLeader: false })).toBeUndefined();
   });
 
-  it('that erases messages includes all runs down to the chunk that holds them, and starts even if no merge is due', () => {
+  it('that erases messages includes their chunk and all newer runs, and starts even if no regular merge is due', () => {
     const names = (erases: string, runs = runsOf(chunks.slice(1))): unknown => {
       const work = plan({ runs, erases: { chunk: erases, deadBytes: 0 } });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
@@ -61,7 +61,8 @@ describe('a merge', () => {
   });
 
   it('is not started to erase messages while the disk lacks space for the outputs', () => {
-    // Two of three nodes copy each output, so this node needs 134 of the 200 bytes, plus one 10-byte output.
+    // Each output is copied to two of the three nodes, so this node needs space for 134 of the 200 bytes, plus one
+    // 10-byte output.
     const inputs = (fields: Partial<MergeInput>): number => {
       const work = plan({ runs: runsOf(chunks.slice(1)), erases: { chunk: 'c3', deadBytes: 0 }, ...fields });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs.length : 0;
@@ -99,7 +100,7 @@ describe('a merge', () => {
     expect(plan({ merge: record, self: 'n2', isLeader: false, ...later })).toBeUndefined();
   });
 
-  it('is abandoned by the leader when its outputs lack copies for two days', () => {
+  it('is abandoned by the leader if its outputs still have too few copies after two days', () => {
     const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };
     const days = (count: number): Partial<MergeInput> => ({ nowMs: 2000 + count * 24 * 60 * 60_000 });
     for (const self of ['n1', 'n2']) {
@@ -110,7 +111,7 @@ describe('a merge', () => {
     }
   });
 
-  it('is verified by one node at a time, other than the merging node, and by the next node after a timeout', () => {
+  it('is verified by a node other than the merging node, and by the next verifier after a timeout', () => {
     const verify = { kind: 'verify', record: merged, result: merged.result };
     expect(plan({ merge: merged, self: 'n3', isLeader: false })).toEqual(verify);
     expect(plan({ merge: merged, self: 'n2' })).toBeUndefined();

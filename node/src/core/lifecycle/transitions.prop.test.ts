@@ -94,7 +94,8 @@ function step(lifecycle: Lifecycle, next: GenerationEvent) {
 }
 
 /**
- * Three in four events are what healthy nodes would propose next, because random events alone hardly ever reach RETIRE.
+ * Random events alone hardly ever reach RETIRE, so three in four events are steps that healthy nodes would propose
+ * next.
  */
 const history = fc.array(fc.oneof({ weight: 3, arbitrary: fc.nat({ max: 8 }) }, { weight: 1, arbitrary: event }), {
   minLength: 10,

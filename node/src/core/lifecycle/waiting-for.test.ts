@@ -49,7 +49,7 @@ test('reports the missing steps after each transition', () => {
   expect(after(holding2)).toEqual(['retire 1']);
 });
 
-test("counts only votes that match the exported object's digest, and needs both quorums of a joint configuration", () => {
+test("counts only the votes for the exported object's digest, and requires both quorums in a joint configuration", () => {
   const shard = shardOf(1);
   shard.apply({ type: 'digest', generation: 1, replica: 1, digest: digestB });
   shard.apply({ type: 'digest', generation: 1, replica: 2, digest: digestB });

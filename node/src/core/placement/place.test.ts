@@ -64,7 +64,7 @@ describe('placement (P-I1)', () => {
             const zone = nodes.find((one) => one.id === node)?.zone ?? '';
             used.set(zone, (used.get(zone) ?? 0) + 1);
           }
-          // No zone has more than one copy above the count of any zone that still has an unused node.
+          // A zone that still has an unused node has at most one copy fewer than any other zone.
           for (const [zone, size] of sizes) {
             const here = used.get(zone) ?? 0;
             if (here < size) expect(Math.max(0, ...used.values())).toBeLessThanOrEqual(here + 1);
@@ -91,7 +91,7 @@ describe('a ring change (P-I2)', () => {
     );
   });
 
-  it('moves copies only to the node whose weight is raised', () => {
+  it("raising a node's weight moves copies only to that node", () => {
     fc.assert(
       fc.property(members({ max: 10, zones: 3 }), fc.integer({ min: 1, max: 3 }), (nodes, copies) => {
         const [first, ...others] = nodes;

@@ -17,7 +17,7 @@ function expectPassed(path: string): void {
   expect(result.ok ? '' : describeDifference(result.difference)).toBe('');
 }
 
-describe('the scripts of this project', () => {
+describe('the Raft test scripts of this project', () => {
   it.each(findScripts(ownScripts).map((path) => [basename(path), path]))('replays %s', (_name, path) => {
     expectPassed(path);
   });
@@ -35,7 +35,7 @@ describe.skipIf(!existsSync(etcdScripts))('the scripts of etcd-io/raft (skipped 
   });
 });
 
-describe('the runner', () => {
+describe('the script runner', () => {
   it.each(findScripts(ownScripts).map((path) => [basename(path), path]))(
     'fails %s when one character of the last expected line is changed',
     (_name, path) => {

@@ -29,14 +29,14 @@ describe('proposals', () => {
     expect(strict.get(2).node.propose([bytes('x')])).toBe('proposalDropped');
   });
 
-  it('are dropped without a leader, and if they are empty', () => {
+  it('are dropped if there is no leader, or if the list of proposals is empty', () => {
     const network = new Network([1, 2, 3]);
     expect(network.get(1).node.propose([bytes('x')])).toBe('proposalDropped');
     const leader = network.elect(1);
     expect(leader.node.propose([])).toBe('proposalDropped');
   });
 
-  it('are dropped while the uncommitted entries would exceed their size limit, and accepted once those are applied', () => {
+  it('are dropped while they would exceed the size limit for uncommitted entries', () => {
     const network = new Network([1, 2, 3], { maxUncommittedEntriesSizeBytes: 100 });
     const leader = network.elect(1);
     const payload = new Uint8Array(60).fill(1);
@@ -115,7 +115,7 @@ describe('a read index', () => {
     expect(leader.node.basicStatus().role).toBe('follower');
   });
 
-  it('request is forwarded by a follower to the leader, and the follower receives the result', () => {
+  it('requested on a follower is obtained from the leader and returned to the follower', () => {
     const network = new Network([1, 2, 3]);
     network.elect(1);
     network.get(3).node.readIndex(bytes('ctx'));
@@ -224,7 +224,7 @@ describe('leadership', () => {
     const network = new Network([1, 2, 3], { checkQuorum: true });
     const leader = network.elect(1);
     network.isolate(1);
-    // The leader has had responses during the first election timeout, but gets none during the second.
+    // The leader received responses during the first election timeout, but receives none during the second.
     for (let tick = 0; tick < 20; tick++) leader.node.tick();
     expect(leader.node.basicStatus()).toMatchObject({ role: 'follower', lead: 0 });
   });

@@ -6,8 +6,9 @@ import { buildRing } from '../ring.ts';
 import type { RingMember } from '../ring.ts';
 
 /**
- * Runs a script of placements. `members` adds, changes (`id zone weight`) or removes (`-id`) nodes, `place` prints the
- * nodes of the given chunks, and `census` counts copies over many chunks and how many moved since the last census.
+ * Runs a placement script. `members` adds or changes nodes (`id zone weight`), or removes them (`-id`). `place` prints
+ * the nodes that hold the given chunks. `census` prints the number of copies per node, and how many copies moved since
+ * the last census.
  * @returns the blocks with their output, to be compared with the expected output in the script.
  */
 export function runPlaceScript(text: string): readonly { readonly block: Block; readonly actual: string }[] {

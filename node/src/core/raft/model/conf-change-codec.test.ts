@@ -70,10 +70,10 @@ describe('the wire format of configuration changes', () => {
   });
 });
 
-describe('entering joint consensus', () => {
+describe('joint consensus', () => {
   const add = { type: 'addNode', nodeId: 1 } as const;
 
-  it('is used for several changes or on request, and is left automatically unless it was entered explicitly', () => {
+  it('is used for multiple changes or on request, and ends automatically unless the transition is jointExplicit', () => {
     expect(jointMode(confChangeV2([add]))).toBe('simple');
     expect(jointMode(confChangeV2([add, add]))).toBe('autoLeave');
     expect(jointMode(confChangeV2([add], { transition: 'jointImplicit' }))).toBe('autoLeave');

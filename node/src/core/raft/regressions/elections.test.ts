@@ -58,7 +58,7 @@ it('a leader that steps down after losing its quorum clears its leader ID (etcd#
   tickTimes(member, electionTicks);
   expect(member.node.basicStatus()).toMatchObject({ role: 'follower', lead: 0 });
   member.drain();
-  // Otherwise its own lease would make it ignore the vote requests of others.
+  // If the former leader kept its leader ID, its own lease would make it ignore vote requests from other replicas.
   member.node.step(messageFrom(2, 'MsgPreVote', { term: term + 1, index: 1, logTerm: term }));
   expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 2, reject: false }]);
 });
@@ -117,7 +117,7 @@ it('a leader that only one follower can reach does not block a connected majorit
 describe('a learner (raft-rs#57, etcd#10998, redpanda#8495)', () => {
   const confState = { ...votersOnly([2, 3]), learners: [1] };
 
-  it('votes, because it may be a voter already without knowing it', () => {
+  it('votes, because it may not know yet that it has been promoted to voter', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     leader.node.proposeConfChange(confChangeV1('addLearnerNode', 3));
@@ -132,7 +132,7 @@ describe('a learner (raft-rs#57, etcd#10998, redpanda#8495)', () => {
     expect(network.get(3).node.status().confState.voters).toEqual([1, 2, 3]);
   });
 
-  it('never campaigns: not after a timeout, on request, or for a transfer', () => {
+  it('does not campaign after an election timeout, a campaign() call or a leadership transfer', () => {
     for (const preVote of [false, true]) {
       const member = new Member(1, emptyStorage(confState), { preVote });
       tickTimes(member, 5 * electionTicks);

@@ -42,7 +42,7 @@ describe('a leader that is removed or demoted (etcd#11038, raft#77, raft-rs#584,
 describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', () => {
   const commitsNewEntries = (message: Message): boolean => message.type === 'MsgApp' && message.entries.length === 0;
 
-  it('informs the remaining replica of the removal if the removed leader continues to lead until it is stopped', () => {
+  it('the remaining replica learns of the removal if the removed leader does not step down', () => {
     const network = new Network([1, 2]);
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -56,7 +56,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
     expect(network.elect(2).node.basicStatus().role).toBe('leader');
   });
 
-  it('elects the remaining replica with the vote of the removed leader after that leader steps down', () => {
+  it('the remaining replica is elected with the vote of the removed leader, if that leader steps down', () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true, preVote: true, checkQuorum: true });
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -70,7 +70,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
     expect(network.get(2).node.status()).toMatchObject({ role: 'leader', confState: { voters: [2] } });
   });
 
-  it('needs no vote from the removed replica if leadership is transferred first', () => {
+  it('the remaining replica needs no vote from the removed replica if leadership is transferred first', () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true });
     network.elect(1).node.transferLeader(2);
     network.settle();
@@ -137,8 +137,8 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
 });
 
 it('the checker detects a replica ID reused with an empty disk (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
-  // The engine prevents this case (node/src/engine/regressions/replica-ids-are-not-reused.test.ts). This test shows
-  // that it would break safety.
+  // The engine never reuses a replica ID (node/src/engine/regressions/replica-ids-are-not-reused.test.ts). This test
+  // shows that reuse would violate safety.
   const mutant = mutants.find(({ name }) => name.includes('empty disk'));
   expect(mutant).toBeDefined();
   if (mutant === undefined) return;

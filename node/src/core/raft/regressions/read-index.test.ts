@@ -46,7 +46,7 @@ it('the target of a leadership transfer serves no read before its first commit (
   expect(network.get(3).readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it('a repeated read request is not confirmed by heartbeats that were sent before it (raft#397, etcd#20418)', () => {
+it('a repeated read request is not confirmed by heartbeats sent before the repeat (raft#397, etcd#20418)', () => {
   const network = new Network([1, 2, 3]);
   const leader = network.elect(1);
   leader.node.readIndex(bytes('first'));

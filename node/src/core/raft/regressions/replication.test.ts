@@ -24,7 +24,7 @@ describe('an append response (CCF#4485, CCF#5927, CCF#6000, CCF#6016)', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(0);
   });
 
-  it("acknowledges only the entries of the append that it responds to, even if the follower's log is longer", () => {
+  it("acknowledges only the entries in the request, even if the follower's log is longer", () => {
     const member = loneMember({ log: [1, 1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1, entries: entriesOf(2, 1) }));
     expect(sent(member, 'MsgAppResp')).toMatchObject([{ index: 2, reject: false }]);
@@ -92,7 +92,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
     );
   });
 
-  it('is not affected by a repeated append, which does not truncate the log', () => {
+  it('is not lost when an append is delivered twice: the duplicate does not truncate the log', () => {
     const member = loneMember({ log: [1, 1, 1] });
     const all = entriesOf(2, 1, 1, 2, 2);
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1, entries: all, commit: 5 }));
@@ -125,7 +125,7 @@ it('removing a voter commits the entries that a majority of the remaining voters
   expect(member.appliedTexts().at(-1)).toBe('x');
 });
 
-it('a leader commits exactly the entries that a majority of the voters has (openraft d60f1e85, a10d9906, #1802)', () => {
+it('a leader commits exactly the entries stored by a majority of voters (openraft d60f1e85, a10d9906, #1802)', () => {
   const groups = fc.record({
     voters: fc.integer({ min: 1, max: 7 }),
     learners: fc.nat(3),
@@ -153,7 +153,7 @@ it('a leader commits exactly the entries that a majority of the voters has (open
 });
 
 describe('a late disk acknowledgement (etcd#1690, cockroach#124440)', () => {
-  it('does not mark entries as durable if they replaced the written entries while the write was in progress', () => {
+  it('does not mark replacement entries as durable if the log was overwritten during the write', () => {
     const storage = emptyStorage(votersOnly([1, 2, 3]));
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const appends: Message[] = [];

@@ -34,7 +34,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(member.applied.map(({ index }) => index)).toEqual([1, 2]);
   });
 
-  it("replaces the whole log if the log conflicts with it, including entries beyond the snapshot's index", () => {
+  it("replaces a conflicting log entirely, including the entries after the snapshot's index", () => {
     const member = loneMember({ log: [1, 1, 1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgSnap', { term: 3, snapshot: snapshotAt(3, 2) }));
     member.drain();
@@ -43,7 +43,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(sent(member, 'MsgVoteResp')).toMatchObject([{ reject: true }]);
   });
 
-  it('is installed before later entries are applied, and its own entries are not emitted again', () => {
+  it('is installed before later entries are applied, and the entries that it covers are not applied again', () => {
     const storage = emptyStorage(voters);
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const appends: Message[] = [];
@@ -107,7 +107,7 @@ describe('a follower that has received a snapshot (hashicorp#212, cockroach#8659
     return member;
   }
 
-  it('is sent the entries that follow the snapshot while the log still has them, even if a newer snapshot exists', () => {
+  it('is sent the subsequent log entries instead of a newer snapshot, if the leader still has those entries', () => {
     const member = leaderThatSent(3);
     member.node.propose([bytes('x'), bytes('y')]);
     member.drain();

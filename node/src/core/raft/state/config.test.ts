@@ -35,7 +35,7 @@ describe('the configuration of a replica', () => {
     expect(() => new RawNode({ ...config, ...change })).toThrow(error);
   });
 
-  it('defaults the size limit of committed entries to the message size limit', () => {
+  it('uses maxSizePerMsgBytes as the default for maxCommittedSizePerReadyBytes', () => {
     expect(resolveConfig(config).maxCommittedSizePerReadyBytes).toBe(noLimit);
     expect(resolveConfig({ ...config, maxSizePerMsgBytes: 77 }).maxCommittedSizePerReadyBytes).toBe(77);
     expect(resolveConfig({ ...config, maxSizePerMsgBytes: 0 }).maxCommittedSizePerReadyBytes).toBe(1);

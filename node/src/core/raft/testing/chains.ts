@@ -55,7 +55,7 @@ export class LogMirror {
     return this.#terms[index - this.baseIndex];
   }
 
-  /** Returns true if this prefix is part of the log or of the snapshot below it. */
+  /** Returns true if the prefix that ends at `index` matches this log, or is covered by the snapshot before the log. */
   holds(index: LogIndex, chain: Chain): boolean {
     return index < this.baseIndex || this.chainAt(index) === chain;
   }

@@ -14,7 +14,7 @@ import type { Faults } from './sim-node.ts';
 export interface ClusterOptions {
   readonly seed: number;
   readonly voters: readonly ReplicaId[];
-  /** Replicas that run with an empty disk outside of the group until they are added to it. */
+  /** Replicas that start with an empty disk and are not members of the group until a configuration change adds them. */
   readonly spares?: readonly ReplicaId[] | undefined;
   readonly config?: Partial<RaftConfig> | undefined;
   readonly faults?: Faults | undefined;
@@ -167,7 +167,7 @@ export class Cluster {
     const nodeId = candidates[this.random(candidates.length)] ?? 0;
     const isMember = members.includes(nodeId);
     const kind = this.random(isMember ? 5 : 2);
-    // Removals are rare, because they are final and there are few members.
+    // Removals are rare, because a removed replica cannot rejoin and there are few replicas.
     if (kind < 2) return { type: kind === 0 ? 'addNode' : 'addLearnerNode', nodeId };
     return kind === 2 && members.length > 2 ? { type: 'removeNode', nodeId } : { type: 'addNode', nodeId };
   }
@@ -200,7 +200,8 @@ export class Cluster {
       const status = leader?.raw?.status();
       if (leader === undefined || status === undefined) continue;
       if (!status.progress.some(({ id }) => id === leader.id)) {
-        // The leader has completed its own removal, so its node destroys it (Raft thesis, section 4.2.2).
+        // The leader has completed its own removal, so it is shut down, as a real node would do (Raft thesis, section
+        // 4.2.2).
         leader.crash(0);
         continue;
       }
