@@ -38,7 +38,10 @@ export class SimPeers implements Peers {
     this.#stream(to)?.send(frame);
   }
 
-  /** Sometimes lets other events happen in the middle of a turn, between its early messages and its fsync. */
+  /**
+   * Sometimes lets other events run in the middle of a turn, after the node has sent its early messages and before its
+   * fsync.
+   */
   flush(): Promise<void> | undefined {
     const { random, world } = this.#network;
     if (random.chance(0.5)) return undefined;
@@ -86,7 +89,7 @@ export class SimPeers implements Peers {
     return stream?.isOpen === true && stream.to.nodeId === to ? stream : undefined;
   }
 
-  /** Retries as long as the node is a peer. */
+  /** Keeps reconnecting to the node for as long as it is a peer. */
   #connectLater(node: NodeId, delayUs: number): void {
     if (this.#connecting.has(node)) return;
     this.#connecting.add(node);

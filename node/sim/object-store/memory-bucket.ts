@@ -26,7 +26,7 @@ interface StoredUpload {
   readonly startedMs: number;
 }
 
-/** The maximum number of changes that a stale list may lack. */
+/** The maximum number of recent changes that a stale listing may omit. */
 const historyMaxChanges = 64;
 const abortMaxUploads = 1000;
 
@@ -151,7 +151,8 @@ export class MemoryBucket {
   }
 
   /**
-   * Rejects a name that is a path prefix of another. Some real stores reject such names or hide one of the two objects.
+   * Rejects a name if it is a path prefix of an existing name, or vice versa. Some real stores reject such names or
+   * hide one of the two objects.
    */
   #rejectNesting(name: string): void {
     const parents = name.split('/').map((_, i, segments) => segments.slice(0, i).join('/'));

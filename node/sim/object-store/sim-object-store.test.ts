@@ -31,7 +31,7 @@ function faulty(...outcomes: readonly Partial<CallOutcome>[]) {
   const queue = [...outcomes];
   const faults = { next: () => ({ delayMs: 0, fault: undefined, ...queue.shift() }) };
   const store = new SimObjectStore({ bucket, clock, timers, faults });
-  /** Returns the result or the kind of the error, and the time at which it arrived. */
+  /** Returns the call's result or error kind, and the simulated time at which the call settled. */
   const outcome = async (run: Promise<unknown>): Promise<readonly [unknown, number]> => {
     const settled = run.then(
       (value) => value,
@@ -47,7 +47,7 @@ function faulty(...outcomes: readonly Partial<CallOutcome>[]) {
 const call = { timeoutMs: 1000 };
 const body = utf8('body');
 
-describe('a fault of the simulated object store', () => {
+describe('faults of the simulated object store', () => {
   it.each<[ObjectFault, unknown, number, boolean]>([
     ['timeoutBefore', 'timeout', 1000, false],
     ['timeoutAfter', 'timeout', 1000, true],
@@ -57,11 +57,14 @@ describe('a fault of the simulated object store', () => {
     ['conflict', 'conflict', 20, false],
     ['existsAfterOwn', 'exists', 20, true],
     ['flippedByte', 'created', 20, true],
-  ])('%s makes a put return %s after %d ms; executed: %s', async (fault, response, atMs, isDone) => {
-    const { store, bucket, outcome } = faulty({ fault, delayMs: 20 });
-    expect(await outcome(store.put('a', body, call))).toEqual([response, atMs]);
-    expect(bucket.head('a') !== undefined).toBe(isDone);
-  });
+  ])(
+    'with the fault %s, a put results in %s after %d ms (object stored: %s)',
+    async (fault, response, atMs, isDone) => {
+      const { store, bucket, outcome } = faulty({ fault, delayMs: 20 });
+      expect(await outcome(store.put('a', body, call))).toEqual([response, atMs]);
+      expect(bucket.head('a') !== undefined).toBe(isDone);
+    },
+  );
 
   it('existsAfterOwn makes a successful multipart upload report that the upload is gone', async () => {
     const { store, bucket } = faulty({}, {}, { fault: 'existsAfterOwn' });
@@ -71,7 +74,7 @@ describe('a fault of the simulated object store', () => {
     expect(bucket.get('a')).toEqual(body);
   });
 
-  it('flippedByte changes one byte of the result, but not of the stored object', async () => {
+  it('flippedByte corrupts one byte of the data that a get returns, and leaves the stored object intact', async () => {
     const { store, bucket } = faulty({}, { fault: 'flippedByte' });
     await store.put('a', body, call);
     const read = await store.get('a', { ...call, maxBytes: 10 });
@@ -79,7 +82,7 @@ describe('a fault of the simulated object store', () => {
     expect(bucket.get('a')).toEqual(body);
   });
 
-  it('staleList returns an earlier state', async () => {
+  it('staleList returns a listing that omits the most recent changes', async () => {
     const { store } = faulty({}, {}, {}, {}, {}, { fault: 'staleList' });
     for (const name of ['a', 'b', 'c']) await store.put(name, body, call);
     await store.delete('a', call);
@@ -88,14 +91,14 @@ describe('a fault of the simulated object store', () => {
     expect(page.objects.map((object) => object.name)).toEqual(['a', 'b']);
   });
 
-  it('delays a call past its timeout, but the store still executes it', async () => {
+  it('a call that is delayed past its timeout fails, but the store still executes it', async () => {
     const { store, bucket, outcome } = faulty({ delayMs: 5000 });
     expect(await outcome(store.put('a', body, call))).toEqual(['timeout', 1000]);
     expect(bucket.get('a')).toEqual(body);
   });
 });
 
-it('an in-flight request is executed after its sender crashes, without a response', async () => {
+it('the store executes an in-flight request after the sender crashes, and delivers no response', async () => {
   const world = new World({ seed: 1 });
   const sender = { ...owner, isAlive: true };
   const bucket = new MemoryBucket();

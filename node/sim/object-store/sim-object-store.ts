@@ -47,7 +47,7 @@ interface Call {
   readonly timeoutMs: number;
 }
 
-/** The number of changes that a stale list lacks. */
+/** The number of recent changes that a stale listing omits. */
 const staleChanges = 3;
 
 /**

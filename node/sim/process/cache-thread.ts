@@ -27,7 +27,7 @@ const codec: CacheCodec = {
 
 export interface CacheThread {
   readonly node: CacheNode;
-  /** Resolves when the cache thread next runs, which does not happen while its process is paused. */
+  /** Resolves when the cache thread next runs. The thread does not run while its process is paused. */
   readonly arrival: () => Promise<void>;
 }
 

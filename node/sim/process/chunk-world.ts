@@ -21,8 +21,10 @@ export interface ChunkWorld {
   readonly settings: ChunkWorkSettings;
   readonly caches: ColdCaches;
   /**
-   * Hooks for checkers and mutants. `objectStore` wraps the object store below the retry layer, `coldReader` wraps the
-   * reader from which cold reads load the chunk set, and `alterPorts` wraps a process's chunk work ports.
+   * Hooks for checkers and mutants:
+   * - `objectStore` wraps the object store below the retry layer.
+   * - `coldReader` wraps the RocksDB reader from which cold reads load the chunk set.
+   * - `alterPorts` wraps a process's `ChunkWorkPorts`.
    */
   readonly objectStore: (store: ObjectStore) => ObjectStore;
   readonly coldReader: (reader: KvReader) => KvReader;

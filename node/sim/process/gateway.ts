@@ -79,8 +79,8 @@ export class Gateway {
   readonly seriesReader: SeriesReader;
   readonly series: SeriesService;
   /**
-   * Resolves redirects with the default stale fallback. The other methods have no fallback, because they must stay
-   * linearizable.
+   * Resolves redirects with the default fallback to stale reads. The gateway's other methods do not use that fallback,
+   * because they must stay linearizable.
    */
   readonly staleRedirects: Resolver;
   readonly #world: World;
@@ -155,7 +155,10 @@ export class Gateway {
     this.streamTails = new StreamTails({ ...followed, feeds, streams: this.streams });
   }
 
-  /** Returns true if the thread or its machine was paused, which excuses a late response. */
+  /**
+   * Returns true if the thread or its machine has been paused since `timeUs`. In that case, a late response is not a
+   * violation.
+   */
   wasPausedSince(timeUs: number): boolean {
     return this.#thread.pausedUntilUs >= timeUs;
   }
@@ -210,7 +213,10 @@ export class Gateway {
     return (await this.links.get(code, { timeoutMs: this.timeoutMs, consistency: 'stale', onAge })).url;
   }
 
-  /** Resolves a link as a redirect or, every fourth time, with a lease read through the API. */
+  /**
+   * Returns a link's destination through the redirect path. Every fourth read uses a lease read through the API
+   * instead.
+   */
   async follow(code: string): Promise<string> {
     if (this.#reads++ % 4 === 0)
       return (await this.links.get(code, { timeoutMs: this.timeoutMs, consistency: 'lease' })).url;
@@ -226,8 +232,8 @@ export class Gateway {
   }
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
-    // Some links get attributes, so that snapshots, chunks and backups contain both row formats, and caches contain
-    // both kinds of resolution.
+    // Some links get optional attributes, so that snapshots, chunks and backups contain rows with and without
+    // attributes, and caches contain both plain and conditional resolutions.
     const title = url.endsWith('/titled') ? url : undefined;
     const forwardQuery = title === undefined ? undefined : true;
     await this.links.update(code, { url, title, forwardQuery }, { timeoutMs: this.timeoutMs, idempotencyKey });

@@ -34,13 +34,13 @@ import { simCodec } from './sim-codec.ts';
 import type { SimThread } from './sim-thread.ts';
 import { connectThreads, soonOf } from './threads.ts';
 
-/** Cache sizes: disabled, always full, and large enough for a whole run. */
+/** Disk cache sizes: zero (disabled), so small that the cache is always full, and large enough for a whole run. */
 const diskCacheSizes = [0, 200_000, 10_000_000];
 
 /** The delay between two steps of chunk work. Other events, such as a crash, can happen in between. */
 const stepDelayMs = 3;
 
-/** A notification between the two threads about a local chunk copy. */
+/** A notification about a local chunk copy, sent between the worker thread and the reader thread. */
 interface CopyNotice {
   readonly type: 'copied' | 'dropped' | 'corrupt';
   readonly name: string;
@@ -96,7 +96,7 @@ export class SimChunks {
     this.#work.driver.start();
   }
 
-  /** Returns the cold tier as `user`, another thread of the process, sees it. */
+  /** Returns a cold tier client for `user`, another thread of the process. */
   connect(user: Owner): ColdTier {
     const ends = { near: user, far: this.#reader };
     const [near, far] = connectThreads<Call, Reply>(this.#world, ends);
@@ -196,7 +196,9 @@ export class SimChunks {
     });
   }
 
-  /** Returns timers that count as steps of chunk work, so that the process can crash at any of them. */
+  /**
+   * Returns timers whose callbacks each count as a step of chunk work, so that the process can crash at any callback.
+   */
   #workTimers(): Timers {
     const { timers } = this.#worker;
     return {
@@ -207,7 +209,7 @@ export class SimChunks {
     };
   }
 
-  /** Returns the engine as `user`, another thread, sees it. */
+  /** Returns an engine client for `user`, another thread of the process. */
   #engine(user: Owner): EngineApi {
     const ends = { near: user, far: this.#process };
     const [near, far] = connectThreads<ToEngine, FromEngine>(this.#world, ends);

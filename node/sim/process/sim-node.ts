@@ -18,7 +18,7 @@ export interface SimNodeOptions {
   readonly world: World;
   readonly network: Network;
   readonly config: EngineConfig;
-  /** Settings of the first process only. */
+  /** Settings that apply only when the node starts for the first time. */
   readonly firstStart: Partial<EngineConfig>;
   readonly hooks: ProcessHooks;
   /** The disk's contents before the first start; empty by default. */
@@ -45,7 +45,7 @@ export class SimNode {
     this.clock = new SimClock(options.world, this.#random.between(-200, 200), rate);
   }
 
-  /** The chunk copies on its disk. */
+  /** The chunk copies on the node's disk. */
   get copies(): MemoryChunkFiles {
     return this.#copies;
   }
@@ -65,7 +65,7 @@ export class SimNode {
     return this.#process?.isAlive === true ? this.#process : undefined;
   }
 
-  /** The id of the last process; undefined before the first start. */
+  /** The node ID of the most recently started process; undefined before the first start. */
   get lastNodeId(): NodeId | undefined {
     return this.#process?.nodeId;
   }

@@ -39,15 +39,15 @@ import { SimThread } from './sim-thread.ts';
 export interface ProcessHooks {
   /** The length of a tick. */
   readonly tickMs: number;
-  /** Returns the turn that the process runs. */
+  /** Returns the implementation of the turn (one main loop iteration) for a process. */
   readonly turnFor: (process: SimProcess) => Turn;
   readonly honoursSync: boolean;
   /**
-   * Returns separate link versions for the engine to increment. By default, the engine shares them with the serving
-   * threads.
+   * Lets a mutant give the engine its own LinkVersions object. By default, the engine shares one object with the
+   * serving threads.
    */
   readonly linkVersionsFor?: (() => LinkVersions) | undefined;
-  /** Wraps the cold tier for its users. */
+  /** Wraps each cold tier client of the process. */
   readonly coldTier: (tier: ColdTier, process: SimProcess) => ColdTier;
   /** Undefined if the cluster has no object store. */
   readonly chunks?: ChunkWorld | undefined;
@@ -183,12 +183,12 @@ export class SimProcess implements Endpoint, ProcessParts {
     return this.#chunks?.backups;
   }
 
-  /** Returns another thread, which runs its own events. */
+  /** Creates a new simulated thread in this process. */
   newThread(): SimThread {
     return new SimThread(this.#options.world, this, this.#options.clock.rate);
   }
 
-  /** Returns the cold tier as a thread of the process uses it. */
+  /** Returns a cold tier client for `user`, a thread of the process. */
   connectColdTier(user: Owner = this): ColdTier {
     const { coldTier } = this.#options.hooks;
     return this.#chunks === undefined ? noColdTier : coldTier(this.#chunks.connect(user), this);

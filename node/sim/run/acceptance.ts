@@ -13,7 +13,7 @@ const second = 1_000_000;
 const acceptanceUs = 60 * second;
 const firstLetters = Array.from({ length: 36 }, (_, digit) => digit.toString(36));
 
-/** One kind of request. Steps run in order, because later ones depend on earlier ones. */
+/** One kind of request. The steps run in order, because each may depend on the result of an earlier step. */
 type Step = readonly [what: string, run: (gateway: Gateway, code: string) => Promise<unknown>];
 
 const steps: readonly Step[] = [

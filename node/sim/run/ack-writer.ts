@@ -15,7 +15,10 @@ export interface AckWriterOptions extends Connections {
 const key = utf8('everywhere');
 const thinkUs = 600_000;
 
-/** Writes a key with the acknowledgement level `all`, and checks that a stale read on each replica then returns it. */
+/**
+ * Writes a key with the acknowledgement level `all`, and checks that a stale read on each replica then returns the new
+ * revision.
+ */
 export class AckWriter {
   readonly #options: AckWriterOptions;
   isIdle = true;

@@ -11,8 +11,9 @@ const attemptsMax = 5;
 const call = { timeoutMs: 10_000 };
 
 /**
- * Makes two backups with writes between them, deletes the first, and verifies the second.
- * @returns the name of the second. @throws Error when a job keeps failing
+ * Makes two backups with writes between them, deletes the first backup, and verifies the second.
+ * @returns the name of the second backup.
+ * @throws Error if a backup job fails on every attempt.
  */
 export async function makeBackups(cluster: Cluster, write: () => Promise<void>): Promise<string> {
   const first = await run(cluster, { kind: 'create', backup: undefined });
@@ -23,8 +24,8 @@ export async function makeBackups(cluster: Cluster, write: () => Promise<void>):
 }
 
 /**
- * Runs a backup job, with retries. A backup fails if the cluster deletes an object before it is copied, and the
- * simulated cluster deletes objects within seconds.
+ * Runs a backup job, with retries. Retries are needed because a backup fails if the cluster deletes an object before
+ * the job has copied it, and the simulated cluster deletes objects within seconds.
  */
 async function run(cluster: Cluster, request: BackupRequest): Promise<string> {
   const { world, live } = cluster;

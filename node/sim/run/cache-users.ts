@@ -27,7 +27,7 @@ const cache = 'sim';
 const timeoutMs = 3000;
 const thinkUs = 300_000;
 const ttlMs = 3000;
-/** A TTL is measured by clocks that run up to 1% slow. */
+/** The maximum real duration of the TTL. It is longer than `ttlMs`, because a node's clock may run up to 1% slow. */
 const ttlMaxUs = ttlMs * 1020;
 
 /**

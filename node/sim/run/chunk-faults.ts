@@ -33,11 +33,11 @@ const toxics: readonly ObjectFault[] = [
   'flippedByte',
   'staleList',
 ];
-/** Faults that are possible at any time. */
+/** The background fault rates of a flaky object store, which apply throughout the run. */
 const flaky: FaultRates = { probability: 0.03, faults: toxics, maxDelayMs: 30 };
 const none: FaultRates = { probability: 0, faults: [], maxDelayMs: 0 };
 
-/** Runs a repair after a delay, or earlier if all faults are healed first. */
+/** Runs a repair after a delay, or as soon as the run heals all faults, whichever comes first. */
 export type RepairLater = (delayUs: number, repair: () => void) => void;
 
 /**
@@ -55,8 +55,8 @@ export class ChunkFaults implements ObjectFaults {
   }
 
   /**
-   * Corrupts only the uploads of chunks. For other objects, a checksum would detect the corruption, and the next
-   * version would replace the object.
+   * Chooses the fault of a call. A put is corrupted only if it uploads a chunk. For other objects, a checksum would
+   * detect the corruption, and the next version would replace the object.
    */
   next(operation: ObjectOperation, name: string): CallOutcome {
     const outcome = this.#rates.next(operation);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses the random settings of chunks for a simulation, such as when rows are uploaded and how many copies are kept.
+// Chooses a simulation's random chunk settings, such as when rows are uploaded and how many copies are kept.
 import type { RetentionWindow } from '../../src/core/backup/retention-window.ts';
 import { defaultChunkFormat } from '../../src/core/lifecycle/default-format.ts';
 import type { ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';
@@ -18,7 +18,9 @@ const gcMinAgeMs = 20_000;
 /** An upper bound on the rate of a node's monotonic clock. */
 const clockRateMax = 1.01;
 
-/** Chooses settings with generations of a few rows, so that a run of two minutes has many of them. */
+/**
+ * Chooses settings that seal a generation after only a few rows, so that a two-minute run produces many generations.
+ */
 export function chunkProfileOf(random: SimRandom): ChunkProfile {
   return {
     settings: {

@@ -5,7 +5,7 @@ import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import { hotRowsOf } from '../checkers/hot-tier.ts';
 import type { Cluster } from './cluster.ts';
 
-/** Returns true if each member is ready, and each shard has a leader on which its replicas agree. */
+/** Returns true if every running member is ready and every shard has a leader. */
 export function isServing(cluster: Cluster): boolean {
   const map = cluster.newestMap();
   if (map === undefined) return false;

@@ -66,7 +66,7 @@ export class Cluster {
   readonly chunks: ChunkInvariants;
   /** The bucket survives all nodes. */
   readonly bucket: MemoryBucket;
-  /** The backup store, which a restored cluster does not use. */
+  /** The backup store. It is undefined for a restored cluster. */
   readonly backups: ChunkWorld['backups'];
   readonly chunkFaults: ChunkFaults;
   readonly chunkEvents: Map<ChunkEvent, number>;

@@ -21,7 +21,7 @@ const clients = 3;
 const thinkMaxUs = 600_000;
 /** These prefixes are spread over the key space, so that the series are in different shards. */
 const prefixes = ['B', 'b', 'k', 's'];
-/** Each process uses two sums, and a series holds at most 100 sums. */
+/** Each process adds to two sums of a series, and a series holds at most 100 sums. */
 const processesPerSeries = 40;
 /** The timestamps of additions fall within four minutes around midnight. */
 const fromMs = Date.UTC(2020, 0, 1, 23, 58);
@@ -61,7 +61,10 @@ export class CounterUsers {
     this.#isStopped = true;
   }
 
-  /** Checks after healing that a node counts each addition exactly once, for every process that has not crashed. */
+  /**
+   * Checks, after healing, that reads through `node` count each addition exactly once, for all additions made by
+   * processes that have not crashed.
+   */
   async readThrough(node: SimNode): Promise<void> {
     const members = this.#members();
     const isMember = (process: number): boolean => members.some((gateway) => gateway === this.#processes[process]);
@@ -122,7 +125,7 @@ export class CounterUsers {
     // A rejected addition must not count.
     if (typeof state === 'string') account.accepted += amount;
     else account.offered -= amount;
-    // The additions of a process to a series are committed in order.
+    // A process's additions to a series are committed in order, so its earlier additions are now committed too.
     if (state === 'committed') account.committed = Math.max(account.committed, earlier + amount);
   }
 

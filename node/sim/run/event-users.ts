@@ -103,7 +103,8 @@ export class EventUsers {
   async #write(random: SimRandom): Promise<void> {
     const { world, nodes } = this.#options;
     if (this.#batches++ < batchesMax) {
-      // Without an idempotency key, the outcome may stay unknown. The links are listed at the end.
+      // The batch has no idempotency key, so its outcome may stay unknown. The final check therefore lists the links
+      // that were created.
       const links = [1, 2, 3].map((i) => ({ url: `https://example.com/${i}`, creatorId: batchCreator }));
       await callNode(this.#options, random.pick(nodes), async (gateway) => gateway.createBatch(links));
     }
@@ -112,7 +113,7 @@ export class EventUsers {
     for (let number = 0; number < stepsPerLink && !this.#isStopped; number++) {
       const step = { code, number, ifRevision };
       let outcome: number | string | undefined;
-      // Some changes are sent again after their response, as if it had been lost.
+      // Some changes are sent again after they have returned, as if the response had been lost.
       while (outcome === undefined || random.chance(0.2)) {
         await world.sleep(random.int(thinkMaxUs));
         const attempt = async (gateway: Gateway) => change(gateway, type, step).catch(rejectionText);

@@ -168,7 +168,7 @@ export class Faults {
 
   /**
    * Returns true if losing another node would probably break the quorum. A cluster without a quorum makes no progress,
-   * so it would test nothing.
+   * so the run would test nothing.
    */
   #isStrained(): boolean {
     const started = this.#cluster.nodes.filter(
@@ -189,8 +189,8 @@ export class Faults {
       case 'isolate':
         return this.#block(between([node], others));
       case 'disconnect':
-        // Break the connections immediately, so that a new leader is elected while the old one is unaware and still
-        // holds its lease.
+        // Break the connections immediately, so that a new leader is elected while the old leader has not noticed the
+        // partition and still holds its lease.
         for (const { address } of others) network.breakPair(node.address, address);
         return this.#block(between([node], others), random.between(2 * second, 6 * second));
       case 'cut regions':
