@@ -55,8 +55,8 @@ export class ServiceError extends Error {
   /** The write is durable on a quorum, but did not reach its acknowledgement level in time. */
   readonly isCommitted: boolean;
   /**
-   * The request was not executed, because a split or merge has replaced the shard. The current cluster map lists the
-   * new shards.
+   * A split or merge has replaced the shard, and the current cluster map lists the new shards. The request was not
+   * executed, unless the kind is `timeout`, which occurs only for a batch of links with their own idempotency keys.
    */
   readonly isMoved: boolean;
 

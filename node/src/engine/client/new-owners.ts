@@ -52,8 +52,12 @@ export async function sendToOwners<Item, Result>(
   return owners.map((shard) => defined(results.get(shard)?.pop(), 'result of each item'));
 }
 
-export function movedError(shard: ShardId): ServiceError {
-  return new ServiceError('unavailable', `shard ${shard} was split or merged during the request; try again`, {
-    isMoved: true,
-  });
+/** Whether each part of the command has its own idempotency row, so the caller can always resend the parts separately. */
+export function isSeparable(command: Command): boolean {
+  return command.type === 'createLinks' && command.linkDedups !== undefined;
+}
+
+export function movedError(shard: ShardId, mayBeDone = false): ServiceError {
+  const message = `shard ${shard} was split or merged during the request; try again`;
+  return new ServiceError(mayBeDone ? 'timeout' : 'unavailable', message, { isMoved: true });
 }

@@ -35,7 +35,7 @@ import type { LinkCache } from './link-cache/link-cache.ts';
 import { RegionalResolver } from './link-cache/regional-resolver.ts';
 import type { Resolutions } from './link-cache/regional-resolver.ts';
 import { LocalChanges } from './local-changes.ts';
-import { movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
+import { isSeparable, movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
 import { TieredReader } from './tiered-reader.ts';
 
 export interface ShardsClientOptions {
@@ -131,7 +131,8 @@ export class ShardsClient implements Shards {
         const mayBeDone = call.mayBeDone || new Set(owners).size > 1;
         return sendToOwners(commands, owners, async (owner, own) => this.#write(owner, own, { ...call, mayBeDone }));
       }
-      if (newer !== undefined && !call.mayBeDone) throw movedError(shard);
+      if (newer !== undefined && (!call.mayBeDone || commands.every(isSeparable)))
+        throw movedError(shard, call.mayBeDone);
       const { payload: body } = await this.#retryUntil({ kind: 'write', shard, payload }, call);
       const results = decodeList(body, decodeResult);
       if (!results.some(isUnapplied)) return results;

@@ -25,7 +25,7 @@ import type { CallOptions } from '../../ports/shards.ts';
 import type { Caller, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, shardOfCommand } from '../shared/find-shard.ts';
 import { requestKey } from '../shared/idempotency-keys.ts';
-import { asServiceError, failureOf } from '../shared/result-errors.ts';
+import { asServiceError, asUnknownOutcome, failureOf } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { requireLevelFor, requirementOf } from './check-attributes.ts';
 import { codeRequirement, requireNewCode } from './code-support.ts';
@@ -291,6 +291,8 @@ interface Proposal {
   readonly left: () => CallOptions;
   /** The number of earlier proposals for these links, each with different codes. */
   readonly redraws: number;
+  /** True if an earlier proposal for these links has an unknown outcome. */
+  readonly mayBeDone?: boolean;
 }
 
 /** Proposes the units, then retries the links whose generated code was taken concurrently. */
@@ -306,12 +308,14 @@ async function propose(context: CreateContext, proposal: Proposal, settle: Settl
     const error = asServiceError(thrown);
     const keyed = units.find(isKeyedBatch);
     // A split can move the keys of a batch to different shards, and one invalid link invalidates the batch.
-    if (keyed !== undefined && (error.isMoved || error.kind === 'invalid'))
-      await proposeAgain(context, { ...proposal, units: separateUnits(keyed.links) }, settle);
+    if (keyed !== undefined && (error.isMoved || error.kind === 'invalid')) {
+      const mayBeDone = error.kind === 'timeout';
+      await proposeAgain(context, { ...proposal, units: separateUnits(keyed.links), mayBeDone }, settle);
+    }
     // One invalid command makes the shard reject the whole proposal, so retry each command separately.
     else if (error.kind === 'invalid' && units.length > 1)
       await Promise.all(units.map(async (unit) => propose(context, { ...proposal, units: [unit] }, settle)));
-    else settleAll(units, { ok: false, error }, settle);
+    else settleAll(units, { ok: false, error: proposal.mayBeDone === true ? asUnknownOutcome(error) : error }, settle);
     return;
   }
   assert(results.length === units.length, `${results.length} results for ${units.length} commands`);

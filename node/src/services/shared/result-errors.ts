@@ -63,3 +63,11 @@ export function asServiceError(error: unknown): ServiceError {
   if (error instanceof ServiceError) return error;
   throw error;
 }
+
+/** Converts the error of a retry whose earlier attempt may have taken effect. */
+export function asUnknownOutcome(error: ServiceError): ServiceError {
+  if (error.kind === 'timeout') return error;
+  const { lacksQuorum, retryAfterMs } = error;
+  const message = `${error.message}; an earlier attempt may have succeeded: retry with the same idempotency key`;
+  return new ServiceError('timeout', message, { lacksQuorum, retryAfterMs, cause: error });
+}
