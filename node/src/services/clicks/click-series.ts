@@ -75,7 +75,7 @@ export function countVisits(
   const totals = sums.slice(0, 1);
   if (!buffer.add({ series: linkSeries(link), shape, atMs, sums, totals, count })) return false;
   for (const creatorId of [link.creatorId, undefined])
-    buffer.add({ series: overviewSeries(creatorId), shape, atMs, sums, totals, count: 0 });
+    buffer.add({ series: overviewSeries(creatorId), shape, atMs, sums, totals, count: 0, isSummary: true });
   return true;
 }
 

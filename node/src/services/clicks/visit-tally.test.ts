@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { addSums } from '../../core/statemachine/rows/add-sums.ts';
+import { CountBuffer } from '../series/count-buffer.ts';
 import type { CountAddition } from '../series/pending-series.ts';
+import { linkSeries } from '../shared/link-series.ts';
+import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 import { FakeTime } from '../watch/testing/fake-time.ts';
-import { clickShape, countVisits, dayMs } from './click-series.ts';
+import { clickShape, countVisits, dayMs, overviewSeries } from './click-series.ts';
 import { VisitTally } from './visit-tally.ts';
 import type { TallyOptions } from './visit-tally.ts';
 
@@ -86,4 +91,52 @@ test('the tally commits early when it holds too many links or referrers', () => 
   const { tally, amounts } = start();
   for (let i = 0; i < 9000; i++) tally.add(linkOf(0), { ...person, hasReferrer: true, referrerHost: `h${i}` }, 0);
   expect(amounts['visits']).toBeGreaterThan(8000);
+});
+
+/** Uses a real buffer whose shard is unavailable. `stored` returns the sums that a commit would store. */
+function startWithoutQuorum(maxBytes?: number) {
+  const shards = new FakeShards();
+  shards.failures.set(1, new ServiceError('unavailable', 'no quorum'));
+  const counted = { dropped: 0, bytes: 0 };
+  const metrics = {
+    add(name: string, value: number, _labels?: unknown) {
+      if (name === 'shortlink_node_counts_dropped_total') counted.dropped += value;
+    },
+    set: (_: string, value: number, _labels?: unknown) => void (counted.bytes = value),
+  };
+  const buffer = new CountBuffer({ ...fakeDependencies(shards), timers: new FakeTime(), metrics, maxBytes });
+  const stored = (series: string): Map<string, number> => {
+    const sums = new Map<string, number>();
+    for (const { delta } of buffer.pendingOf(series))
+      for (const bucket of delta.buckets) addSums(sums, bucket.sums, delta.caps);
+    return sums;
+  };
+  return { tally: start({ buffer }).tally, stored, counted };
+}
+
+test('if the buffer fills up, the overviews match the accepted links and the other clicks count as dropped', () => {
+  const { tally, stored, counted } = startWithoutQuorum(20_000);
+  const links = Array.from({ length: 300 }, (_, i) => linkOf(i));
+  for (const [i, link] of links.entries()) {
+    tally.add(link, person, 0);
+    if (i % 10 === 9) tally.drain();
+  }
+  const clicks = (series: string): number => stored(series).get('n') ?? 0;
+  const accepted = links.reduce((sum, link) => sum + clicks(linkSeries(link)), 0);
+  expect(accepted).toBeGreaterThan(10);
+  expect([clicks(overviewSeries('ann')), clicks(overviewSeries(undefined))]).toEqual([accepted, accepted]);
+  expect(counted.dropped).toBe(links.length - accepted);
+  expect(counted.bytes).toBeLessThan(25_000);
+});
+
+test.each([60, 800])('a frequent referrer keeps its count after %i rare ones', (rare) => {
+  const { tally, stored } = startWithoutQuorum();
+  const visit = (code: number, referrerHost: string) =>
+    tally.add(linkOf(code), { ...person, hasReferrer: true, referrerHost }, 0);
+  for (let i = 0; i < rare; i++) visit(0, `h${i}`);
+  for (const code of [0, 0, 1, 1, 1]) visit(code, 'steady');
+  tally.drain();
+  const series = [linkSeries(linkOf(0)), linkSeries(linkOf(1)), overviewSeries('ann'), overviewSeries(undefined)];
+  expect(series.map((one) => stored(one).get('r:steady'))).toEqual([2, 3, 5, 5]);
+  expect(stored(overviewSeries(undefined)).get('r:other')).toBe(rare - 49);
 });

@@ -8,7 +8,7 @@ import type { CountBuffer } from '../series/count-buffer.ts';
 import type { SeriesShape } from '../series/pending-series.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import type { Visitor } from '../visitors/visitors.ts';
-import { dayMs, hourMs, kindSums, overviewSeries, scanSum, sumPrefixes } from './click-series.ts';
+import { dayMs, hourMs, kindSums, overviewSeries, referrersPerDay, scanSum, sumPrefixes } from './click-series.ts';
 import type { CountedLink } from './click-series.ts';
 
 export interface TallyOptions {
@@ -97,10 +97,10 @@ export class VisitTally {
   drain(): void {
     if (this.#visits === 0) return;
     this.#cancelTimer?.();
-    const accepted = this.#links.filter((link) => this.#emit(linkSeries(link), [link], true));
+    const accepted = this.#links.filter((link) => this.#emit(linkSeries(link), [link], false));
     for (const [creatorId, links] of Map.groupBy(accepted, (link) => link.creatorId))
-      this.#emit(overviewSeries(creatorId), links, false);
-    if (accepted.length > 0) this.#emit(overviewSeries(undefined), accepted, false);
+      this.#emit(overviewSeries(creatorId), links, true);
+    if (accepted.length > 0) this.#emit(overviewSeries(undefined), accepted, true);
     this.#links = [];
     this.#byCode.clear();
     this.#names = [...fixedNames];
@@ -136,7 +136,7 @@ export class VisitTally {
   }
 
   /** Adds the visits of some links to one series. Returns false if the buffer dropped them. */
-  #emit(series: string, links: readonly Tallied[], countsInMetrics: boolean): boolean {
+  #emit(series: string, links: readonly Tallied[], isSummary: boolean): boolean {
     const counts = this.#counts;
     const used: number[] = [];
     for (const { ids } of links)
@@ -144,6 +144,8 @@ export class VisitTally {
         if (counts[id] === 0) used.push(id);
         counts[id] = (counts[id] ?? 0) + 1;
       }
+    // The buffer and the bucket admit referrers in order until they reach their caps, so the largest must come first.
+    if (used.length > referrersPerDay) used.sort((a, b) => (counts[b] ?? 0) - (counts[a] ?? 0));
     const sums: (readonly [string, number])[] = [];
     const totals: (readonly [string, number])[] = [];
     let visits = 0;
@@ -156,6 +158,14 @@ export class VisitTally {
       visits += sum[1];
     }
     const { buffer, shape } = this.#options;
-    return buffer.add({ series, shape, atMs: this.#day * dayMs, sums, totals, count: countsInMetrics ? visits : 0 });
+    return buffer.add({
+      series,
+      shape,
+      atMs: this.#day * dayMs,
+      sums,
+      totals,
+      count: isSummary ? 0 : visits,
+      isSummary,
+    });
   }
 }

@@ -139,7 +139,7 @@ export class CountBuffer {
     assert(problem === undefined, problem ?? '');
     assert(Number.isInteger(atMs) && atMs >= 0 && atMs < seriesEndMs, 'an addition is between 1970 and 9999');
     const map = this.#syncWithMap();
-    const reason = this.#reasonToDrop(map);
+    const reason = this.#reasonToDrop(map, addition);
     if (reason !== undefined) this.#options.metrics.add('shortlink_node_counts_dropped_total', count, { reason });
     if (reason !== undefined || map === undefined) return undefined;
 
@@ -155,10 +155,10 @@ export class CountBuffer {
     return { shard, queue, item };
   }
 
-  #reasonToDrop(map: ClusterMap | undefined): DropReason | undefined {
+  #reasonToDrop(map: ClusterMap | undefined, { isSummary = false }: CountAddition): DropReason | undefined {
     if (this.#isClosed || this.#finalError !== undefined) return 'shutdown';
     if (levelOf(map) < recordLevel) return 'unsupported';
-    return this.#bytes >= (this.#options.maxBytes ?? defaultMaxBytes) ? 'bufferFull' : undefined;
+    return !isSummary && this.#bytes >= (this.#options.maxBytes ?? defaultMaxBytes) ? 'bufferFull' : undefined;
   }
 
   #queueOf(shard: ShardId): ShardQueue {

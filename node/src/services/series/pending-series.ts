@@ -34,6 +34,11 @@ export interface CountAddition {
   readonly totals?: Amounts | undefined;
   /** The number of events that this addition stands for in metrics. Defaults to 1. */
   readonly count?: number | undefined;
+  /**
+   * The addition repeats, in a summary series, additions that were just accepted. A full buffer accepts it too, so that
+   * the series agree. This exceeds the limit only once, because the next ordinary additions are rejected.
+   */
+  readonly isSummary?: boolean | undefined;
 }
 
 /** Estimates of heap usage in V8. */
