@@ -181,7 +181,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'with a UID, neither creates a missing object nor changes a same-named object that has a different UID',
+    title: 'rejects an object whose UID does not match an existing object of that name',
     source: sources.apply,
     async run(t: ScenarioTools) {
       const uid = '00000000-0000-4000-8000-000000000000';
@@ -207,7 +207,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'to the status subresource, leaves the spec unchanged and fails if the object is missing',
+    title: 'leaves the spec unchanged when it writes the status subresource, and fails if the object is missing',
     source: `${sources.apiConcepts}#resource-uris`,
     async run(t: ScenarioTools) {
       const set = statefulSet(t, { replicas: 0 });

@@ -27,7 +27,7 @@ async function release(t: ScenarioTools, name: string): Promise<void> {
 
 export const deletion: readonly Scenario[] = [
   {
-    title: 'a background deletion removes the owner at once, and the dependents after it',
+    title: 'a background deletion removes the owner immediately, and its dependents afterwards',
     source: `${sources.garbageCollection}#background-deletion`,
     async run(t: ScenarioTools) {
       await family(t);
@@ -72,7 +72,7 @@ export const deletion: readonly Scenario[] = [
     },
   },
   {
-    title: 'a dependent is deleted with its last owner',
+    title: 'a dependent is deleted only when all of its owners have been deleted',
     source: sources.owners,
     async run(t: ScenarioTools) {
       const a = await t.create(configMaps, configMap('a', { labels }));

@@ -15,7 +15,10 @@ function budget(spec: Partial<PodDisruptionBudget['spec']> = {}): PodDisruptionB
   };
 }
 
-/** Creates three pods, of which the first `ready` are ready, and a budget whose status is up to date. */
+/**
+ * Creates three pods and a PodDisruptionBudget, makes the first `ready` pods ready, and waits until the budget's status
+ * is up to date.
+ */
 async function three(t: ScenarioTools, ready: number, spec: Partial<PodDisruptionBudget['spec']> = {}): Promise<void> {
   await t.apply(statefulSets, statefulSet(t, { podManagementPolicy: 'Parallel' }));
   await t.apply(podDisruptionBudgets, budget(spec));

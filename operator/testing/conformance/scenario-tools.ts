@@ -7,7 +7,10 @@ import type { Pod } from '../kinds/workloads.ts';
 import type { ResourceOf } from '../server/kind.ts';
 import type { ConformanceTarget } from './conformance-target.ts';
 
-/** The readiness gate of pods in scenarios. Scenarios set its condition. */
+/**
+ * The readiness gate of the pods that scenarios create. A scenario controls a pod's readiness by setting this
+ * condition.
+ */
 export const gate = 'shortlink.dev/conformance-gate';
 
 export class ScenarioError extends Error {
@@ -91,7 +94,7 @@ export class ScenarioTools {
     throw new ScenarioError(`did not happen: ${what}`);
   }
 
-  /** Asserts that the probe is true and stays true for a while. */
+  /** Asserts that the probe returns true throughout `quietSettles` calls of `settle`. */
   async stays(what: string, probe: () => Promise<boolean>): Promise<void> {
     for (let i = 0; i < this.target.quietSettles; i++) {
       this.check(await probe(), `did not remain true: ${what}`);

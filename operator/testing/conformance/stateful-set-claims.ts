@@ -53,7 +53,7 @@ export const statefulSetClaims: readonly Scenario[] = [
     },
   },
   {
-    title: 'whenScaled: Delete removes the claims of pods that are scaled away, and no others',
+    title: 'whenScaled: Delete removes only the claims of the pods that a scale-down removes',
     source: `${sources.statefulSet}#persistentvolumeclaim-retention`,
     async run(t: ScenarioTools) {
       await upAndBound(t, retaining('Retain', 'Delete'));

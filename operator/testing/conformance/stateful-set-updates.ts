@@ -110,7 +110,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'an ordered update that is stuck on a broken image stays stuck after a revert until the pod is deleted',
+    title: 'after the template is reverted, a pod with a broken image is not replaced until it is deleted manually',
     source: `${sources.statefulSet}#forced-rollback`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 2 }));

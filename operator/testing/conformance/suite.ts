@@ -30,7 +30,10 @@ export interface ConformanceFixture {
   dispose(): Promise<void>;
 }
 
-/** Runs the same scenarios on the double and on a real cluster, each in its own namespace. */
+/**
+ * Registers all scenarios as tests of one cluster, which may be simulated or real. Each scenario runs in its own
+ * namespace.
+ */
 export function describeConformance(title: string, open: () => Promise<ConformanceFixture>): void {
   describe(`${title} behaves as Kubernetes is documented to`, () => {
     let fixture: ConformanceFixture | undefined;

@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
 
 export const writes: readonly Scenario[] = [
   {
-    title: 'creating an existing object fails, and get and delete report a missing object',
+    title: 'create fails if the object exists, and get and delete report when it does not exist',
     source: `${sources.apiConcepts}#single-resource-api`,
     async run(t: ScenarioTools) {
       t.equal(await t.get(configMaps, 'one'), undefined, 'before');
@@ -70,7 +70,7 @@ export const writes: readonly Scenario[] = [
     },
   },
   {
-    title: 'the generation counts changes of the spec, not of metadata or status',
+    title: 'the generation increases when the spec changes, but not when the metadata or status changes',
     source: `${sources.statefulSetApi}#StatefulSet`,
     async run(t: ScenarioTools) {
       const set = statefulSet(t, { replicas: 0 });

@@ -5,7 +5,7 @@ import type { KubeObject, ObjectKey } from '../../src/ports/kube-api.ts';
 import type { SeededRandom } from '../seeded-random.ts';
 import type { Core } from '../server/core.ts';
 
-/** A controller that runs only when called, on one object at a time. */
+/** A simulated Kubernetes controller. It runs only when it is called, and processes one object at a time. */
 export interface Controller {
   readonly name: string;
   /** Returns the keys of all objects that may need work. */
@@ -30,7 +30,7 @@ export function keyOfText(text: string): ObjectKey {
   return { namespace: text.slice(0, slash) || undefined, name: text.slice(slash + 1) };
 }
 
-/** The controllers of a cluster. The test runs them explicitly, in an order determined by a seed. */
+/** The controllers of the simulated cluster. The test runs them explicitly, in an order determined by a seed. */
 export class Controllers {
   readonly #core: Core;
   readonly #all: readonly Controller[];

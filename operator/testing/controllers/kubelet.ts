@@ -15,7 +15,7 @@ import type { Observed } from './pod-status.ts';
 
 interface Running {
   readonly pod: Pod;
-  /** Undefined before the start and after the exit. */
+  /** When the containers started. Undefined while they are not running. */
   startedAt: string | undefined;
   podIp: string | undefined;
   restarts: number;

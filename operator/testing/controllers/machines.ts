@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * `off`: the machine's processes have stopped. `cut-off`: they keep running, but the kubelet and API server cannot
- * reach each other.
+ * The state of a machine. `off` means that its processes have stopped. `cut-off` means that its processes keep running,
+ * but its kubelet and the API server cannot reach each other.
  */
 export type MachineState = 'up' | 'off' | 'cut-off';
 

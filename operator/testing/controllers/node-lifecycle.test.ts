@@ -70,7 +70,7 @@ test('a pod whose volume is on a cordoned node is reported as unschedulable', as
 });
 
 describe('a partitioned machine', () => {
-  test('is tainted; its pods become unready, are evicted after five minutes, and stay Terminating until it returns', async () => {
+  test('is tainted, and its pods are evicted after five minutes but stay Terminating until the partition ends', async () => {
     const { double, runtime, client } = await setUp();
     const name = pod(client, 'web-1').spec.nodeName ?? '';
     double.setMachine(name, 'cut-off');

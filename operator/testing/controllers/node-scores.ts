@@ -6,7 +6,7 @@ import type { Pod } from '../kinds/workloads.ts';
 import { matchesSelector } from '../server/label-selector.ts';
 import type { LabelSelector } from '../server/label-selector.ts';
 
-/** A pod and its node: either the node it is bound to or the node selected for its volume. */
+/** A pod and its node. If the pod is not bound yet, this is the node selected for its volume. */
 export interface Placed {
   readonly pod: Pod;
   readonly nodeName: string | undefined;
@@ -20,8 +20,8 @@ interface ScoringContext {
 const maxScore = 100;
 
 /**
- * Returns a function that scores nodes; higher is better. Topology spread and anti-affinity have equal weight, as in
- * Kubernetes, which also considers free resources.
+ * Returns a function that scores nodes; higher is better. As in Kubernetes, topology spread and anti-affinity have
+ * equal weight. Unlike in Kubernetes, free resources are ignored.
  */
 export function nodeScores(pod: Pod, context: ScoringContext): (node: NodeObject) => number {
   const spread = spreadScores(pod, context);
@@ -54,7 +54,10 @@ function spreadScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeO
   };
 }
 
-/** Scores by the pod's preferred anti-affinity. A node without the topology label counts as empty. */
+/**
+ * Scores nodes by the pod's preferred anti-affinity. A node without the topology label counts as having no matching
+ * pods.
+ */
 function antiAffinityScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeObject) => number {
   const terms = pod.spec.affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   const counts = terms.map(({ weight, podAffinityTerm: { topologyKey, labelSelector } }) => {

@@ -9,8 +9,9 @@ import type { CoreClient } from '../core-client.ts';
 import { claimNames } from './identity.ts';
 
 /**
- * Implements `persistentVolumeClaimRetentionPolicy` with owner references. The set owns claims that must be deleted
- * with it, and a pod owns claims that must be deleted when it is scaled away. The garbage collector deletes them.
+ * Implements `persistentVolumeClaimRetentionPolicy` with owner references, so that the garbage collector deletes the
+ * claims. A claim that must be deleted with the StatefulSet is owned by the StatefulSet. A claim that must be deleted
+ * in a scale-down is owned by its pod.
  */
 export function keepClaimOwners(
   client: CoreClient,

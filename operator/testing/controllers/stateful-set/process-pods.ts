@@ -99,7 +99,7 @@ function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
 function createPod(observed: ObservedSet, ordinal: number): boolean {
   const { client, set } = observed;
   if (!createClaims(observed, ordinal)) return false;
-  // A same-named pod that the set does not control blocks the new pod.
+  // The pod cannot be created while a pod that the StatefulSet does not control has the same name.
   const name = newPod(set, set.spec.template, ordinal, '').metadata.name;
   if (client.get(pods, { namespace: set.metadata.namespace, name }) !== undefined) return false;
   const revision = needsCurrent(observed, ordinal) ? observed.current : observed.update;
@@ -109,7 +109,10 @@ function createPod(observed: ObservedSet, ordinal: number): boolean {
   return true;
 }
 
-/** Returns whether a recreated pod keeps the current revision, which is the case below a rolling update's partition. */
+/**
+ * Returns whether a recreated pod keeps the current revision. It does if its ordinal is below the partition of a
+ * rolling update.
+ */
 function needsCurrent(observed: ObservedSet, ordinal: number): boolean {
   const { updateStrategy } = observed.set.spec;
   if (updateStrategy?.type !== 'RollingUpdate') return false;
