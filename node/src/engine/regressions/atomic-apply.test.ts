@@ -40,8 +40,8 @@ const learner = 77;
 const stages = ['a', 'b', 'learner'] as const;
 
 /**
- * Runs `count` stages, cuts the power so that only `keep` unsynced records survive, and compares the surviving rows
- * with the applied index.
+ * Runs `count` stages, and simulates a power failure in which only `keep` unsynced records survive. Then compares the
+ * surviving rows with the applied index.
  */
 async function apartAfter(count: number, keep: number, options: CrashClusterOptions): Promise<Outcome> {
   const cluster = await new CrashCluster(options).form();

@@ -37,7 +37,7 @@ async function afterLongSnapshot() {
 }
 
 describe('the log retained for a lagging follower (H-I14)', () => {
-  it('is kept after a snapshot only until the follower has caught up', async () => {
+  it('is retained after a snapshot until the follower has caught up, and is then compacted', async () => {
     const { cluster, leader, follower, snapshots, release, kept } = await afterLongSnapshot();
     release();
     await writeLinks(cluster, leader, 5);
@@ -70,7 +70,7 @@ describe('the log retained for a lagging follower (H-I14)', () => {
     expect(kept()).toBeLessThan(25);
   });
 
-  it('is kept when entries are applied between a quorum check and the next response', async () => {
+  it("is retained if entries are applied between a quorum check and the follower's next response", async () => {
     const cluster = await formedCluster(3, { compactEntries: 10 });
     const { leader, follower } = await rolesIn(cluster);
     await cluster.run(2);

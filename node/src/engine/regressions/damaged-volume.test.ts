@@ -5,7 +5,10 @@ import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { entryRange } from '../storage/engine-keys.ts';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-/** Stops a node that has applied some entries. `change` gets its disk and an early version of its state row. */
+/**
+ * Stops a node that has applied some entries, and calls `change` with the node's disk and an early version of its state
+ * row.
+ */
 async function tampered(
   change: (disk: FakeDisk, earlyState: Uint8Array, cluster: CrashCluster) => void,
 ): Promise<CrashCluster> {
@@ -20,7 +23,7 @@ async function tampered(
   return cluster;
 }
 
-it('a state machine that is behind the start of its log does not start (dragonboat#369)', async () => {
+it('a node does not start if its applied index is before the start of its log (dragonboat#369)', async () => {
   const cluster = await tampered((disk, early, { engines }) => {
     const slot = engines[0]?.host.replicasByShard.get(1)?.machine.slot ?? 0;
     const batch = disk.batch();
@@ -30,7 +33,7 @@ it('a state machine that is behind the start of its log does not start (dragonbo
   expect(() => cluster.start(0)).toThrow(/applied \d+, but the log starts at \d+/);
 });
 
-it('a state machine that is ahead of the end of its log does not start', async () => {
+it('a node does not start if its applied index is past the end of its log', async () => {
   const cluster = await tampered((disk, _early, { engines }) => {
     const key = engines[0]?.host.replicasByShard.get(1)?.key ?? { shard: 1, replicaId: 0 };
     disk.deleteRange('raft', entryRange(key, 48, Number.MAX_SAFE_INTEGER));

@@ -22,7 +22,7 @@ describe('a failed write or fsync (cockroach#37102)', () => {
     expect(cluster.fatal).toHaveLength(1);
   });
 
-  it('is followed by a restart from the data that reached the disk', async () => {
+  it('loses no acknowledged write, and the node accepts writes again after a restart', async () => {
     for (const keep of [0, Number.MAX_SAFE_INTEGER]) {
       const cluster = await new CrashCluster().form();
       await cluster.created(0, 'before');

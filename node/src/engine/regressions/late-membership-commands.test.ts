@@ -6,8 +6,8 @@ import type { ConfState } from '../../core/raft/model/types.ts';
 import { encodeGroupCommand } from '../cluster/group-control.ts';
 import { create, engineAt, formedCluster, write } from '../testing/engine-client.ts';
 
-// A meta group leader may stall between observing a group and sending it a command. Meanwhile, a new leader may change
-// the group.
+// A meta group leader may stall after it observes a Raft group and before it sends a command to that group. Meanwhile,
+// a new meta group leader may change the group's membership.
 
 async function threeVoters() {
   const cluster = await formedCluster(3);
@@ -48,7 +48,7 @@ it('a voter demoted by a late command from release 0.1 is promoted again', async
   expect(replica.machine.confState.voters).toHaveLength(3);
 });
 
-it("a partitioned leader reports its group's state only if the request needs no quorum confirmation (P-I13)", async () => {
+it('a partitioned leader rejects an observe command if the command needs a quorum confirmation (P-I13)', async () => {
   const { cluster } = await threeVoters();
   const leader = defined(
     cluster.engines.find(({ replicas }) => replicas.leads(1)),

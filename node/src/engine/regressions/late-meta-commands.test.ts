@@ -31,7 +31,7 @@ function pauseAfter({ router }: Engine, type: MetaCommand['type']): Pause {
   return pause;
 }
 
-/** Proposes the commands in one entry, so that one round of the leader sees them all. */
+/** Proposes the commands in one log entry, so that the leader sees all of them in the same membership round. */
 function proposeAll({ leader }: RingFleet, commands: readonly MetaCommand[]): void {
   void leader.router.call({ kind: 'write', shard: metaShardId, payload: encodeJson(commands) });
 }

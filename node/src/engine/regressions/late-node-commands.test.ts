@@ -10,8 +10,8 @@ import type { ForwardStatus } from '../../ports/peers.ts';
 import type { Engine } from '../engine.ts';
 import { RingFleet } from '../testing/ring-fleet.ts';
 
-// Applying these commands must have the same effect as in release 0.1, so the leader has to reject outdated commands
-// before they enter the log (P-I14).
+// These commands must have the same effect when applied as in release 0.1, so the leader has to reject outdated
+// commands before they enter the log (P-I14).
 
 const timings = ['applied', 'in the log', 'in the same bundle'] as const;
 type Timing = (typeof timings)[number];
@@ -114,7 +114,7 @@ describe('a node that was removed', () => {
     expect(stateOf(fleet, idle.nodeId)).toBeUndefined();
   });
 
-  it.each(timings)('does not re-add itself through a release 0.1 update when its removal is %s', async (timing) => {
+  it.each(timings)('is not added back by an update from release 0.1 when the removal command is %s', async (timing) => {
     const { fleet, idle } = await withIdleNode();
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
@@ -123,7 +123,7 @@ describe('a node that was removed', () => {
     expect(stateOf(fleet, nodeId)).toBeUndefined();
   });
 
-  it('can be admitted again, and a new node can still join through a member that runs release 0.1', async () => {
+  it('can be admitted again, and new nodes can still join through a member that runs release 0.1', async () => {
     const { fleet, idle } = await withIdleNode();
     await remove(fleet, idle);
     const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: 1 };

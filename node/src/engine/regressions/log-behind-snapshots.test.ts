@@ -13,7 +13,7 @@ async function firstIndexAfter(inTransit: number | undefined): Promise<number> {
   return cluster.replica(0).log.firstIndex();
 }
 
-it('the log after an in-flight snapshot is retained (hashicorp#212, cockroach#8659, braft#423)', async () => {
+it('log entries that follow an in-flight snapshot are retained (hashicorp#212, cockroach#8659, braft#423)', async () => {
   expect(await firstIndexAfter(undefined)).toBeGreaterThan(40);
   expect(await firstIndexAfter(15)).toBeLessThanOrEqual(16);
 });

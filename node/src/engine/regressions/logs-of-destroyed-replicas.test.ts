@@ -27,7 +27,7 @@ it("startup deletes a destroyed replica's log that a crash left behind", async (
   expect(logRows(cluster, 0, key)).toBe(0);
 });
 
-it("startup deletes an older replica's log and keeps that of the shard's newer replica", async () => {
+it('startup deletes the log of an older replica of a shard, and keeps the log of the current replica', async () => {
   const cluster = await formedCluster(3);
   await writeLinks(cluster, 0, 5);
   await cluster.run(2);

@@ -4,7 +4,7 @@ import { RingFleet, outTicks } from '../testing/ring-fleet.ts';
 
 describe('a permanently lost node', () => {
   it.each([1, 2, 3, 4, 5, 6])(
-    'stays OUT under the next meta group leader, which also repairs the loss of a second node (seed %i)',
+    'stays OUT when the meta group leader also fails, and the next leader repairs both losses (seed %i)',
     async (seed) => {
       const fleet = await RingFleet.of(5, { initialShards: 3 }, seed);
       const victim = fleet.other;

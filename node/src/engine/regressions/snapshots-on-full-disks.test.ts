@@ -7,7 +7,7 @@ import { HeldSnapshots } from './testing/held-snapshots.ts';
 const mib = 2 ** 20;
 
 describe('a node whose disk is full (P-I18, H-I15)', () => {
-  it('gets no replicas from rebalancing, even just after it has regained space', async () => {
+  it('gets no replicas from rebalancing, even shortly after disk space has been freed', async () => {
     const cluster = await formedCluster(3, { initialShards: 4 });
     cluster.shortagesByNode.set(3, 'rows');
     const { replicas } = cluster.start(3);

@@ -4,7 +4,7 @@ import { formedCluster } from '../testing/engine-client.ts';
 import { leaveBehind, replicaAt, rolesIn } from './testing/first-shard.ts';
 import { HeldSnapshots } from './testing/held-snapshots.ts';
 
-/** Changes the leader while its snapshot is in flight. */
+/** Transfers leadership while the old leader's snapshot is in flight. */
 async function afterChangeOfLeader() {
   const cluster = await formedCluster(3, { compactEntries: 10 });
   const roles = await rolesIn(cluster);

@@ -22,7 +22,8 @@ async function lostCluster() {
   await checkpointWith(old, 'hot');
   let seed = 0;
   /**
-   * Restores the cluster. `count` is the restore count in the object store before any node of the new cluster starts.
+   * Restores the cluster. The returned `count` is the restore count in the object store before any node of the new
+   * cluster starts.
    */
   const rebuild = async (options: Partial<RebuildOptions> = {}, target = old.bucket) => {
     const context = rebuildContext(old.bucket, old.cluster.nowMs, ++seed);
@@ -36,7 +37,7 @@ async function lostCluster() {
   return { bucket: old.bucket, rebuild, map, context: rebuildContext(old.bucket, old.cluster.nowMs, 99) };
 }
 
-it('each restore gets a higher count than all earlier ones, whichever backup it uses', async () => {
+it('each restore gets a higher restore count than all earlier restores, regardless of its source cluster', async () => {
   const { bucket, rebuild } = await lostCluster();
   const second = await rebuild();
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters: second.platters });
@@ -47,7 +48,7 @@ it('each restore gets a higher count than all earlier ones, whichever backup it 
   expect([second, third, fourth, fifth].map(({ count }) => count)).toEqual([1, 2, 3, 4]);
 });
 
-it('a restore into another object store increments the restore count through the superseded marker', async () => {
+it('a restore into another object store is counted by later restores, through the superseded marker', async () => {
   const { rebuild } = await lostCluster();
   const elsewhere = await rebuild({}, new MemoryBucket());
   expect([elsewhere.count, (await rebuild({ again: true })).count]).toEqual([1, 2]);
@@ -110,7 +111,10 @@ it.each(['manifest', 'mark'])('the restore count of a cluster with a corrupt %s 
   expect((await rebuild(again)).count).toBeGreaterThan(2);
 });
 
-/** Appends a message as the service would with this cluster's map, and returns the message number. */
+/**
+ * Appends a message with the command that the stream service builds from this cluster's map. Returns the message
+ * number.
+ */
 async function append({ cluster }: ChunkCluster, request: number): Promise<number> {
   const engine = engineAt(cluster, 0);
   const shards = new FakeShards();

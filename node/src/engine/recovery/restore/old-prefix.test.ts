@@ -6,7 +6,7 @@ import { create, engineAt, read, write } from '../../testing/engine-client.ts';
 import { checkpointWith } from '../backup/testing/checkpoints.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
-/** Starts a cluster with the links `cold0` … in a chunk, and `hot` in a checkpoint. */
+/** Starts a cluster that has the links `cold0`, `cold1` and so on in a chunk, and the link `hot` in a checkpoint. */
 async function oldCluster(): Promise<ChunkCluster> {
   const old = await ChunkCluster.start({ nodes: 1 });
   for (let i = 0; i < 30; i++) await write(old.cluster, engineAt(old.cluster, 0), create(`cold${i}`, `https://x/${i}`));
@@ -16,7 +16,7 @@ async function oldCluster(): Promise<ChunkCluster> {
 }
 
 // docs/operations/backup.md tells operators to delete these checkpoints.
-it("an adopted cluster's checkpoints can be deleted once the restored cluster has its own checkpoint", async () => {
+it('after a restore with `adopt`, the old checkpoints can be deleted once the new cluster has a checkpoint', async () => {
   const { bucket, cluster } = await oldCluster();
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters, sealAfterBytes: 1e9 });
@@ -29,13 +29,16 @@ it("an adopted cluster's checkpoints can be deleted once the restored cluster ha
     expect(await read(third.cluster, engineAt(third.cluster, 0), code)).toMatchObject({ kind: 'link' });
 });
 
-it.each([{ adopt: false }, { adopt: true }])('a truncated chunk counts as damaged (%o)', async ({ adopt }) => {
-  const old = await oldCluster();
-  const name = defined(old.objects('/chunks/')[0], 'chunk');
-  const bytes = defined(old.bucket.get(name), name);
-  old.bucket.delete(name);
-  old.bucket.put(name, bytes.subarray(0, -1), 0);
-  const context = rebuildContext(old.bucket, old.cluster.nowMs);
-  const { report } = await rebuildInMemory(context, 1, { adopt, skipDamaged: true });
-  expect(report.damaged).toMatchObject([{ name }]);
-});
+it.each([{ adopt: false }, { adopt: true }])(
+  'a restore reports a truncated chunk as damaged (%o)',
+  async ({ adopt }) => {
+    const old = await oldCluster();
+    const name = defined(old.objects('/chunks/')[0], 'chunk');
+    const bytes = defined(old.bucket.get(name), name);
+    old.bucket.delete(name);
+    old.bucket.put(name, bytes.subarray(0, -1), 0);
+    const context = rebuildContext(old.bucket, old.cluster.nowMs);
+    const { report } = await rebuildInMemory(context, 1, { adopt, skipDamaged: true });
+    expect(report.damaged).toMatchObject([{ name }]);
+  },
+);

@@ -86,7 +86,7 @@ describe('a restore to a time in the retention window (M-I9)', () => {
     },
   );
 
-  it('reuses no revision of an undone write, and marks the source as superseded unless it restores a copy', async () => {
+  it('reuses no revision of an undone write, and marks the source as superseded unless `copy` is set', async () => {
     const chunks = await clusterWithBackups(options);
     await putKey(chunks, 0, 'good');
     const atMs = await settle(chunks);
@@ -146,7 +146,7 @@ it('rejects a point-in-time restore of a cluster that has no retention window', 
   await expect(restoreInto(chunks.bucket, atMs, { atMs })).rejects.toThrow(/has no retention window/);
 });
 
-it('keeps the objects of the retention window even if the node’s clock is days ahead of the object store’s', async () => {
+it('keeps the objects in the retention window even if the node’s clock is days ahead of the object store', async () => {
   const chunks = await clusterWithBackups({ ...options, storeBehindMs: 72 * hourMs });
   await putKey(chunks, 0, 'first');
   const atMs = await settle(chunks);
@@ -158,7 +158,7 @@ it('keeps the objects of the retention window even if the node’s clock is days
   expect((await keysOf(restored))[0]).toBe('first');
 });
 
-it('resumes an interrupted copy under the same ID, and rejects an object store that is in use', async () => {
+it('a restore with `copy` resumes under the same cluster ID, and rejects a target store that is in use', async () => {
   const chunks = await clusterWithBackups(options);
   await putKey(chunks, 0, 'x'.repeat(500));
   await chunks.until('a chunk', () => chunks.objects('/manifests/00000001/').length > 1);

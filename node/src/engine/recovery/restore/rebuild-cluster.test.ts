@@ -42,7 +42,10 @@ async function checkpointed(chunks: ChunkCluster): Promise<void> {
   await chunks.until('a checkpoint', () => chunks.objects('/checkpoints/').length > count);
 }
 
-/** A cluster with 30 links in chunks, and five more links and a deletion with its history record in a checkpoint. */
+/**
+ * Starts a cluster that has 30 links in chunks. Its checkpoint holds five more links, and a deletion with its history
+ * record.
+ */
 async function oldCluster(options: Partial<ChunkClusterOptions> = {}): Promise<ChunkCluster> {
   const old = await ChunkCluster.start({ nodes: 3, ...options });
   await load(old, 'a', 30);
@@ -142,7 +145,7 @@ describe('a cluster restored from its objects', () => {
   });
 });
 
-describe('the old cluster, if it is still running,', () => {
+describe('an old cluster that is still running after a restore', () => {
   it('permanently stops all uploads, reports why, and keeps serving', async () => {
     const old = await oldCluster();
     await rebuild(old);
@@ -157,7 +160,7 @@ describe('the old cluster, if it is still running,', () => {
 });
 
 describe('a restore', () => {
-  it('resumes an interrupted restore under the same cluster ID', async () => {
+  it('resumes under the same cluster ID after an interruption', async () => {
     const old = await oldCluster();
     const broken = rebuild(old, { openVolumes: async () => Promise.reject(new Error('the disk is full')) });
     await expect(broken).rejects.toThrow('the disk is full');
@@ -178,7 +181,7 @@ describe('a restore', () => {
     await expectAll(await started(old, again));
   });
 
-  it('resumes only in the object store in which it began', async () => {
+  it('can be resumed only with the target object store in which it was started', async () => {
     const old = await oldCluster();
     const [first, second] = [new MemoryBucket(), new MemoryBucket()];
     const into = async (bucket: MemoryBucket, options: Parameters<typeof rebuild>[1] = {}) => {
@@ -204,7 +207,7 @@ describe('a restore', () => {
     );
   });
 
-  it('does not use a restored cluster that never ran as its source', async () => {
+  it('rejects a source cluster that was itself restored but has never run', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     const { from, clusterId } = report;
@@ -290,7 +293,7 @@ describe('a restore', () => {
     );
   });
 
-  it('falls back to an older checkpoint when the newest is corrupt, and reports it', async () => {
+  it('falls back to an older checkpoint if the newest is corrupt, and reports the corruption', async () => {
     const old = await oldCluster();
     await load(old, 'e', 2);
     await checkpointed(old);

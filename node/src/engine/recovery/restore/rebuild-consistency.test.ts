@@ -16,9 +16,9 @@ import { getDocument, listSequence } from '../backup/documents.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
-// A cluster writes a few links and keys while its object store fails, its generations go through their lifecycle and
-// its leaders change. A restore at any moment must yield the state after some prefix of the writes, at least as recent
-// as the newest checkpoint.
+// A cluster writes a few links and keys while object store requests fail, generations are sealed and retired, and
+// leaders change. A restore at any moment must yield the state after some prefix of the writes. That state must be at
+// least as recent as the newest checkpoint.
 
 const codes = Array.from({ length: 12 }, (_, i) => `c${i}`);
 const keys = Array.from({ length: 6 }, (_, i) => utf8(`k${i}`));
@@ -32,13 +32,13 @@ const kinds: readonly ObjectFault[] = [
   'staleList',
 ];
 
-/** Small enough for frequent merges. */
+/** The limits are small, so that merges are frequent. */
 const merges = { maxCandidates: 2, targetBytes: 4000 };
 
 /** The result of reading every link and key, as text. */
 type Seen = readonly string[];
 
-/** Advances the cluster between the rounds of the drivers. */
+/** Returns a `Mover` that advances the cluster without running the rounds of the chunk drivers. */
 function resting(chunks: ChunkCluster): Mover {
   return { until: async (what, done) => chunks.untilAtRest(what, done) };
 }

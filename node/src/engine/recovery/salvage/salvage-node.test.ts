@@ -55,7 +55,7 @@ async function restored({ bucket, cluster: old }: ChunkCluster, ...codes: readon
 }
 
 describe('a salvage', () => {
-  it('keeps chunks, and acknowledged writes that the survivor does not know to be committed (SV-I1)', async () => {
+  it('keeps chunks and acknowledged writes, even writes that the survivor does not know are committed (SV-I1)', async () => {
     const chunks = await started();
     const { cluster, leader, followers } = chunks;
     const [survivor = 0, other = 0] = followers;
@@ -79,7 +79,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, ...cold, 'last')).toEqual([...cold, 'last']);
   });
 
-  it('prefers the replica with a later term to the one with a longer log, and needs every survivor (SV-I2)', async () => {
+  it('must run on every survivor, and prefers a replica with a later term to one with a longer log (SV-I2)', async () => {
     const chunks = await started(5);
     const { cluster, leader, followers } = chunks;
     const [follower = 0] = followers;
@@ -104,7 +104,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, 'u0', 'acknowledged')).toEqual(['acknowledged']);
   });
 
-  it('reports whether a restore needs the ID of the cluster', async () => {
+  it('reports whether the cluster ID must be specified for the restore', async () => {
     const chunks = await started();
     loseAllBut(chunks, chunks.leader);
     expect((await salvage(chunks, [chunks.leader])).isDefaultSource).toBe(true);
@@ -125,7 +125,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, 'kept')).toEqual(['kept']);
   });
 
-  it('restores the successors of a split that only the second survivor has', async () => {
+  it('restores the shards created by a split even if only the second survivor has them', async () => {
     const split = await ReshardingCluster.start({ nodes: 5, config: { shardReplicas: 5 } });
     const { chunks } = split;
     await split.write(create('a', 'https://x/'), create('z', 'https://x/'));
@@ -230,7 +230,7 @@ describe('a salvage', () => {
   });
 
   it.each(['the survivor', 'the object store'])(
-    'makes returning nodes reject clients once they learn of it from %s (SV-I4)',
+    'causes returning nodes to reject clients once they learn of the salvage from %s (SV-I4)',
     async (by) => {
       const chunks = await started();
       const { cluster } = chunks;

@@ -37,7 +37,7 @@ export interface Pending {
 const shard = 1;
 const tickMs = 100;
 
-/** Engines on fake disks, whose power a test can cut after any record. */
+/** A cluster of engines on fake disks. A test can simulate a power failure after any written record. */
 export class CrashCluster {
   readonly network = new DirectNetwork();
   readonly engines: Engine[] = [];
@@ -187,7 +187,7 @@ export class CrashCluster {
     throw new Error(`did not happen in ${ticks} ticks: ${what}`);
   }
 
-  /** Runs all pending callbacks and delivers all messages, once. */
+  /** Runs one round of pending callbacks and message deliveries. */
   async settle(): Promise<void> {
     const soon = this.#soon;
     this.#soon = [];

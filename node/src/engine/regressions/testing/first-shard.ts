@@ -17,7 +17,7 @@ export async function writeLinks(cluster: TestCluster, i: number, count: number)
     await write(cluster, engineAt(cluster, i), create(`k${links++}`, 'https://example.com/'));
 }
 
-/** Returns the nodes of a cluster of three by their roles. */
+/** Returns the node indexes of the leader and the two followers of shard 1 in a three-node cluster. */
 export async function rolesIn(cluster: TestCluster): Promise<{ leader: number; follower: number; other: number }> {
   await writeLinks(cluster, 0, 1);
   const leader = [0, 1, 2].findIndex((i) => replicaAt(cluster, i).isLeader);
