@@ -102,7 +102,7 @@ it('a response that is still arriving does not time out', async () => {
   expect(requests).toEqual([slow]);
 });
 
-it('uses another node after the caller aborts a read', async () => {
+it('the next call uses another node after the caller aborts a read from a hanging node', async () => {
   const shortlink = connectTo(silent);
   const stop = new AbortController();
   setTimeout(() => stop.abort(), 1000);
@@ -110,7 +110,7 @@ it('uses another node after the caller aborts a read', async () => {
   expect(await after(0, shortlink.stream('a').read().next())).toBe('done');
 });
 
-it('a timer that fires early does not start an attempt with no time left', async () => {
+it('a call does not start another attempt if its deadline timer fires slightly early', async () => {
   vi.spyOn(Math, 'random').mockReturnValueOnce(0);
   const call = connectTo(silent, { timeoutMs: 1000 }).keys.get('a');
   const now = performance.now.bind(performance);

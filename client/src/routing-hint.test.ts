@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { nearHeader, RoutingHints } from './routing-hint.ts';
 
-/** A node that offers a hint, and records the hints that it receives. */
+/** Returns a fake node that offers the routing hint `hint`, and records in `sent` the hints that it receives. */
 function nodeWith(hint: string, sent: (string | undefined)[], status = 201) {
   return async (headers: Readonly<Record<string, string>>): Promise<Response> => {
     sent.push(headers[nearHeader]);
@@ -31,12 +31,15 @@ it("a call keeps its routing hint when it fails over, and the next call uses the
 it.each([
   ['ECONNRESET', [undefined]],
   ['ECONNREFUSED', ['ask', 'us']],
-])('after %s, a retry requests a hint only if the first attempt had no effect', async (code, expected) => {
-  const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
-  await expect(call(failing(code))).rejects.toThrow('fetch failed');
-  await call(nodeWith('us', sent));
-  expect(sent).toEqual(expected);
-});
+])(
+  'after the error %s, a retry requests a routing hint only if the first attempt cannot have taken effect',
+  async (code, expected) => {
+    const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
+    await expect(call(failing(code))).rejects.toThrow('fetch failed');
+    await call(nodeWith('us', sent));
+    expect(sent).toEqual(expected);
+  },
+);
 
 it("a retry requests a new routing hint if the first attempt's connection was refused", async () => {
   const [hints, sent] = [new RoutingHints(), [] as string[]];
@@ -51,12 +54,15 @@ it.each([
   [401, ['ask', 'us']],
   [429, ['ask', 'us']],
   [502, [undefined]],
-])('after status %i, a retry requests a hint only if the first attempt had no effect', async (status, expected) => {
-  const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
-  await call(async () => new Response(null, { status }));
-  await call(nodeWith('us', sent));
-  expect(sent).toEqual(expected);
-});
+])(
+  'after status %i, a retry requests a routing hint only if the first attempt cannot have taken effect',
+  async (status, expected) => {
+    const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
+    await call(async () => new Response(null, { status }));
+    await call(nodeWith('us', sent));
+    expect(sent).toEqual(expected);
+  },
+);
 
 it('a call ignores an offered routing hint if a concurrent attempt was already sent without a hint', async () => {
   const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];

@@ -22,7 +22,7 @@ async function take(following: AsyncGenerator<Messages<string>>): Promise<Messag
   return (await following.next()).value as Messages<string>;
 }
 
-it('a consumer receives message numbers and deletions of earlier messages, and stops when the stream closes', async () => {
+it('a consumer receives numbered messages and deletion notices until the stream is closed', async () => {
   const { stream, streams } = await start('a', 'b');
   expect(await stream.append('c')).toEqual({ firstNumber: 3, nextNumber: 4 });
   const following = stream.follow();
@@ -68,7 +68,7 @@ it.each([0, Infinity])(
   },
 );
 
-it('a consumer that was offline receives every deletion', async () => {
+it('a consumer that resumes is notified of every message that was deleted while it was offline', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
   const { stream, streams } = await start('stays', ...deleted.map(String));
   const { next } = await take(stream.follow());
@@ -86,7 +86,7 @@ it('a read fails with 410 if the messages at its position have been trimmed', as
   expect(await Array.fromAsync(stream.read())).toEqual(['c']);
 });
 
-it('after a cluster rebuild, follow reports a rewind without repeating messages, and read fails with 410', async () => {
+it('for a position from before a cluster rebuild, follow() reports a rewind and read() fails with 410', async () => {
   const { next } = await take((await start('a', 'lost')).stream.follow());
   const { stream, shards } = await start('a');
   shards.clusterId = 'rebuilt';
@@ -110,7 +110,7 @@ it('a non-JSON stream cannot be followed', async () => {
   await expect(shortlink.stream('text').follow().next()).rejects.toThrow('not JSON');
 });
 
-it('a deletion whose response was lost does not delete a later stream of the same name', async () => {
+it('retrying a deletion after a lost response does not delete a new stream with the same name', async () => {
   const { stream } = await start('old');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -122,7 +122,7 @@ it('a deletion whose response was lost does not delete a later stream of the sam
   expect(await Array.fromAsync(stream.read())).toEqual(['new']);
 });
 
-it('a consumer that starts at the tail receives messages appended while its first wait failed', async () => {
+it('a consumer that starts at the tail misses no message if the response to its first long poll is lost', async () => {
   const { stream, tails } = await start('old');
   const open = tails.open.bind(tails);
   const waiting = Promise.withResolvers<void>();
@@ -147,7 +147,7 @@ it('a consumer that starts at the tail receives messages appended while its firs
   expect((await received).messages).toMatchObject([{ value: 'new' }]);
 });
 
-it('can append to and delete a stream without crypto.randomUUID, which pages served over plain HTTP lack', async () => {
+it('appending and deleting work without crypto.randomUUID, which is unavailable on plain HTTP pages', async () => {
   const { shortlink } = await start('a');
   vi.stubGlobal('crypto', { getRandomValues: crypto.getRandomValues.bind(crypto) });
   const stream = shortlink.stream('b');
@@ -182,7 +182,7 @@ it('an append that is retried after a lost response is written only once', async
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b', 'c']);
 });
 
-it('a delayed request of a failed append is rejected once a later append has succeeded', async () => {
+it('if the request of a failed append reaches the server after a later append, the server rejects it', async () => {
   const { stream } = await start('a');
   const late = Promise.withResolvers<Parameters<typeof fetch>>();
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
@@ -195,7 +195,7 @@ it('a delayed request of a failed append is rejected once a later append has suc
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b']);
 });
 
-it('with waitForCreation, a consumer waits for the stream to be created, but fails if it is later deleted', async () => {
+it('with waitForCreation, a consumer waits until the stream exists, but fails if the stream is later deleted', async () => {
   const stream = (await start('a')).shortlink.stream<string>('later');
   await expect(stream.follow().next()).rejects.toMatchObject({ status: 404 });
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {

@@ -6,7 +6,7 @@ import type { SignedToken } from './index.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it('a client reuses a token from its backend, and renews it after three quarters of its lifetime', async () => {
+it("a client reuses a token from its backend until three quarters of the token's lifetime have passed", async () => {
   await using stack = new AsyncDisposableStack();
   const api = await startApi();
   stack.defer(async () => api.server.close());
@@ -25,7 +25,7 @@ it('a client reuses a token from its backend, and renews it after three quarters
   expect(getToken).toHaveBeenCalledTimes(2);
 });
 
-it('requests a token again after a failure', async () => {
+it('renewedToken requests a token again if the previous request failed', async () => {
   const issued = { id: '', token: 'a', expiresAt: '', ttlSeconds: 60 };
   const getToken = vi
     .fn<() => Promise<SignedToken>>(async () => issued)

@@ -32,7 +32,7 @@ it('a stream call in a browser fails without retries if the live addresses are n
 });
 
 it.each([301, 302, 307, 308])(
-  'a %i redirect from a proxy that rewrites the path is not followed, so no other key is modified',
+  'the client does not follow a %i redirect that rewrites the path, which could modify another key',
   async (status) => {
     const paths: string[] = [];
     await using proxy = createServer(({ url = '' }, response) => {
@@ -79,7 +79,7 @@ it.each([408, 429])('live address discovery is retried after a proxy responds wi
   expect(requests).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
 });
 
-it('supports signals without AbortSignal.any, which Node.js 20.0 lacks, and removes its abort listeners', async () => {
+it('abort signals work without AbortSignal.any, which Node.js 20.0 lacks, and leak no listeners', async () => {
   const { signal } = new AbortController();
   vi.stubGlobal('AbortSignal', {});
   vi.stubGlobal('fetch', async () => new Response('event: mark\nid: 1\ndata: {}\n\n'));
@@ -90,7 +90,7 @@ it('supports signals without AbortSignal.any, which Node.js 20.0 lacks, and remo
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-it('calls with the same signal share one abort listener, because Node.js 20 warns about more than ten', async () => {
+it('calls with the same signal share one abort listener, because Node.js 20 warns about more than ten listeners', async () => {
   const stop = new AbortController();
   const left = new AbortController();
   const others = Array.from({ length: 12 }, () => new AbortController());

@@ -77,7 +77,7 @@ it('delivers changes together with their bookmark after an idle period', async (
 });
 
 it.each(['close', 'fail'] as const)(
-  'delivers buffered changes when connections %s, and resumes from the last delivered change',
+  'delivers buffered changes when the connection ends (%s), and resumes from the last delivered change',
   async (how) => {
     const watch = await watching([one]);
     await watch.send(change('a'));
@@ -131,7 +131,7 @@ it("connects to other nodes while one node's retry delay is pending", async () =
   expect(watch.requests.map(({ node }) => node)).toEqual([one, two, two]);
 });
 
-it('the type of a change can be narrowed by reading `deleted` or by testing for it with `in`', () => {
+it('TypeScript narrows the type of a change both by the `deleted` property and by the `in` operator', () => {
   const changes: Changes['changes'] = [{ kind: 'link', id: 'a', deleted: true, revision: 1 }];
   const byProperty: string[] = changes.map((item) =>
     item.deleted ? item.id : item.kind === 'link' ? item.value.url : '',

@@ -29,7 +29,7 @@ describe('columns', () => {
     expect(await read(content)).toMatchObject([menu]);
   });
 
-  test('short URLs are distinguished from destinations by their form', async () => {
+  test('the short URL column is distinguished from the destination column by the form of its URLs', async () => {
     const rows = `https://s.example/a,${url}?x=1\nhttps://s.example/b,https://example.org/a/b`;
     for (const header of ['', 'URL,Ziel\n', 'URL,Link\n'])
       expect(await read(header + rows)).toMatchObject([{ code: 'a' }, { code: 'b' }]);
@@ -59,7 +59,7 @@ describe('columns', () => {
     expect(await read('/menu,/a\n/jobs,/b', { columns: { code: '1', url: '2' } })).toHaveLength(2);
   });
 
-  test('a row after line 200 that may contain a code is reported instead of being given a generated code', async () => {
+  test('a possible code that first appears after line 200 is reported instead of being replaced by a generated code', async () => {
     const csv = `url,Kürzel\n${`${url},\n`.repeat(200)}${url},menu`;
     expect((await read(csv)).at(-1)).toContain('pass --columns code="Kürzel"');
     expect((await read(`${`${url}\n`.repeat(200)}${url};menu`)).at(-1)).toContain('pass --separator');
@@ -101,7 +101,7 @@ describe('codes and destinations', () => {
     ['code', 'tool@1.2', { message: matching('cannot contain "@"') }],
     ['source', '/tool%40s.example', { message: matching('cannot contain "@"') }],
   ])(
-    'in the column %s, the cell %s is parsed into a code and host, or is rejected',
+    'in the column %s, the cell %s is either parsed into a code and a host, or rejected',
     async (heading, cell, expected) => {
       expect((await readRows(`${heading},long_url\n${cell},${url}`)).rows).toMatchObject([expected]);
     },
@@ -160,13 +160,13 @@ describe('columns that are not imported', () => {
     });
   });
 
-  test('a row whose public column is false is rejected, unless that column is ignored', async () => {
+  test('a row is rejected if its "public" column is false, unless that column is ignored', async () => {
     const csv = `code,url,public\nmenu,${url},yes\nmenu,${url},no\n`;
     expect(await read(csv)).toEqual([menu, matching('--ignore "public"')]);
     expect(await read(csv, { ignore: ['Public'] })).toEqual([menu, menu]);
   });
 
-  test('device-specific destinations become rules, and country-specific destinations cause the row to be rejected', async () => {
+  test('device-specific destinations are imported as rules, but a row with country-specific destinations is rejected', async () => {
     const sink = { slug: 'menu', url, apple: `${url}/ios`, google: null, redirectWithQuery: true };
     expect(await read(JSON.stringify(sink))).toEqual([
       { ...menu, rules: [{ devices: ['ios'], url: `${url}/ios` }], forwardQuery: true },
@@ -192,7 +192,7 @@ test.each([
     /^ignored columns: shortUrls.pagination$/,
   ],
 ])(
-  'the exporting product is detected from %j, which enables query forwarding and adds notices',
+  'detects which product exported %j, enables query forwarding and adds notices for that product',
   async (content, notices) => {
     const result = await readRows(content);
     expect(result.rows).toMatchObject([{ link: { ...menu, forwardQuery: true } }]);

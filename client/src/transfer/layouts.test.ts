@@ -76,8 +76,8 @@ async function check(text: string, expected: readonly Link[], hasPasswords: bool
 }
 
 /**
- * Checks the property, and requires that more than `share` of the files are fully imported. Without that requirement, a
- * reader that rejected every file would pass.
+ * Runs `isImported` on generated files, and requires that the fraction of fully imported files exceeds `share`. Without
+ * that requirement, an importer that rejected every file would pass.
  */
 async function expectMostImported<T>(share: number, files: fc.Arbitrary<T>, isImported: (file: T) => Promise<boolean>) {
   const results: boolean[] = [];

@@ -8,7 +8,7 @@ const url = 'https://example.com/a?b=1,2';
 const matching = (text: string) => expect.stringContaining(text) as string;
 
 describe('exports of other shorteners', () => {
-  test('a Bitly export yields both codes of a row, skips deleted links and has its dates read month first', async () => {
+  test('a Bitly export is imported with both codes of each row, month-first dates and no deleted links', async () => {
     const csv = `Link,Custom Link,Date Created,Title,Destination URL,,Engagements Max History (1/1/2020 - 2/2/2026),Status
 bit.ly/3abc,https://go.example.com/tea,3/4/2024,Tea,"${url}",,12,Active
 bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
@@ -134,7 +134,7 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
     ['url,disabled,deleted_at\nhttps://example.com/,no,2024-01-01', matching('skipped')],
     ['url,max visits\nhttps://example.com/,few', matching('invalid')],
     ['{"longUrl": "https://example.com/", "visits": 2, "meta": {"maxVisits": 3}}', { maxVisits: 3, usedVisits: 2 }],
-  ])('the restriction in %j is not lost', async (content, expected) => {
+  ])('the link restriction in %j is preserved, or the row is not imported', async (content, expected) => {
     expect(await read(content)).toMatchObject([expected]);
   });
 });
@@ -175,7 +175,7 @@ describe('user-edited files', () => {
     expect(await read(content, {}, 1)).toEqual(expected);
   });
 
-  test('the code is taken from the short URL column by default, because that URL is already in circulation', async () => {
+  test('by default, the code is taken from the short URL column, because that URL is already in use', async () => {
     const sheet = `Short URL,Long URL,Source\nbit.ly/tea,"${url}",newsletter\nbit.ly/MAR1,"${url}",1-Mar`;
     expect(await read(sheet)).toMatchObject([{ code: 'tea' }, { code: 'MAR1' }]);
     expect(await read(sheet, { columns: { shortUrl: '' } })).toMatchObject([{ code: 'newsletter' }, { code: '1-Mar' }]);
@@ -202,7 +202,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('a later row can determine the date order, and an ambiguous date rejects a link only if it is the expiry', async () => {
+  test('the date order is inferred from later rows, and an ambiguous date is an error only in the expiry column', async () => {
     const row = (heading: string, ...dates: string[]) =>
       [`url,${heading}`, ...dates.map((date) => `https://example.com/,${date}`)].join('\n');
     const many = Array.from({ length: 300 }, () => '03/04/2024');
@@ -217,7 +217,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('any text round-trips through a CSV export, and no cell starts with a formula under any separator', async () => {
+  test('any text round-trips through a CSV export, and no cell can be read as a formula with any separator', async () => {
     const pieces = fc.constantFrom('\n', '\n'.repeat(300), ';', '\t', ',', '"', "'", ' ', '=', '-', '＝', `a,${url}`);
     const texts = fc.array(pieces).map((some) => `${some.join('').trimStart()}.`);
     const property = fc.asyncProperty(texts, async (notes) => {
@@ -231,7 +231,7 @@ describe('user-edited files', () => {
     await fc.assert(property);
   });
 
-  test('a bad row does not affect the others', async () => {
+  test('an invalid row does not affect the other rows', async () => {
     const lines = [
       'code,url,notes',
       `a,"${url}","two\nlines"`,

@@ -29,12 +29,12 @@ describe('golink', () => {
     },
   );
 
-  test('warns about capital letters and slash encoding, where an imported link behaves differently from golink', async () => {
+  test('warns that capital letters and slash encoding are handled differently than in golink', async () => {
     const { rows } = await readRows(file(`${url}/{{PathEscape .Path}}`, 'Wiki'));
     expect(rows).toMatchObject([{ warnings: [expect.stringMatching(/capital letters.*encodes slashes/)] }]);
   });
 
-  test('does not enable path forwarding if the forwardPath column is mapped to nothing', async () => {
+  test('does not enable path forwarding if the columns option maps forwardPath to an empty name', async () => {
     expect(await read(file(url), { columns: { forwardPath: '' } })).toEqual([{ code: 'a', url, forwardQuery }]);
   });
 });

@@ -100,7 +100,7 @@ test("the boolean password field of Kutt's API is imported as hasPassword", asyn
 });
 
 test.each(['FALSE', '-', 'None', 'NULL'])(
-  'the cell %s in a password column is read as no password, and a notice reports this',
+  'the value %s in a password column means that the link has no password, which a notice reports',
   async (cell) => {
     expect(await readRows(`code,url,password\nmenu,${url},${cell}\n`)).toMatchObject({
       rows: [{ link: expect.not.objectContaining({ hasPassword: true }) as object }],

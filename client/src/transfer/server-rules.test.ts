@@ -75,7 +75,7 @@ https://old.example/* ${url}:splat 301!
 });
 
 describe('nginx', () => {
-  test('imports the literal entries of a map, and skips those with a regular expression or a variable', async () => {
+  test('imports the literal entries of a map, and skips entries with a regular expression or a variable', async () => {
     const map = `map $uri $to {\n default "";\n /a ${url}#top; "/b"\n  "${url};x"; # comment\n ~^/c(.*) ${url};\n /d $host;\n}\nserver { root /var/www; }`;
     expect(await read(map)).toEqual([
       { code: 'a', url: `${url}#top` },
@@ -139,12 +139,15 @@ server {
     ['/etc/nginx/proxy_params', false],
     ['/etc/letsencrypt/options-ssl-nginx.conf', false],
     ['/etc/nginx/modules-enabled/*.conf', false],
-  ])('whether "include %s" is reported as skipped: %s', async (file, isReported) => {
-    const rows = await read(`location = /b { return 301 ${url}b; }\ninclude ${file};`);
-    expect(rows).toEqual([link('b'), ...(isReported ? [skipped(2, 'includes another')] : [])]);
-  });
+  ])(
+    'reports an include directive as skipped unless it names a standard file: %s (reported: %s)',
+    async (file, isReported) => {
+      const rows = await read(`location = /b { return 301 ${url}b; }\ninclude ${file};`);
+      expect(rows).toEqual([link('b'), ...(isReported ? [skipped(2, 'includes another')] : [])]);
+    },
+  );
 
-  test('assumes that a pattern with catastrophic backtracking shadows every path that it might match', async () => {
+  test('treats a pattern with catastrophic backtracking as shadowing every path that the pattern might match', async () => {
     const code = 'a'.repeat(100);
     const config = `rewrite ^/aa(a+)+b$ /x last;\nlocation = /${code} { return 301 ${url}; }\nlocation = /b { return 301 ${url}b; }`;
     expect(await read(config)).toEqual([skipped(1, 'not a redirect'), skipped(2, 'line 1'), link('b')]);

@@ -49,24 +49,27 @@ describe('workbooks', () => {
   const row = (line: number, code: string, cell: string) => `<row r="${line}">${text(`A${line}`, code)}${cell}</row>`;
   const formula = (at: string, code: string) => `<c r="${at}" t="str"><f>${code}</f><v>Open</v></c>`;
 
-  test.each(['URL', 'Title', 'Sivu'])('hyperlinks in the column %s are the destinations', async (heading) => {
-    const rows = [
-      row(1, 'Code', text('B1', heading)),
-      row(2, 'hours', text('B2', 'Opening hours')),
-      row(3, 'menu', formula('B3', 'HYPERLINK(&quot;https://example.com/menu&quot;,&quot;Open&quot;)')),
-      row(4, 'built', formula('B4', 'HYPERLINK("https://example.com/"&amp;A4,"Open")')),
-    ];
-    const file = workbook(rows.join(''), '<hyperlink ref="B2" r:id="h0" location="top"/>', [
-      'https://example.com/?a&amp;b',
-    ]);
-    expect(await read(file)).toEqual([
-      { code: 'hours', url: 'https://example.com/?a&b#top', title: 'Opening hours' },
-      { code: 'menu', url: 'https://example.com/menu', title: 'Open' },
-      matching('4 invalid: a formula computes'),
-    ]);
-  });
+  test.each(['URL', 'Title', 'Sivu'])(
+    'hyperlinks in the column %s are imported as the destinations',
+    async (heading) => {
+      const rows = [
+        row(1, 'Code', text('B1', heading)),
+        row(2, 'hours', text('B2', 'Opening hours')),
+        row(3, 'menu', formula('B3', 'HYPERLINK(&quot;https://example.com/menu&quot;,&quot;Open&quot;)')),
+        row(4, 'built', formula('B4', 'HYPERLINK("https://example.com/"&amp;A4,"Open")')),
+      ];
+      const file = workbook(rows.join(''), '<hyperlink ref="B2" r:id="h0" location="top"/>', [
+        'https://example.com/?a&amp;b',
+      ]);
+      expect(await read(file)).toEqual([
+        { code: 'hours', url: 'https://example.com/?a&b#top', title: 'Opening hours' },
+        { code: 'menu', url: 'https://example.com/menu', title: 'Open' },
+        matching('4 invalid: a formula computes'),
+      ]);
+    },
+  );
 
-  test('a hyperlink overrides the URL that its cell shows, with a warning', async () => {
+  test("if a cell's hyperlink differs from the displayed URL, the hyperlink is imported with a warning", async () => {
     const rows =
       row(1, 'Code', text('B1', 'URL')) + row(2, 'a', text('B2', `${url}shown`)) + row(3, 'b', text('B3', url));
     const file = workbook(rows, '<hyperlink ref="B2:B3" r:id="h0"/>', [url]);
