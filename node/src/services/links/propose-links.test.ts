@@ -128,7 +128,7 @@ test.each([
   { level: 4, commands: 12 },
   { level: 5, commands: 2 },
 ])(
-  '12 creates with idempotency keys use $commands commands at level $level, and can be retried in any grouping',
+  '12 creates with idempotency keys use $commands commands at level $level, and a retry may batch them differently',
   async (one) => {
     shards.level = one.level;
     const first = await outcomesOf(keyedRows);

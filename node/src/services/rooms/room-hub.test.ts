@@ -43,7 +43,7 @@ async function start() {
 }
 
 describe('delivery', () => {
-  it('RM-I2: sends a message only to nodes with a matching subscriber, and to each subscriber once', async () => {
+  it('RM-I2: sends a message only to nodes with a matching subscriber, and delivers it once to each subscriber', async () => {
     const { network, a, b, c } = await start();
     const local = await a.join({ rooms: ['chat.1'] });
     const remote = await b.join({ rooms: ['chat.1'], patterns: ['chat.*', '*.1'] });
@@ -70,7 +70,7 @@ describe('delivery', () => {
     expect(lines).toEqual(['subscribed incomplete']);
   });
 
-  it('resends all subscribed room names to a restarted node, even if they need several messages', async () => {
+  it('resends all subscribed room names to a restarted node, even if the list needs several messages', async () => {
     const { network, open, a } = await start();
     const names = Array.from({ length: 5000 }, (_, i) => `room${i}`);
     for (let i = 0; i < names.length; i += 1000) await a.join({ rooms: names.slice(i, i + 1000) });
@@ -106,7 +106,7 @@ describe('RM-I1: message loss', () => {
     expect(lines).toEqual(['subscribed', 'interrupted incomplete', 'interrupted']);
   });
 
-  it('caused by a full queue is reported only to the affected subscribers, even if nothing else is published', async () => {
+  it('caused by a full queue is reported only to the affected subscribers, even if no later message is published', async () => {
     const { network, a, b } = await start();
     const busy = await b.join({ patterns: ['bu*'] });
     const quiet = await b.join({ rooms: ['quiet'] });
@@ -118,7 +118,7 @@ describe('RM-I1: message loss', () => {
   });
 });
 
-describe('members', () => {
+describe('room members', () => {
   it("are included in a node's subscriber count by the time the node announces that they joined", async () => {
     const { a, b } = await start();
     const counts: Promise<ReadonlyMap<string, number>>[] = [];
@@ -149,7 +149,7 @@ describe('members', () => {
   });
 });
 
-describe('limits', () => {
+describe('a room hub', () => {
   const data = new Uint8Array(1);
 
   it.each([
@@ -158,11 +158,11 @@ describe('limits', () => {
     [{ patterns: ['*'.repeat(513)] }, /pattern must have 1 to 512 bytes/],
     [{ rooms: ['r'], member: 'é'.repeat(65) }, /member must have 1 to 128 bytes/],
     [{ patterns: ['*'], member: 'ann' }, /member requires a room/],
-  ])('reject an invalid subscription (case %#)', async (request, message) => {
+  ])('rejects an invalid subscription (case %#)', async (request, message) => {
     await expect(localRooms().subscribe({ rooms: [], patterns: [], ...request }, () => {})).rejects.toThrow(message);
   });
 
-  it('reject a whole batch if one message is too large', async () => {
+  it('rejects a whole batch if one message is too large', async () => {
     const { a } = await start();
     const { lines } = await a.join({ rooms: ['r'] });
     const large = { room: 'r', data: new Uint8Array(roomLimits.messageMaxBytes + 1) };
@@ -170,7 +170,7 @@ describe('limits', () => {
     expect(lines).toEqual(['subscribed']);
   });
 
-  it('reject a new pattern while a node has the maximum number of distinct patterns', async () => {
+  it('rejects a new pattern while the node has the maximum number of distinct patterns', async () => {
     const hub = localRooms();
     const subscribe = async (patterns: string[]) => hub.subscribe({ rooms: [], patterns }, () => {});
     const leave = await subscribe(Array.from({ length: roomLimits.patternsPerNodeMax }, (_, i) => `${i}*`));
@@ -181,7 +181,7 @@ describe('limits', () => {
     expect([...(await hub.census({ of: 'patterns' })).keys()]).toEqual(['0*', 'new*']);
   });
 
-  it('reject every call below the feature level', async () => {
+  it('rejects every call if the feature level is too low for rooms', async () => {
     const error = new ServiceError('preconditionFailed', 'rooms require feature level 4');
     const options = {
       requireLevel: async () => Promise.reject(error),

@@ -156,14 +156,14 @@ test.each<Partial<SearchQuery>>([
   { domain: 'default' },
   { includeTotal: true },
   { byRelevance: true },
-])('%j needs level 5, because an older index would ignore it', async (query) => {
+])('the query %j needs feature level 5, because an older index would ignore the option', async (query) => {
   const { find, shards } = setUp();
   shards.level = 4;
   await expect(find(query)).rejects.toThrow('feature level 5');
   expect(await find()).toEqual({ codes: [], complete: true });
 });
 
-test("after log compaction, the index rescans the affected shard in several pages and keeps other shards' links", async () => {
+test('after log compaction, the index rescans the affected shard page by page and keeps the links of other shards', async () => {
   const { create, find, links, shards, indexer } = setUp();
   await links.createBatch(
     Array.from({ length: 1000 }, (_, i) => ({ code: `b${i}`, url })),
@@ -202,7 +202,7 @@ test('on a full disk, the index stops growing, but results still omit deleted li
   expect(await find()).toEqual({ codes: ['a'], complete: false });
 });
 
-test('results are incomplete above the size limit', async () => {
+test('results are incomplete if there are more links than the index may hold', async () => {
   const { create, find } = setUp(2);
   for (const code of ['z', 'a', 'y']) await create(code);
   expect(await find()).toEqual({ codes: ['y', 'a'], complete: false });
@@ -239,7 +239,7 @@ test.each(['find', 'update'] as const)(
   },
 );
 
-test('reports specific errors for a bad cursor, disabled or misconfigured search, a broken index and a low level', async () => {
+test('reports distinct errors for a bad cursor, disabled or misconfigured search, a broken index and a low feature level', async () => {
   const { find, storage, dependencies, indexer, shards } = setUp();
   await expect(find({ cursor: 'e30' })).rejects.toMatchObject({ kind: 'invalid', field: 'cursor' });
   const disabled = newSearchService(dependencies, undefined);

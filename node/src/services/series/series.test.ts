@@ -64,8 +64,8 @@ function loseResponses(): void {
   };
 }
 
-describe('buffering', () => {
-  it('costs one write per shard and flush, however many additions there are', async () => {
+describe('the count buffer', () => {
+  it('makes one write per shard in each flush, regardless of the number of additions', async () => {
     for (let i = 0; i < 500; i++) for (const name of ['a', 'b', 'z']) expect(await add(name, 2)).toBe('buffered');
     expect([await total('a'), await stored('a')]).toEqual([1000, undefined]);
     await time.pass(60_000);
@@ -83,7 +83,7 @@ describe('buffering', () => {
     });
   });
 
-  it('keeps a flood of referrers to one link from filling the buffer', async () => {
+  it('does not fill up when one link is visited from thousands of different referrers', async () => {
     ({ buffer } = startNode(200_000));
     const link = { code: 'a', createRevision: 1, creatorId: 'ann' };
     for (let i = 0; i < 2000; i++) {
@@ -95,7 +95,7 @@ describe('buffering', () => {
     expect(sums.filter(([name]) => name.startsWith('r:')).reduce((sum, [, count]) => sum + count, 0)).toBe(2000);
   });
 
-  it('with wait, returns "committed" after the commit, or "buffered" if the shard is unavailable', async () => {
+  it('with the wait option, returns "committed" after the commit, or "buffered" if the shard is unavailable', async () => {
     expect(await add('a', 5, { wait: true })).toBe('committed');
     shards.failures.set(1, unavailable);
     const waiting = add('a', -2, { wait: true });
@@ -168,7 +168,7 @@ describe('buffering', () => {
   it.each([true, false])(
     'counts each addition once across a split and a merge (failed writes were applied: %s)',
     async (isApplied) => {
-      // All shards share one state here, as if every successor had a copy of its predecessors' rows.
+      // All shards share one state in this test, as if a split or merge had copied all rows to each new shard.
       shards = new FakeShards();
       ({ series } = startNode());
       const [whole, apply, read] = [shards.map(), shards.write.bind(shards), shards.read.bind(shards)];
@@ -211,7 +211,7 @@ describe('buffering', () => {
   });
 });
 
-describe('reading', () => {
+describe('a series reader', () => {
   it('marks reads without a quorum as partial, and includes pending additions', async () => {
     await add('a', 5, { wait: true });
     await add('a', 2);
@@ -223,7 +223,7 @@ describe('reading', () => {
     expect(await series.read('a', {}, options)).toMatchObject({ partial: 'pendingOnly', totals: new Map([['n', 2]]) });
   });
 
-  it('marks a read as partial, even with a quorum, while another node may be unreachable', async () => {
+  it('marks a read as partial while another node may be unreachable, even if the shard has a quorum', async () => {
     expect((await series.read('a', {}, options)).partial).toBeUndefined();
     await time.pass(1000);
     shards.admin = async () => Promise.reject(unavailable);

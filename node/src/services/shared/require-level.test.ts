@@ -13,7 +13,7 @@ beforeEach(() => {
   shards.level = 1;
 });
 
-/** Appends to a stream of a cluster that was formed some time ago, and returns the error. */
+/** Appends to a stream in a cluster that was formed `formedAgoMs` ago, and returns the error of the append. */
 async function rejected(formedAgoMs: number, level: Partial<LevelReport>): Promise<unknown> {
   const formed = { id: 1, timeMs: shards.nowMs - formedAgoMs, ringEpoch: 1, kind: 'formed', reason: '' } as const;
   const known = { current: 1, possible: 1, possibleForMs: 0, newest: 3, behind: [], ...level };
@@ -33,7 +33,7 @@ it('a new cluster returns a retryable error until it reaches the feature level f
   expect(await rejected(3_600_000, { current: 3, possible: 3 })).toMatchObject(soon);
 });
 
-it('the error explains how to raise the level if that is a manual step', async () => {
+it('the error explains how to raise the feature level if the level must be raised manually', async () => {
   const command = { kind: 'preconditionFailed', message: expect.stringContaining('level --raise 3') };
   expect(await rejected(3_600_000, { possible: 3 })).toMatchObject(command);
   expect(await rejected(2000, { behind: [{ nodeId: 'a', level: 2 }] })).toMatchObject(command);

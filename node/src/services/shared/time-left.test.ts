@@ -20,7 +20,7 @@ function slowShards() {
   };
 }
 
-it('deleting a message uses the time that remains after the lookup', async () => {
+it("deleting a stream message shares the request's timeout between the lookup and the write", async () => {
   const { dependencies, timeouts } = slowShards();
   await newStreamService(dependencies).change('news', { action: 'erase', number: 1 }, options);
   expect(timeouts()).toEqual([1000, 700]);

@@ -54,7 +54,7 @@ it(
   },
 );
 
-it('setting the same limit again reads no messages, and a retry gets the original response', async () => {
+it('a retried retention change returns the original response without reading the messages again', async () => {
   const { shards, append, keep } = await streamWith(50);
   const response = await keep({ seconds: 10 }, 'once');
   await append();
@@ -74,7 +74,7 @@ it('a retention limit takes effect even if the existing messages cannot be read'
   expect(await kept()).toBe(0);
 });
 
-it('retention samples are ignored if a message was deleted after they were taken', async () => {
+it('retention samples are ignored if a message was deleted after the samples were taken', async () => {
   const { shards, streams, keep, kept } = await streamWith(50);
   const write = shards.write.bind(shards);
   vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {

@@ -83,7 +83,7 @@ it('readers that start at different offsets of a busy stream share notifications
   expect(shards.calls.length - reads - appends).toBeLessThanOrEqual(20);
 });
 
-it('fails a reader when the node can no longer check for new messages', async () => {
+it('a reader gets an error when the node can no longer check for new messages', async () => {
   await append('old');
   const got: string[] = [];
   let error: unknown;
@@ -121,7 +121,7 @@ it('readers of an idle stream with time-based retention share reads', async () =
 it.each([
   ['fails', async () => Promise.reject(new ServiceError('unavailable', 'the object store is unavailable'))],
   ['hangs', async () => new Promise<never>(() => {})],
-])("a reader at the tail continues when another reader's read of old messages %s", async (_, readCold) => {
+])('a reader at the tail is not affected if a concurrent read of old messages %s', async (_, readCold) => {
   await append('old', 'new');
   const [atEnd, behind] = await Promise.all([tails.open('news'), tails.open('news'), time.pass(50)]);
   await atEnd.read(3);
@@ -133,7 +133,7 @@ it.each([
   expect(page).toMatchObject({ messages: [{ number: 3 }], isAtEnd: true });
 });
 
-it('retries a failed read for the next reader', async () => {
+it('does not cache a failed read, so the next read succeeds', async () => {
   await append('old');
   const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
   vi.spyOn(streams, 'read').mockRejectedValueOnce(new ServiceError('unavailable', 'the object store is unavailable'));

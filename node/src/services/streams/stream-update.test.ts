@@ -66,7 +66,7 @@ it('a reader that applies every update has the same messages as the stream', asy
 });
 
 it(
-  'a reader receives every deletion, however many occur before and between its pages',
+  'a reader is notified of every deletion, however many deletions occur before or between page reads',
   { tags: ['slow'] },
   async () => {
     const anyAction = fc.record({
@@ -103,7 +103,7 @@ it(
   },
 );
 
-it('deletions during a scan for missed deletions delay neither the scan nor new messages', async () => {
+it('a scan for missed deletions still completes, and new messages still arrive, while more messages are deleted', async () => {
   const { append, erase, read } = await streamWith(100);
   for (let i = 0; i < 2; i++) await append(1);
   let received = await read();
@@ -118,7 +118,7 @@ it('deletions during a scan for missed deletions delay neither the scan nor new 
   expect((await read(received.position, 1)).gone?.deleted).toEqual(range(1, 51));
 });
 
-it('a consumer of a closed stream finishes its scan for missed deletions using fresh pages, and then stops', async () => {
+it('a consumer of a closed stream completes its scan for missed deletions before it stops', async () => {
   const { append, erase, read } = await streamWith(10);
   await append(10, true);
   const older = await read();
@@ -134,7 +134,7 @@ it('a consumer of a closed stream finishes its scan for missed deletions using f
   expect(received).toEqual([range(2, 9), range(11, 8)]);
 });
 
-it('a reader of messages lost in a restore is rewound to the end of the backup, even after a new append', async () => {
+it('a reader whose position was lost in a restore is rewound to the end of the backup, even after a new append', async () => {
   const { position } = await (await streamWith(5)).read();
   const { shards, append, change, read } = await streamWith(3);
   shards.clusterId = 'new';
@@ -167,7 +167,7 @@ it('a deletion that was lost in a restore is not confused with a different delet
   expect((await rebuilt.read((await lost.read()).position)).gone?.deleted).toEqual([2]);
 });
 
-it('a consumer skips a shared page that is older than its position', async () => {
+it("a consumer ignores a shared page that was read before the consumer's last update", async () => {
   const { append, change, read } = await streamWith(2);
   const older = await read(3);
   await change({ action: 'erase', number: 1 });

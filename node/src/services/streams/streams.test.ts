@@ -105,7 +105,7 @@ it('an append can use the space of the messages that it pushes out of count-base
   expect(await streams.head('log', { ...options, consistency: 'linearizable' })).toMatchObject({ first: 4, next: 6 });
 });
 
-it('a retry returns the first response even on a node with a different limit', async () => {
+it('a retried append returns the original response, even through a node with a different stream size limit', async () => {
   const shards = new FakeShards();
   const through = async (streamMaxBytes: number, text: string) =>
     newStreamService({ ...fakeDependencies(shards), streamMaxBytes }).append(
@@ -159,7 +159,7 @@ it('a retried message deletion returns the first response even after a trim', as
   expect(await erase()).toEqual(done);
 });
 
-it('a retried producer batch returns its original message numbers as long as the stream remembers them', async () => {
+it('a retried producer batch returns its original message numbers only if it is among the most recent batches', async () => {
   const send = async (sequence: number) => {
     const producer = { id: 'p', epoch: 0, sequence };
     return streams.append('log', { messages: messages('x'), create: typed('text/plain'), producer }, options);

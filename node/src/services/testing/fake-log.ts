@@ -11,7 +11,7 @@ export class FakeLog implements ChangeLog {
   #tier: HotTier | undefined;
   #state: Pick<ShardState, 'appliedIndex' | 'revision'> = { appliedIndex: 0, revision: 0 };
   #cutIndex = 0;
-  /** The number of entries per response. */
+  /** The maximum number of entries that one call of `after` covers. */
   pageEntries = 3;
 
   add(state: ShardState, commands: readonly Command[], tier: HotTier): void {

@@ -68,7 +68,7 @@ export class FakeShards implements Shards {
   readerAheadMs = 0;
   /** Maps a shard to the error that every call to it throws. */
   readonly failures = new Map<ShardId, ServiceError>();
-  /** Reads that name one of these nodes fail. */
+  /** A read fails if its `node` option names one of these nodes. */
   readonly downNodes = new Set<string>();
   /** Overrides the response of `admin`, which otherwise behaves like a healthy node. */
   adminResponse: AdminResponse | undefined;
@@ -85,7 +85,7 @@ export class FakeShards implements Shards {
   hasReplicas = true;
   /** Calls wait for this promise before they start. */
   gate: Promise<void> = Promise.resolve();
-  /** Maps cold codes and keys to a promise that resolves when their chunk read completes. */
+  /** Marks codes and keys as cold. Each maps to a promise that resolves when the simulated chunk read completes. */
   readonly chunks = new Map<string, Promise<void>>();
   #map: ClusterMap;
   readonly #shards: ReadonlyMap<ShardId, FakeShard>;

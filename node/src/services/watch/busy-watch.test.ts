@@ -38,7 +38,7 @@ function newWorld(readMs = 20) {
   return { shards, time, dependencies, requests, watches: newWatchService({ ...dependencies, shards: slow }) };
 }
 
-/** Updates one key and adds a new key in each shard, four times per read duration. Returns the writes. */
+/** Every 5 ms (four times per simulated read), updates one key and adds a new key in each shard. Returns the writes. */
 async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWorld>, ms: number) {
   const kv = newKvService(dependencies);
   const written: { shard: number; index: number; key: string; value: string }[] = [];
@@ -91,7 +91,7 @@ it('watchers of a busy key share bookmark reads and receive no other keys', asyn
   expect(world.requests.filter((type) => type === 'changedRows').length).toBeLessThan(5);
 });
 
-it('a long listing without matches reports progress, so the client need not restart', async () => {
+it('a long initial listing without matches sends empty events as progress, so the client does not need to restart it', async () => {
   const { time, dependencies, watches, requests } = newWorld(600);
   const streams = newStreamService(dependencies);
   for (let i = 0; i < 4000; i++) await streams.append(`a${i}.other`, { create, messages: [] }, options);
@@ -137,7 +137,7 @@ it("lists a creator's links in events that are small enough for a client's queue
   expect(Math.max(...sizes)).toBeLessThanOrEqual(128 * 1024);
 });
 
-it('a busy stream gets bookmarks although its appends also write other rows', async () => {
+it('a watch of a busy stream receives bookmarks, even though appends also write rows that are not watched', async () => {
   const { time, dependencies, watches } = newWorld();
   const streams = newStreamService(dependencies);
   const client = new WatchingClient();
@@ -155,7 +155,7 @@ it('a busy stream gets bookmarks although its appends also write other rows', as
   expect(client.events.map(({ type }) => type)).toContain('mark');
 });
 
-it('a stream name with a leading byte order mark does not match the same name without it', async () => {
+it('a watch of a stream name with a leading byte order mark does not match the name without that mark', async () => {
   const { time, dependencies, watches } = newWorld();
   await newStreamService(dependencies).append('x', { create, messages: [] }, options);
   const client = new WatchingClient();

@@ -24,7 +24,7 @@ const longWait = { timeout: 20_000 };
 const day = 86_400_000;
 const maxMessageBytes = 4 * mib;
 const create = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
-/** An allowance for stream heads and stored idempotency results. */
+/** The number of bytes that stream heads and stored idempotency results may occupy when no parts are stored. */
 const smallBytes = 20_000;
 
 let shards: FakeShards;
@@ -88,7 +88,7 @@ it('a large message is always the last message of its page', async () => {
   expect(await streams.read('a', 2, query)).toMatchObject({ next: 3, isAtEnd: true });
 });
 
-it('a large message is invisible until its upload completes, and the stream that holds its parts is hidden', async () => {
+it('a large message is invisible until its upload completes, and its internal parts stream is hidden', async () => {
   const { promise: rest, resolve: send } = Promise.withResolvers<undefined>();
   async function* slow(): Pieces {
     yield* pieces(2 * mib);
@@ -189,7 +189,7 @@ it.each([
   ['with', { create }, options],
   ['without', {}, { ...options, idempotencyKey: 'k' }],
 ])(
-  'does not append a large message to a concurrently created JSON stream, %s the create option',
+  'does not append a large message to a JSON stream that is created during the upload (%s the create option)',
   async (_, request, how) => {
     async function* overtaken(): Pieces {
       yield* pieces(mib);

@@ -36,7 +36,7 @@ function newWorld() {
   };
 }
 
-it('an expired stream is unlisted at once, leaves watches when collected, and keeps its numbering if recreated', async () => {
+it('an expired stream is no longer listed, and is removed from watches when the janitor collects it', async () => {
   const { shards, append, list, watchedAfterRound } = newWorld();
   await append('a', { ttlSeconds: 5 });
   await append('b', { expiresAtMs: shards.nowMs + 5000 });
@@ -49,7 +49,7 @@ it('an expired stream is unlisted at once, leaves watches when collected, and ke
   expect(await append('a')).toMatchObject({ first: 2 });
 });
 
-it('a stream that was recreated, or whose TTL was extended by an append, is kept until its new expiry', async () => {
+it('a stream is kept past its original expiry if it was recreated or an append extended its TTL', async () => {
   const { shards, append, list, watchedAfterRound } = newWorld();
   await append('recreated', { ttlSeconds: 1 });
   await append('used', { ttlSeconds: 5 });
@@ -62,7 +62,7 @@ it('a stream that was recreated, or whose TTL was extended by an append, is kept
   expect(await watchedAfterRound()).toEqual(['stream recreated']);
 });
 
-it('a sweep collects all expired streams, and the next sweep needs only one read however many streams remain', async () => {
+it('after a sweep has collected all expired streams, the next sweep needs only one read', async () => {
   const { shards, tools, append } = newWorld();
   for (let i = 0; i < 750; i++) await append(`s${i}`, { ttlSeconds: [1, 1000, undefined][i % 3] });
   shards.nowMs += 1000;
