@@ -7,7 +7,7 @@ import { bytes, Network, testConfig } from './testing/network.ts';
 const { electionTicks } = testConfig;
 
 describe('§4.2.3 disruptive servers', () => {
-  it('get no response from a follower within an election timeout of its last heartbeat, and do not raise its term', () => {
+  it('are ignored by a follower that has received a heartbeat within the election timeout', () => {
     for (const type of ['MsgVote', 'MsgPreVote'] as const) {
       const member = loneMember({ config: { checkQuorum: true } });
       member.node.step(messageFrom(2, 'MsgHeartbeat', { term: 1 }));
@@ -19,7 +19,7 @@ describe('§4.2.3 disruptive servers', () => {
     }
   });
 
-  it('get votes again after an election timeout without the leader', () => {
+  it('receive votes again once the follower has not heard from the leader for an election timeout', () => {
     const member = loneMember({ config: { checkQuorum: true, random: () => electionTicks - 1 } });
     member.node.step(messageFrom(2, 'MsgHeartbeat', { term: 1 }));
     member.drain();
@@ -61,7 +61,7 @@ describe('§9.6 a pre-vote', () => {
     expect(sent(member, 'MsgVote').map(({ to }) => to)).toEqual([2, 3]);
   });
 
-  it('leaves the server a follower in its term if a majority rejects it', () => {
+  it('returns the server to the follower role with its term unchanged if a majority rejects it', () => {
     const member = loneMember({ log: [2], config: { preVote: true } });
     member.node.campaign();
     member.drain();
@@ -100,7 +100,7 @@ describe('§9.6 a pre-vote', () => {
       network.get(3).node.campaign();
       network.settle();
       const { role, hardState } = network.get(1).node.basicStatus();
-      // Without pre-vote the returning server's term deposes the leader.
+      // Without pre-vote, the higher term of the returning server deposes the leader.
       expect({ role, term: hardState.term > 1 }).toEqual(
         preVote ? { role: 'leader', term: false } : { role: 'follower', term: true },
       );

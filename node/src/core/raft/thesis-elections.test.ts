@@ -73,7 +73,7 @@ describe('§3.4 a candidate', () => {
     },
   );
 
-  it('counts only one vote of each server, and no votes of other terms', () => {
+  it("counts each server's vote only once, and ignores votes from other terms", () => {
     const member = loneMember({ voters: [1, 2, 3, 4, 5] });
     member.node.campaign();
     member.drain();
@@ -138,7 +138,7 @@ it('§3.4 a server that knows the leader of a term does not vote in that term', 
   expect(sent(member, 'MsgVoteResp')).toMatchObject([{ to: 3, reject: true }]);
 });
 
-it('§3.4 a new leader sends messages to all others at once, which ends their elections', () => {
+it('§3.4 a new leader immediately sends MsgApp to all other servers to assert its leadership', () => {
   const member = loneMember();
   member.node.campaign();
   member.drain();

@@ -40,7 +40,7 @@ describe('§4.1 single-server changes', () => {
     expect(member.node.status().confState.voters).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it("take effect when they are applied, and the old configuration's majority commits until then", () => {
+  it('take effect when they are applied; until then, commits use the quorum of the old configuration', () => {
     const member = leaderWith([1, 2, 3]);
     member.node.proposeConfChange(remove(3));
     member.drain();
@@ -75,8 +75,8 @@ describe('§4.1 single-server changes', () => {
   });
 });
 
-describe('§4.2.1 catching up new servers', () => {
-  it('adds them as learners, which do not count for the quorum until they are promoted', () => {
+describe('§4.2.1 new servers', () => {
+  it('are added as learners, and do not count towards the quorum until they are promoted', () => {
     const member = leaderWith([1, 2, 3]);
     member.node.proposeConfChange(confChangeV1('addLearnerNode', 4));
     acknowledge(member, 2);
@@ -95,7 +95,7 @@ describe('§4.2.1 catching up new servers', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(5);
   });
 
-  it('replicates all entries to them while they are learners', () => {
+  it('receive all entries while they are learners', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     leader.node.proposeConfChange(confChangeV1('addLearnerNode', 3));
@@ -186,7 +186,7 @@ describe('§4.3 joint consensus', () => {
     },
   );
 
-  it('is left through a separate log entry, which also needs both majorities', () => {
+  it('ends with a separate log entry, which also needs both majorities', () => {
     const member = jointLeader();
     member.node.proposeConfChange(leaveJointChange);
     acknowledge(member, 4, 5);
@@ -195,7 +195,7 @@ describe('§4.3 joint consensus', () => {
     expect(member.node.status().confState).toEqual(votersOnly([1, 4, 5]));
   });
 
-  it('allows no other change before it is left', () => {
+  it('allows no other configuration change until the group has left the joint configuration', () => {
     const member = jointLeader();
     member.node.proposeConfChange(add(6));
     member.drain();
@@ -204,7 +204,7 @@ describe('§4.3 joint consensus', () => {
     expect(typeof entries === 'string' ? entries : entries.map(decodeConfChangeEntry)).toEqual([undefined]);
   });
 
-  it('keeps a leader that is not in the new configuration until that configuration is committed', () => {
+  it('lets a removed leader continue to lead until the new configuration is committed', () => {
     const network = new Network([1, 2, 3], { stepDownOnRemoval: true });
     const leader = network.elect(1);
     const changes = [

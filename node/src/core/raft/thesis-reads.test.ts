@@ -57,7 +57,7 @@ describe('§6.4 a read-only query', () => {
     expect(member.readStates.map(({ requestContext }) => requestContext)).toEqual(['a', 'b', 'c'].map(bytes));
   });
 
-  it('is confirmed by its round of heartbeats, which does not confirm queries that arrived later', () => {
+  it('is not confirmed by a round of heartbeats that started before the query arrived', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('a'));
     const [heartbeat] = sent(member, 'MsgHeartbeat');
@@ -189,7 +189,7 @@ describe("§6.4 a forwarded read in which the follower vouches for the leader's 
     expect(sent(leader, 'MsgHeartbeat')).not.toEqual([]);
   });
 
-  it('does not confirm other pending reads, because they may have begun after the follower sent its message', () => {
+  it('does not confirm other pending reads, which may have started after the follower sent its request', () => {
     const member = leaderOf([1, 2, 3]);
     member.node.readIndex(bytes('own'));
     member.drain();
@@ -209,7 +209,7 @@ describe("§6.4 a forwarded read in which the follower vouches for the leader's 
     expect(sent(member, 'MsgReadIndexResp')).toMatchObject([{ to: 2, index: 1 }]);
   });
 
-  it('keeps the term of its sender when a former leader forwards it', () => {
+  it("keeps the original sender's term when a former leader forwards it to the current leader", () => {
     const network = new Network([1, 2, 3], config);
     network.elect(1);
     network.get(2).node.step(readFrom(3, 7));

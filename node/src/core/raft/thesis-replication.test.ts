@@ -62,12 +62,12 @@ describe('§3.5 a leader', () => {
     ]);
   });
 
-  it('sends the commit index to the others with later messages', () => {
+  it('includes the commit index in subsequent messages to its followers', () => {
     const member = winElection(loneMember(), 2);
     member.node.step(messageFrom(2, 'MsgAppResp', { term: 1, index: 1 }));
     expect(sent(member, 'MsgApp')).toMatchObject([{ to: 2, commit: 1 }]);
     member.node.tick();
-    // Replica 3 gets no commit index, because the leader does not know whether it has the entry.
+    // Replica 3 is sent commit index 0, because the leader does not know whether that replica has the entry.
     expect(sent(member, 'MsgHeartbeat').map(({ to, commit }) => ({ to, commit }))).toEqual([
       { to: 2, commit: 1 },
       { to: 3, commit: 0 },
@@ -108,12 +108,15 @@ describe('§3.5 the consistency check', () => {
     { name: 'the start of the log', index: 0, logTerm: 0, reject: false },
     { name: 'another term at the index', index: 2, logTerm: 3, reject: true },
     { name: 'an index beyond the log', index: 5, logTerm: 3, reject: true },
-  ])('rejects an append whose previous entry is $name: $reject', ({ index, logTerm, reject }) => {
-    const member = loneMember({ log: [1, 2] });
-    member.node.step(messageFrom(2, 'MsgApp', { term: 3, index, logTerm, entries: entriesOf(index + 1, 3) }));
-    expect(sent(member, 'MsgAppResp')).toMatchObject([{ to: 2, reject, index: reject ? index : index + 1 }]);
-    expect(member.storage.lastIndex()).toBe(reject ? 2 : index + 1);
-  });
+  ])(
+    'rejects an append only if its previous entry does not match (with $name, rejected: $reject)',
+    ({ index, logTerm, reject }) => {
+      const member = loneMember({ log: [1, 2] });
+      member.node.step(messageFrom(2, 'MsgApp', { term: 3, index, logTerm, entries: entriesOf(index + 1, 3) }));
+      expect(sent(member, 'MsgAppResp')).toMatchObject([{ to: 2, reject, index: reject ? index : index + 1 }]);
+      expect(member.storage.lastIndex()).toBe(reject ? 2 : index + 1);
+    },
+  );
 
   it('deletes a conflicting entry and all later ones, and keeps matching entries', () => {
     const cases = [
@@ -131,7 +134,7 @@ describe('§3.5 the consistency check', () => {
     }
   });
 
-  it('handles a repeated or reordered append like the original', () => {
+  it('produces the same log when appends are duplicated or reordered', () => {
     const member = loneMember({ log: [1] });
     const first = messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1, entries: entriesOf(2, 2) });
     const second = messageFrom(2, 'MsgApp', { term: 2, index: 2, logTerm: 2, entries: entriesOf(3, 2), commit: 3 });

@@ -126,7 +126,7 @@ describe('§3.8 durable state', () => {
     expect(messages[0]?.responses?.map(({ type }) => type)).toEqual(['MsgAppResp', 'MsgStorageAppendResp']);
   });
 
-  it('is written by the leader in parallel with replication, and delays only its own acknowledgement (§10.2.1)', () => {
+  it('is written by the leader in parallel with replication (§10.2.1)', () => {
     const member = loneMember({ config: { asyncStorageWrites: true } });
     const { node, storage } = member;
     node.campaign();

@@ -41,7 +41,7 @@ describe('§3.10 leadership transfer', () => {
     ]);
   });
 
-  it('succeeds although the voters have just received a heartbeat (§4.2.3)', () => {
+  it('succeeds even if the voters have just received a heartbeat (§4.2.3)', () => {
     const member = loneMember({ config: { checkQuorum: true } });
     member.node.step(messageFrom(2, 'MsgHeartbeat', { term: 1 }));
     member.drain();
@@ -62,7 +62,7 @@ describe('§3.10 leadership transfer', () => {
     expect(member.node.propose([bytes('x')])).toBe('ok');
   });
 
-  it('replaces a pending transfer to another target, and does not extend the timeout for the same target', () => {
+  it('replaces a pending transfer to a different target, but repeating the same target does not reset the timeout', () => {
     const member = winElection(loneMember(), 2);
     member.node.transferLeader(2);
     tickTimes(member, testConfig.electionTicks - 1);

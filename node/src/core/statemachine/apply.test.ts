@@ -8,7 +8,7 @@ import { createLink, createLinks, kvPut, newLinkRows } from './testing/commands.
 import { TestShard } from './testing/test-shard.ts';
 
 describe('applying an entry', () => {
-  it('changes nothing but the applied index and term for a leader’s no-op entry', () => {
+  it("changes only the applied index and term if it is a leader's no-op entry", () => {
     const shard = new TestShard();
     shard.apply(createLink('a'));
     const before = structuredClone(shard.state);

@@ -85,7 +85,7 @@ describe('an entry', () => {
     expect(decodeEntry(fromHex(toHex(bytes))).commands).toEqual([{ ...command, coldVersion: undefined }]);
   });
 
-  it('encodes actor names before the first command that they apply to', () => {
+  it('encodes each actor name before the first command of that actor', () => {
     const plain = ['k0', 'k1', 'k2', 'k3'].map((key) => kvDelete(key));
     const commands = ['ann', 'ann', undefined, 'bo'].map(
       (name, i) => ({ ...plain[i], actors: actorsOf([name]) }) as Command,
@@ -110,7 +110,7 @@ describe('an entry', () => {
       expect(() => decodeCommand(bytes)).toThrow(DecodeError);
   });
 
-  it('cannot be encoded with a create whose code has not been generated', () => {
+  it('cannot be encoded if it contains a create command whose code has not been generated yet', () => {
     for (const command of [
       createLink('x', { code: undefined, generated: true }),
       createLinks(['aaaa1111'], { codes: undefined }),
@@ -120,7 +120,7 @@ describe('an entry', () => {
     }
   });
 
-  it('cannot be encoded or decoded with a command that exceeds a limit', () => {
+  it('cannot be encoded or decoded if it contains a command that exceeds a limit', () => {
     const tooLong = kvPut('k'.repeat(4097), 'v');
     expect(() => encodeEntry({ timeMs: 1, idempotencyWindowMs: 1, commands: [tooLong] })).toThrow(InvariantError);
     expect(() => decodeCommand(encodeCommand(tooLong))).toThrow(DecodeError);

@@ -34,7 +34,7 @@ export function runMutant(mutant: Mutant, fault: 'with fault' | 'without fault',
 /** Returns the message to deliver, or undefined if it is lost. */
 type Route = (message: Message) => Message | undefined;
 
-/** Completes the pending disk work and delivers the messages that the route admits. */
+/** Completes the pending disk work and delivers the messages that `route` does not drop. */
 function settle(cluster: Cluster, route: Route): void {
   for (let round = 0; round < 20; round++) {
     for (const node of cluster.nodes) {
@@ -98,7 +98,8 @@ function figure37(cluster: Cluster): void {
     settle(cluster, withoutOwnEntries);
   }
   cluster.node(1).crash(0);
-  // (d) Replica 5 leads again, elected by replicas whose last entries are older, and replaces the entry.
+  // (d) Replica 5 is elected again by replicas whose logs are less up to date than its own, and overwrites the entry of
+  // term 2.
   cluster.node(5).start();
   while (!cluster.node(5).leads && cluster.violations.length === 0) elect(cluster, 5, among(2, 3, 4, 5));
   settle(cluster, among(2, 3, 4, 5));
@@ -113,8 +114,8 @@ function voteAgainAfterCrash(cluster: Cluster): void {
 }
 
 /**
- * Replica 2 requests votes for term 3 with an entry that is not durable yet, crashes, and campaigns again in the same
- * term without that entry. The vote for its first request arrives late.
+ * Replica 2 requests votes for term 3 while its last entry is not yet durable. It crashes, loses that entry, and
+ * campaigns again in the same term. The vote that was granted to the first request then arrives.
  */
 function campaignTwiceInOneTerm(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
@@ -161,8 +162,8 @@ function readBesideDeposedLeader(cluster: Cluster): void {
 }
 
 /**
- * Issues reads on a leader that is partitioned from the group. All clocks run at the same speed, so the stale
- * lease-based read needs no clock drift.
+ * Issues reads on a leader that is partitioned from the group. All clocks run at the same speed, which shows that a
+ * lease-based read can be stale even without clock drift.
  */
 function isolatedLeaderReads(cluster: Cluster): void {
   elect(cluster, 1, everywhere);

@@ -6,7 +6,7 @@ import type { BasicStatus } from '../status.ts';
 import { Chains } from './chains.ts';
 import type { Chain, LogMirror } from './chains.ts';
 
-/** The state of one replica that the checker reads right after it has handled an input. */
+/** The state of a replica immediately after it has handled an input. */
 export interface Observed {
   readonly id: ReplicaId;
   readonly status: BasicStatus;
@@ -30,7 +30,7 @@ const decoder = new TextDecoder();
 
 /**
  * Checks the safety properties of the Raft thesis (figure 3.2) after every step. It also checks that a committed entry
- * is on the disks of a quorum, and that a read sees every entry committed before it began (section 6.4).
+ * is on the disks of a quorum, and that a read sees every entry that was committed before the read began (section 6.4).
  */
 export class SafetyChecker {
   readonly chains = new Chains();

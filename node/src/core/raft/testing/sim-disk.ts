@@ -31,7 +31,9 @@ export class SimDisk implements Storage {
   readonly log = new MemoryStorage();
   mirror: LogMirror;
   checkpoint: MachineState;
-  /** The applied state in memory, from which snapshots for followers are made. A restart begins at the checkpoint. */
+  /**
+   * The applied state in memory, which is the source of snapshots for followers. A restart resets it to the checkpoint.
+   */
   machine: MachineState;
   hardState: HardState | undefined = undefined;
   readonly #initial: ConfState;
@@ -107,8 +109,8 @@ export class SimDisk implements Storage {
   }
 
   /**
-   * Makes the applied state durable, unless it is ahead of the durable commit index. A restart resumes from that commit
-   * index.
+   * Saves the applied state as the checkpoint, unless it is ahead of the durable commit index, because a restart
+   * resumes from that commit index.
    */
   save(): void {
     const { applied } = this.machine;

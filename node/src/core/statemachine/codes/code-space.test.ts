@@ -72,7 +72,8 @@ describe('the codes in a key range', () => {
       expect(space.small === undefined).toBe(length > 10);
       expect(drawCode(space, sequence(new Uint8Array(64)))).toBe('0'.repeat(length));
     }
-    // `fair` is the largest multiple of 36^8 below 2^53. Smaller numbers are accepted, and `fair` itself is rejected.
+    // `fair` is the largest multiple of 36^8 below 2^53. Rejection sampling accepts smaller numbers, but not `fair`
+    // itself.
     const fair = 2 ** 53 - (2 ** 53 % 36 ** 8);
     const bytesOf = (value: number): number[] =>
       [...Array(7).keys()].map((i) => Math.floor(value / 256 ** (6 - i)) % 256);
@@ -83,7 +84,7 @@ describe('the codes in a key range', () => {
 });
 
 describe('routingPoint', () => {
-  it('returns the hash, read as a fraction, times the number of codes, exactly as every release does', () => {
+  it('multiplies the hash, as a fraction, by the number of codes, with the same result in every release', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 16 }), fc.integer({ min: 1, max: 64 }), (hash, length) => {
         const product = (BigInt(`0x${toHex(hash)}`) * 36n ** BigInt(length)) >> BigInt(hash.length * 8);

@@ -121,7 +121,7 @@ describe.each([
     expect(rowsOf(shard)).toEqual(before);
   });
 
-  it('must be proposed again if a generation was retired after its cold check', () => {
+  it('must be proposed again if a generation was retired after the leader checked for cold rows', () => {
     const shard = filled(isCold);
     const command = change(appendStream('{hello}.new', ['half']), kvPut('hello', 'new', { ifRevision: 2 }));
     const checked = shard.coldChecked(command);
@@ -133,7 +133,7 @@ describe.each([
     expect(shard.apply(shard.coldChecked(command))).toMatchObject({ kind: 'atomicChange' });
   });
 
-  it('returns the original result on retry, including a rejection', () => {
+  it('returns the original result on retry, even if that result was a rejection', () => {
     const shard = filled(isCold);
     const appends = shard.coldChecked(change(kvPut('hello', 'new'), appendStream(log, ['new'])));
     const rejected = shard.coldChecked(change(kvPut('hello', 'never', { ifRevision: 2 })));
@@ -147,7 +147,7 @@ describe.each([
   });
 });
 
-it("a transaction that deletes a link keeps the link's streams, unless it also deletes them", () => {
+it("a transaction that deletes a link keeps the link's streams, unless it deletes them explicitly", () => {
   const shard = filled(false);
   shard.apply(change(deleteLink('hello'), appendStream(log, ['gone'])));
   expect(seen(shard)).toMatchObject({ link: 'gone', streams: [{ texts: ['old', 'gone'] }, 'notFound'] });
@@ -165,7 +165,7 @@ it('a transaction requires the same routing key in all parts, and an explicit co
   expect(problemOf()).toBe('a transaction must have 1 to 100 parts, got 0');
 });
 
-it('a transaction reports its changed links to redirect caches and to watches by creator', () => {
+it('links changed by a transaction are reported to redirect caches and to watches that filter by creator', () => {
   const shard = filled(false);
   const command = change(kvPut('hello', ''), deleteLink('hello'));
   expect(changedLinks(shard.entry(command).data)).toEqual(['hello']);
@@ -189,7 +189,7 @@ const part: fc.Arbitrary<ChangePart> = fc.oneof(
     .map(([name, action]) => changeStream(name, action, { number: 2 })),
 );
 
-it('a transaction either equals applying its parts in order, or has no effect', { tags: ['slow'] }, () => {
+it('a transaction has either the same effect as applying its parts in order, or no effect', { tags: ['slow'] }, () => {
   let done = 0;
   fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 5 }), fc.boolean(), (parts, isCold) => {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { kvPut, kvWrites, operation } from '../../testing/commands.ts';
 import { TestShard } from '../../testing/test-shard.ts';
 
-it('writes succeed or fail independently and see earlier writes of the same command', () => {
+it('the writes in a kvWrites command succeed or fail independently, and each sees the earlier writes', () => {
   const shard = new TestShard();
   shard.apply(kvPut('there', '1'));
   const command = kvWrites(

@@ -43,7 +43,7 @@ it('the leader reads values in small groups to find out which keys are hot', () 
   expect(plan().needs).toEqual([{ kind: 'row', namespace: namespaces.kv, suffix: utf8('new') }]);
 });
 
-it('a state transaction does not retain the full old values that it has read', () => {
+it('StateTx does not keep the full old values in memory after reading them', () => {
   const shard = filled();
   const tx = new StateTx(shard.memory, shard.scope);
   const rejected = kvBatch(...names.map((name) => operation(name, undefined, 0)));
@@ -52,7 +52,7 @@ it('a state transaction does not retain the full old values that it has read', (
   expect(bytesOf(pairs.map(({ key }) => tx.get(key)))).toBeLessThan(valueBytes);
 });
 
-it('a generation accounts for the full size of a replaced value, even after a rollback', () => {
+it("a generation's byte count is correct after a large value is replaced, even following a rollback", () => {
   const shard = filled();
   const parts = [kvPut('k0', 'taken back'), kvPut('k0', 'refused', { ifRevision: 0 })];
   shard.applyAll({ type: 'atomicChange', dedup: dedup(), parts }, kvPut('k0', 'short'), kvPut('k1', 'short'));
