@@ -29,7 +29,10 @@ const timeout = (minutes + 20) * 60_000;
 const retryMs = 60_000;
 const pace = { retryMs, pauseMs: 30, createPauseMs: 50 };
 
-/** State hashes are compared often, chunks are merged early, and the log is so short that a restarted node needs a snapshot. */
+/**
+ * These settings make the nodes compare state hashes often and merge chunks early. They also keep the Raft log so short
+ * that a restarted node needs a snapshot.
+ */
 const set = [
   'stateHash.intervalEntries=100',
   'chunks.maxCandidates=2',
@@ -127,7 +130,7 @@ it(
     await responds(404, 'links/absent');
     expect(cluster.pids()).toHaveLength(4);
 
-    // The read succeeds once one replica supports it, although the feature level is unchanged.
+    // The read succeeds as soon as one replica has been upgraded, although the feature level is unchanged.
     await cluster.node(0).terminate();
     await start(cluster, cluster.node(0), shortlink);
     await responds(404, 'streams/orders');
@@ -220,7 +223,7 @@ it(
   },
 );
 
-/** Starts three nodes of a release, or skips the test in a clone that lacks its commit. */
+/** Starts three nodes of a release. Skips the test if the Git clone lacks the commit of that release. */
 async function startReleased(
   context: TestContext,
   version: ReleasedVersion,
@@ -247,8 +250,8 @@ async function start(cluster: TestCluster, node: TestNode, program = node.progra
 }
 
 /**
- * Restarts one node at a time with another program. While the cluster is mixed, calls `whileMixed` and kills the
- * leader. This happens twice: first with a leader that runs the new program, and then with a leader that runs the old
+ * Restarts one node at a time with `program`. After each restart that leaves the cluster with mixed versions, calls
+ * `whileMixed` and kills the leader. The first leader that is killed runs the new program, and the second runs the old
  * program.
  */
 async function rollTo(program: string, { cluster, workload }: Scene, whileMixed: () => Promise<void>): Promise<void> {

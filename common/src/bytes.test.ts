@@ -7,7 +7,7 @@ import { compareBytes, concatBytes, fromHex, fromUtf8, newBytes, prefixEnd, toHe
 
 const safeInteger = fc.maxSafeNat();
 
-describe('bytes', () => {
+describe('byte utilities', () => {
   it('round-trip any text through UTF-8', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.string({ unit: 'grapheme' })), (text) => {
@@ -17,7 +17,7 @@ describe('bytes', () => {
     );
   });
 
-  it('compare as RocksDB does', () => {
+  it('compare byte arrays in the same order as RocksDB', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (a, b) => {
         expect(Math.sign(compareBytes(a, b))).toBe(Math.sign(Buffer.compare(a, b)));
@@ -25,7 +25,7 @@ describe('bytes', () => {
     );
   });
 
-  it('with a given prefix all sort before prefixEnd of that prefix', () => {
+  it('prefixEnd returns a key that sorts after every key with the given prefix', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 4 }), fc.uint8Array({ maxLength: 4 }), (prefix, rest) => {
         const end = prefixEnd(prefix);
@@ -36,13 +36,13 @@ describe('bytes', () => {
     );
   });
 
-  it('passed to prefixEnd are not modified, even if they are a Buffer, whose slice method does not copy', () => {
+  it('prefixEnd does not modify its argument, even for a Buffer, whose slice method does not copy', () => {
     const prefix = Buffer.from('ab');
     expect(prefixEnd(prefix)).toEqual(utf8('ac'));
     expect(prefix.toString()).toBe('ab');
   });
 
-  it('round-trip through hex, and reject invalid hex', () => {
+  it('round-trip bytes through hex, and reject invalid hex', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(fromHex(toHex(bytes))).toEqual(new Uint8Array(bytes));
@@ -53,7 +53,7 @@ describe('bytes', () => {
   });
 });
 
-describe('writer and reader', () => {
+describe('ByteWriter and ByteReader', () => {
   it('round-trip every field type', () => {
     fc.assert(
       fc.property(
@@ -86,7 +86,7 @@ describe('writer and reader', () => {
     );
   });
 
-  it('preserve numeric order in uint64', () => {
+  it('encode uint64 values so that their byte order matches their numeric order', () => {
     fc.assert(
       fc.property(safeInteger, safeInteger, (a, b) => {
         const order = compareBytes(new ByteWriter().uint64(a).finish(), new ByteWriter().uint64(b).finish());
@@ -157,7 +157,7 @@ describe('writers', () => {
   });
 });
 
-it('the reader does not confuse strings of equal length, and rejects a truncated copy of a string it has read', () => {
+it('ByteReader does not confuse strings of equal length, and rejects a truncated copy of an earlier string', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'é', 'Ã', '©'), maxLength: 3 });
   fc.assert(
     fc.property(fc.array(text), (texts) => {

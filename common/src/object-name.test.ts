@@ -42,7 +42,7 @@ test('a prefix plus a name fits the 1,024-byte key limit', () => {
   expect(checkObjectPrefix('x/'.repeat(127) + 'xx')).toBe('longer than 255 bytes');
 });
 
-test('a name prefix may end within a segment or with a slash', () => {
+test('a name prefix may end in the middle of a segment or with a slash', () => {
   for (const start of ['', 'a', 'a/', 'a/b', 'a/b/']) expect(checkNameStart(start)).toBeUndefined();
   for (const start of ['/', 'a//', 'ä', 'x'.repeat(limits.objectNameMaxBytes + 1)]) {
     expect(checkNameStart(start)).toMatch(/^(?:not|longer)/);

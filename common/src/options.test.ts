@@ -93,13 +93,13 @@ describe('values', () => {
 describe('flags', () => {
   const table = { size, names, pairs, quiet };
 
-  test('values, switches and positionals may be mixed; -- ends the flags', () => {
+  test('flags with values, boolean flags and positional arguments may be mixed, and -- ends flag parsing', () => {
     const flags = parseFlags(table, ['x', '--size', '1KiB', '--quiet', 'y', '--', '--z']);
     expect(flags.positionals).toEqual(['x', 'y', '--z']);
     expect(resolveOptions(table, [flags.layer]).values).toMatchObject({ size: 1024, quiet: true });
   });
 
-  test('a switch accepts only true or false as its value', () => {
+  test('a boolean flag does not consume the next argument, and is reported if it is specified twice', () => {
     const flags = parseFlags(table, ['--quiet', 'false', '--quiet=maybe']);
     expect(flags.problems.map((one) => one.message)).toEqual(['is specified more than once']);
     expect(flags.layer.raw.get('quiet')).toBe('maybe');
@@ -127,7 +127,7 @@ describe('flags', () => {
     expect(parseFlags(letters, ['-n', '--all']).problems.map(({ option }) => option)).toEqual(['name']);
   });
 
-  test('a flag without its value is reported and does not swallow the next flag', () => {
+  test('a flag with a missing value is reported, and does not consume the next flag', () => {
     const flags = parseFlags(table, ['--size', '--quiet']);
     expect(flags.problems).toHaveLength(1);
     expect(flags.layer.raw.get('quiet')).toBe('true');
@@ -139,7 +139,7 @@ test('option names map to environment variables and nested objects', () => {
   expect(nestValues({ 'a.b': 1, 'a.c.d': true, e: 'x' })).toEqual({ a: { b: 1, c: { d: true } }, e: 'x' });
 });
 
-test('only similar names are suggested', () => {
+test('an option name is suggested only if it is similar to the misspelled name', () => {
   expect(nearest('log.levle', ['log.level', 'node.name'])).toBe('log.level');
   expect(nearest('zzz', ['log.level', 'node.name'])).toBeUndefined();
 });

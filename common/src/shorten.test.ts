@@ -10,7 +10,7 @@ it.each([
   [18, 'timed out after…'],
   [17, 'timed out…'],
   [6, 'tim…'],
-])('keeps the words that fit in %i bytes', (maxBytes, expected) => {
+])('truncates the text to %i bytes, at a word boundary if possible', (maxBytes, expected) => {
   expect(shorten('timed out after 15 secs', maxBytes)).toBe(expected);
 });
 

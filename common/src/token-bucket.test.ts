@@ -8,7 +8,7 @@ test('allows a burst immediately, then one token per period', () => {
   expect(bucket.reserve(1000)).toBe(0);
 });
 
-test('an idle bucket holds no more than its burst', () => {
+test('an idle bucket accumulates no more tokens than its burst size', () => {
   const bucket = new TokenBucket({ perSecond: 10, burst: 2 });
   bucket.reserve(0);
   expect([bucket.tryTake(60_000), bucket.tryTake(60_000), bucket.tryTake(60_000)]).toEqual([true, true, false]);

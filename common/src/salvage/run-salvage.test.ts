@@ -45,7 +45,7 @@ function salvage(options: Partial<SalvageOptions<Member>> = {}, silent?: string,
 }
 
 describe('runSalvage', () => {
-  it('reports the newest copy of each shard, and what may be missing', async () => {
+  it('reports the newest copy of each shard, and which data may be missing', async () => {
     const { report, requests } = salvage();
     expect(salvageText(await report, 'next').split('\n\n')[1]).toMatchInlineSnapshot(`
       "SHARD  SOURCE  TERM  INDEX  KEPT UNTIL                MAY BE MISSING
@@ -65,7 +65,7 @@ describe('runSalvage', () => {
     expect((await salvage({}, undefined, known).report).shards).toMatchObject([{ source: 'b', isComplete: false }]);
   });
 
-  it('no survivor is told to leave Raft in a dry run, or if another survivor fails its checks (SV-I3)', async () => {
+  it('does not tell any survivor to leave Raft in a dry run, or if a survivor fails its checks (SV-I3)', async () => {
     const dry = salvage({ dryRun: true });
     await dry.report;
     const failed = salvage({}, 'b');
