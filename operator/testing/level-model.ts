@@ -19,7 +19,10 @@ export class LevelModel {
     this.current = Math.min(...nodes.map(({ supports }) => supports));
   }
 
-  /** Returns the leader's report, or undefined if it runs release 0.1, which has no feature levels. */
+  /**
+   * Returns the feature level report of the leader, or undefined if the leader runs release 0.1, which has no feature
+   * levels.
+   */
   report(leader: LevelNode, nodes: readonly LevelNode[], nowMs: number): LevelReport | undefined {
     const newest = leader.supports;
     if (newest === 1) return undefined;

@@ -34,7 +34,9 @@ export class ManualClock implements Clock, Timers {
     };
   }
 
-  /** Advances time. Timers fire in their order, and their callbacks run before the next one fires. */
+  /**
+   * Advances time and fires the due timers in order. The work that one timer starts runs before the next timer fires.
+   */
   async advance(ms: number): Promise<void> {
     const untilMs = this.#monotonicMs + ms;
     for (;;) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the operator in a separate process with one cluster on the API double, for tests that read its metrics. Prints
-// the metrics address and runs until it is stopped.
+// Runs the operator as a separate process for tests that read its metrics. The operator manages one cluster on a
+// simulated Kubernetes API. The process prints the metrics address and runs until it is stopped.
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KubeConfig } from '@kubernetes/client-node';
@@ -22,7 +22,10 @@ import { ManualClock } from './manual-clock.ts';
 const stepMs = 200;
 const never = new AbortController().signal;
 
-/** Starts the double at the real current time, with its controllers running continuously. */
+/**
+ * Starts the simulated Kubernetes cluster with its clock set to the current time, and runs its controllers
+ * continuously.
+ */
 async function runDouble(): Promise<KubeDouble> {
   const kind = {
     resource: clusters,
@@ -62,7 +65,7 @@ const server = await startHealthServer('127.0.0.1:0', {
   metrics: async () => ({ contentType: prom.contentType, text: await prom.render() }),
 });
 const { port } = server.address() as AddressInfo;
-// The double has no HTTP server, so discovery goes to a server that knows no API groups.
+// The simulated cluster has no HTTP server, so API discovery is sent to the health server, which serves no API groups.
 const config = new KubeConfig();
 config.loadFromClusterAndUser(
   { name: 'c', server: `http://127.0.0.1:${port}`, skipTLSVerify: true },

@@ -4,7 +4,7 @@ import type { ReshardRequest } from '../src/ports/cluster-api.ts';
 import { ClusterError } from '../src/ports/cluster-api.ts';
 import type { ClusterModel } from './cluster-model.ts';
 
-/** Reports splits and merges as a cluster does. The shards themselves do not change. */
+/** Simulates the reports that a cluster produces during splits and merges. It does not change any shard. */
 export class ReshardingModel {
   readonly requests: ReshardRequest[] = [];
   running: Resharding | undefined;

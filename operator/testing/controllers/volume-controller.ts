@@ -78,7 +78,10 @@ export class VolumeController implements Controller {
     }
   }
 
-  /** The event messages here and below are those of pkg/controller/volume/persistentvolume/pv_controller.go. */
+  /**
+   * The event messages in this method and the next are copied from
+   * pkg/controller/volume/persistentvolume/pv_controller.go.
+   */
   #reportClass(claim: PersistentVolumeClaim): void {
     const name = claim.spec.storageClassName;
     const message = 'no persistent volumes available for this claim and no storage class is set';

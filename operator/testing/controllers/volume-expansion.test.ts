@@ -80,7 +80,7 @@ describe('volume expansion', () => {
     expect(claim(client).status?.capacity?.storage).toBe('2Gi');
   });
 
-  test('reports a failure on the claim, whose request can then be lowered, but not below the current capacity', async () => {
+  test('reports a failure on the claim, and then allows a smaller request unless it is below the current capacity', async () => {
     const { double, client } = await setUp('fails');
     startPod(client);
     grow(client, '4Gi');

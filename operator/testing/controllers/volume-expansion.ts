@@ -14,8 +14,9 @@ import { withConditions } from './pod-status.ts';
 const own = ['Resizing', 'FileSystemResizePending', 'ControllerResizeError'];
 
 /**
- * Grows volumes in two stages: first the volume, then its file system, which needs a running pod. The class's parameter
- * `expansion` can be `online` (default), `offline` (the volume grows only while no pod uses it) or `fails`.
+ * Expands a volume in two stages: first the volume itself, and then its file system, which requires a running pod. The
+ * `expansion` parameter of the storage class selects the behaviour: `online` (the default), `offline` (the volume grows
+ * only while no pod uses it) or `fails`.
  */
 export class VolumeExpansion implements Controller {
   readonly name = 'volume-expansion';

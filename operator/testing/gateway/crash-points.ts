@@ -8,13 +8,14 @@ export class CrashedError extends Error {
 export interface CrashPoint {
   /** The zero-based position of the effect in the process's sequence of effects. */
   readonly index: number;
-  /** With `after`, the effect takes place but the process never sees its result. */
+  /** With `after`, the effect is executed, but the process crashes before it sees the result. */
   readonly when: 'before' | 'after';
 }
 
 /**
- * Injects crashes into one operator process. All of its effects (API writes and calls to nodes) go through `around`. A
- * first run without a crash counts the effects; later runs can then crash before or after each one.
+ * Injects crashes into one operator process. Every side effect of the process (an API write or a call to a node) goes
+ * through `around`. A first run without a crash counts these effects, so that later runs can crash before or after each
+ * effect.
  */
 export class CrashPoints {
   readonly #at: CrashPoint | undefined;

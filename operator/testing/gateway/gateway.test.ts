@@ -21,7 +21,10 @@ function object(name: string, data = {}): ReturnType<typeof configMap> {
   return configMap(name, { namespace }, data);
 }
 
-/** Collects the events of a watch. `ended` resolves to the watch's error, or to `ended` if it closes normally. */
+/**
+ * Collects the events of a watch. The `ended` promise resolves to the watch's error, or to the string "ended" if the
+ * watch closes normally.
+ */
 function collect(gateway: Gateway, from: string): { events: WatchEvent[]; ended: Promise<unknown> } {
   const events: WatchEvent[] = [];
   const run = async (): Promise<unknown> => {

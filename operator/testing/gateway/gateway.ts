@@ -78,8 +78,8 @@ export class Gateway implements KubeApi {
   }
 
   /**
-   * Interrupts the connection until `restore`. `hang`: calls wait and watches are silent. `refuse`: calls fail and
-   * watches break.
+   * Interrupts the connection until `restore` is called. In `hang` mode, calls block and watches deliver no events. In
+   * `refuse` mode, calls and open watches fail.
    */
   interrupt(mode: 'hang' | 'refuse'): void {
     assert(this.#outage === undefined, 'the API server is already unavailable');

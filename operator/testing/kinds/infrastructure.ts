@@ -22,8 +22,8 @@ export interface StorageClass extends KubeObject {
   readonly volumeBindingMode?: string;
   readonly reclaimPolicy?: string;
   /**
-   * `topologyKey` is the machine label that a volume is bound to. `expansion` is `online` (default), `offline` or
-   * `fails`.
+   * `topologyKey` names the node label that restricts where a volume can be used. `expansion` is `online` (the
+   * default), `offline` or `fails`.
    */
   readonly parameters?: Readonly<Record<string, string>>;
 }

@@ -77,7 +77,7 @@ function plain(resource: Resource, schema: Schema = {}): Kind {
   return { resource, schema, hasStatus: false, hasGeneration: false };
 }
 
-/** Kinds that the double stores without acting on them. */
+/** Kinds that the simulated API server stores, but that need no simulated workload controller. */
 export const plainKinds: readonly Kind[] = [
   plain(configMaps),
   { ...plain(secrets, fields({ type: { default: 'Opaque' } })), admit: admitSecret },

@@ -77,7 +77,7 @@ function validateSet(object: JsonMap, old: JsonMap | undefined): string | undefi
     : `spec: Forbidden: updates to statefulset spec for fields other than ${mutableOfSets.map((one) => `'${one}'`).join(', ')} are forbidden`;
 }
 
-/** The defaults of rolling updates apply to that strategy only. */
+/** Fills in the default update strategy. The `rollingUpdate` defaults are set only if the strategy is RollingUpdate. */
 function admitSet(object: JsonMap): JsonMap {
   const spec = mapIn(object, 'spec');
   const strategy = mapIn(spec, 'updateStrategy');

@@ -19,8 +19,8 @@ export function resourceOf({ spec }: Crd): Resource {
 }
 
 /**
- * Installs the CRDs that the API server lacks, leaving existing ones unchanged. Resolves once all kinds are served,
- * with a function that removes the added CRDs.
+ * Installs the CRDs that the API server lacks, and waits until all kinds are served. Existing CRDs are not changed.
+ * Returns a function that removes the added CRDs.
  */
 export async function addDefinitions(api: KubeApi, crds: readonly Crd[]): Promise<() => Promise<void>> {
   const signal = served();

@@ -60,7 +60,7 @@ describe.skipIf(missing.length > 0)('a replica count changed by kubectl scale on
     return cluster?.spec.replicas;
   };
 
-  test('conflicts with Helm 4 unless forced, and is preserved by Helm 3', async () => {
+  test('makes a Helm 4 upgrade fail without --force-conflicts, and is preserved by a Helm 3 upgrade', async () => {
     await upgrade();
     await run('kubectl', ['-n', namespace, 'scale', 'slc/links', '--replicas=5']);
     expect(await replicas()).toBe(5);

@@ -14,7 +14,7 @@ export function isList(value: unknown): value is readonly Json[] {
   return Array.isArray(value);
 }
 
-/** Returns the fields of any plain object by name. */
+/** Casts a plain object to a JSON map, so that its fields can be read by name. */
 export function fieldsOf(object: object): JsonMap {
   return object as JsonMap;
 }
@@ -24,13 +24,13 @@ export function objectOf(fields: JsonMap): KubeObject {
   return object as KubeObject;
 }
 
-/** Returns the map in a field; empty when there is none. */
+/** Returns the map stored in a field, or an empty map if the field does not hold a map. */
 export function mapIn(fields: JsonMap | undefined, field: string): JsonMap {
   const value = fields?.[field];
   return isMap(value) ? value : {};
 }
 
-/** Returns the text in a field; empty when there is none. */
+/** Returns the string stored in a field, or an empty string if the field does not hold a string. */
 export function textIn(fields: JsonMap, field: string): string {
   const value = fields[field];
   return typeof value === 'string' ? value : '';

@@ -123,7 +123,7 @@ describe('paginated lists', () => {
   });
 });
 
-test("the double's resource versions do not sort as strings, which exposes clients that compare them as strings", async () => {
+test('resource versions are not in lexicographic order, so that a client that compares them as strings fails', async () => {
   const api = new KubeDouble().connect();
   const versions: string[] = [await newest(api)];
   for (let i = 0; i < 20; i++)

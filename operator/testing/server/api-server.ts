@@ -23,7 +23,9 @@ import { visibleRevision, watchEvents } from './watches.ts';
 /** Create and replace requests name no field manager, so the API server uses the client program's name. */
 const client: Manager = { manager: 'client', operation: 'Update', subresource: undefined };
 
-/** One client's connection to the double. It implements the operator's KubeApi port by calling Core. */
+/**
+ * One client's connection to the simulated API server. It implements the operator's `KubeApi` port by calling `Core`.
+ */
 export class ApiServer implements KubeApi, KubeDiscovery {
   readonly lag = new CacheLag();
   readonly #core: Core;

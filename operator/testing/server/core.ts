@@ -207,8 +207,8 @@ function withManagersOf(object: JsonMap, source: JsonMap): JsonMap {
 }
 
 /**
- * Returns the writable part of a request: only the status through the status subresource, and otherwise everything but
- * the status.
+ * Returns the part of an object that a request may write. A request to the status subresource writes only the status.
+ * Any other request writes everything except the status.
  */
 function writable(kind: Kind, object: JsonMap, subresource: 'status' | undefined): JsonMap {
   if (subresource === undefined) return kind.hasStatus ? without(object, ['status']) : object;

@@ -52,7 +52,7 @@ export function markedForDeletion(object: KubeObject, kind: Kind, options: Delet
     finalizers: finalizers.length === 0 ? undefined : finalizers,
     deletionGracePeriodSeconds: graceSeconds,
     deletionTimestamp: isShortened ? timestamp(nowMs + graceSeconds * 1000) : object.metadata.deletionTimestamp,
-    // The API server counts the deletion mark as a change of the spec.
+    // Setting the deletion timestamp increments the generation, as a change of the spec does.
     generation: generation === undefined || isMarked ? generation : generation + 1,
   };
   return objectOf({ ...fields, metadata });

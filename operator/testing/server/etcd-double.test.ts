@@ -15,7 +15,7 @@ function textAt(store: EtcdDouble, revision: number): string {
     .join();
 }
 
-test('returns every state that is still in the history', () => {
+test('reconstructs the objects at any revision that is still in the history', () => {
   const store = new EtcdDouble(100);
   const states: [number, string][] = [[store.revision, '']];
   const note = (text: string): number => states.push([store.revision, text]);
