@@ -56,7 +56,10 @@ export class AckWriter {
         const isUndisturbed =
           nodes.every((one, i) => gatewayOf(one) === gateways[i]) && this.#replicas().some((one) => one.id === id);
         if (found !== undefined && found < revision && isUndisturbed)
-          this.#options.violations.add('acknowledgements', `replica ${id} has revision ${found}, not ${revision}`);
+          this.#options.violations.add(
+            'acknowledgements',
+            `replica ${id} returned revision ${found} after revision ${revision} was acknowledged by all replicas`,
+          );
       });
       await Promise.all(reads);
     }

@@ -22,12 +22,12 @@ export interface KeyWritersOptions extends Connections {
 const writers = 2;
 const writesMax = 5;
 const keysPerSet = 4;
-/** After this many requests writers use new keys, so that the history of each key stays short enough to be checked. */
+/** Writers switch to new keys after this many requests, so that each key's history stays short enough to check. */
 const requestsPerKeySet = 4;
 
 /**
- * Simulates clients that write several keys in one request. The writes to one shard share a log command and a
- * node-generated idempotency key, so a client cannot find out the outcome of a write that got no response.
+ * Simulates clients that write several keys in one request. The writes to one shard share a log command, and the node
+ * generates its idempotency key. A client therefore cannot retry to learn the outcome of a write that got no response.
  */
 export class KeyWriters {
   readonly #options: KeyWritersOptions;

@@ -26,7 +26,7 @@ export class Membership {
     return this.#isBusy;
   }
 
-  /** Returns true if the node was removed. It must not be started with its old disk. */
+  /** Returns true if the node was removed from the cluster. A removed node must not be restarted with its old disk. */
   isRemoved(node: SimNode): boolean {
     return this.#removed.has(node);
   }
@@ -119,7 +119,7 @@ export class Membership {
     const map = this.#cluster.newestMap();
     if (this.#isBusy || map === undefined || map.nodes.some(({ state, isOut }) => state === 'draining' || isOut))
       return false;
-    // The target shards of a split or merge are not repaired until they serve.
+    // The cluster does not repair the target shards of a split or merge until those shards start serving.
     if (map.succession !== undefined) return false;
     return [metaShardId, ...map.shards.map(({ id }) => id)].every((shard) => {
       const all = shard === metaShardId ? map.meta : (map.shards.find(({ id }) => id === shard)?.replicas ?? []);

@@ -16,16 +16,16 @@ import type { Profile } from './profile.ts';
 
 /** A deliberate fault, which replaces or wraps parts of a process. */
 export interface Mutation {
-  /** Adjusts the run's profile to expose a fault that random settings would rarely expose. */
+  /** Adjusts the run's profile, for a bug that random settings would rarely expose. */
   readonly profile?: ((profile: Profile) => Profile) | undefined;
   readonly turn?: Turn | undefined;
   readonly honoursSync?: boolean | undefined;
   readonly linkVersionsFor?: (() => LinkVersions) | undefined;
   /** Replaces the engine for the serving threads. */
   readonly engineFor?: ((process: ProcessParts) => EngineApi) | undefined;
-  /** Called for the state machine of each opened replica; it can replace methods. */
+  /** Called with the state machine of each opened replica. The hook may replace the machine's methods. */
   readonly alterMachine?: ((machine: ShardMachine, shard: ShardId, process: ProcessParts) => void) | undefined;
-  /** Called for each opened replica; it can replace methods. */
+  /** Called with each opened replica. The hook may replace the replica's methods. */
   readonly alterReplica?: ((replica: Replica) => void) | undefined;
   readonly chunkSettings?: ((settings: ChunkWorkSettings) => ChunkWorkSettings) | undefined;
   /** Wraps the ports of the chunk work in a process. */
@@ -52,9 +52,9 @@ export interface SourceChange {
 export interface Mutant {
   /** Describes the bug. */
   readonly name: string;
-  /** The system that had the bug, or the rule that it breaks. */
+  /** The origin of the bug: another system that had it, or the rule that it violates. */
   readonly knownFrom: string;
-  /** The invariant that it breaks. */
+  /** The invariant that the mutant violates. */
   readonly breaks: Invariant;
   /**
    * Other invariants that may fail first. The mutant counts as caught only if the run's first violation is `breaks` or

@@ -7,7 +7,7 @@ import { SimRandom } from '../world/sim-random.ts';
 import { productionProfileOf } from './production-profile.ts';
 import { allowsClocks } from './profile.ts';
 
-it("long runs use a node's default ticks and timeouts", () => {
+it("the production profile uses the same ticks and timeouts as a node's default configuration", () => {
   const argv = ['--node.name', 'n1', '--data.dir', '/data', '--cluster.initialNodes', 'n1=127.0.0.1:8083'];
   const loaded = loadConfig({ argv, env: {}, file: undefined });
   assert('config' in loaded);
@@ -28,7 +28,7 @@ it("long runs use a node's default ticks and timeouts", () => {
   }
 });
 
-it('long runs cover cluster sizes from one to seven nodes', () => {
+it('the production profile covers cluster sizes from one to seven nodes', () => {
   const sizes = new Set<number>();
   for (let seed = 1; seed <= 200; seed++) sizes.add(productionProfileOf(new SimRandom(seed)).founders);
   expect(Math.min(...sizes)).toBe(1);
@@ -41,14 +41,17 @@ it.each([
   { offsetsMs: [60_000, 0], isAllowed: false },
   { offsetsMs: [60_000, 0, 0], isAllowed: true },
   { offsetsMs: [60_000, 60_000, 60_000, 0, 0], isAllowed: false },
-])('runs that check expiry require a majority of correct clocks: $offsetsMs', ({ offsetsMs, isAllowed }) => {
-  const timeless = {
-    ...productionProfileOf(new SimRandom(1)),
-    founders: offsetsMs.length,
-    hasExpiringLinks: false,
-    hasStreams: false,
-  };
-  expect(allowsClocks({ ...timeless, hasExpiringLinks: true }, offsetsMs)).toBe(isAllowed);
-  expect(allowsClocks({ ...timeless, hasStreams: true }, offsetsMs)).toBe(isAllowed);
-  expect(allowsClocks(timeless, offsetsMs)).toBe(true);
-});
+])(
+  'runs that check expiry allow clock offsets $offsetsMs only if a majority of clocks is correct',
+  ({ offsetsMs, isAllowed }) => {
+    const timeless = {
+      ...productionProfileOf(new SimRandom(1)),
+      founders: offsetsMs.length,
+      hasExpiringLinks: false,
+      hasStreams: false,
+    };
+    expect(allowsClocks({ ...timeless, hasExpiringLinks: true }, offsetsMs)).toBe(isAllowed);
+    expect(allowsClocks({ ...timeless, hasStreams: true }, offsetsMs)).toBe(isAllowed);
+    expect(allowsClocks(timeless, offsetsMs)).toBe(true);
+  },
+);

@@ -19,7 +19,7 @@ export function productionProfileOf(random: SimRandom): Profile {
   const ring = {
     suspectAfterMs: options['ring.suspectAfterMs'].default,
     downAfterMs: options['ring.downAfterMs'].default,
-    // Some runs shorten the ten-minute default, which exceeds the length of a run.
+    // Some runs use a shorter timeout, because the ten-minute default exceeds the length of a run.
     outAfterMs: random.pick([20_000, options['ring.outAfterMs'].default]),
     brakePercent: options['ring.brakePercent'].default,
   };
@@ -41,8 +41,8 @@ export function productionProfileOf(random: SimRandom): Profile {
 }
 
 /**
- * Keeps rows hot for longer than runs with a dense workload do, but briefly enough that each run covers whole chunk
- * lifecycles.
+ * Keeps rows hot for longer than the dense workload profile does. The time is still short enough for each run to cover
+ * complete chunk lifecycles.
  */
 function withRareChunks(chunks: ChunkProfile, random: SimRandom): ChunkProfile {
   const policy = { ...chunks.settings.policy, sealAfterBytes: 8_000, sealAfterMs: random.pick([25_000, 50_000]) };

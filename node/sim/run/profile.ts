@@ -45,7 +45,7 @@ export type RegionFaultName = (typeof regionFaultNames)[number];
 
 export interface RegionProfile {
   readonly roundTripUs: number;
-  /** True if the second region is a home, too. */
+  /** True if the second region is also a home region. */
   readonly hasTwoHomes: boolean;
   readonly staleMaxMs?: number;
 }
@@ -73,7 +73,7 @@ export interface Profile {
   readonly faultsFromStart: boolean;
   readonly clients: number;
   readonly thinkMs: number;
-  /** After this many operations clients use new keys, so that the history of each key stays short enough to be checked. */
+  /** Clients switch to new keys after this many operations, so that each key's history stays short enough to check. */
   readonly operationsPerKeySet: number;
   readonly popularity: Popularity;
   readonly hasLargeCaches: boolean;
@@ -114,9 +114,9 @@ export interface Profile {
   readonly isScrubbed: boolean;
   /** True if all machines are lost at the end, and the cluster is restored from the object store. */
   readonly isRebuilt: boolean;
-  /** True if one of three machines survives the loss in `isRebuilt`, and its data is salvaged. */
+  /** True if, in a run with `isRebuilt`, one of three machines survives and its data is salvaged. */
   readonly isSalvaged: boolean;
-  /** True if the restore in `isRebuilt` uses a backup instead of the cluster's object store. */
+  /** True if a run with `isRebuilt` restores from a backup instead of the cluster's object store. */
   readonly isBackedUp: boolean;
   /** Undefined if there is no object store. */
   readonly chunks: ChunkProfile | undefined;
@@ -179,7 +179,8 @@ export function profileOf(random: SimRandom): Profile {
     hasStaleReaders: random.split('stale readers').chance(0.5),
     hasCacheUsers: random.split('cache users').chance(0.25),
     ring: random.pick([usualRing, fastRing, fastRing]),
-    // Upgrades often finish too late to exercise streams, which need a newer feature level.
+    // Runs with streams are upgraded less often. Streams need a newer feature level, and an upgrade often finishes too
+    // late to exercise them.
     isUpgraded: random.split('upgrade').chance(hasStreams ? 0.15 : 0.5),
     hasProductionTicks: false,
     callTimeoutMs: 3_000,

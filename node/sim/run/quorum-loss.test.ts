@@ -22,7 +22,7 @@ const cases = (['crash', 'freeze'] as const).flatMap((fault) =>
 );
 
 it.each(cases)(
-  'redirects never fail or wait beyond staleAfterMs when only a $survivor survives a $fault (seed $seed)',
+  'if only a $survivor survives a $fault, redirects succeed and wait at most staleAfterMs (seed $seed)',
   { tags: ['slow'] },
   async ({ fault, survivor, seed }) => {
     const world = new World({ seed });

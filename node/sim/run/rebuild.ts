@@ -15,7 +15,7 @@ import type { ClusterOptions } from './cluster.ts';
 import { canBeSalvaged, loseMajorityAndSalvage } from './salvage.ts';
 import type { Workload } from './workload.ts';
 
-/** Writes the last links, which survive only if they reach the object store. */
+/** Creates the final links of a run, which survive the loss of all machines only if they reach the object store. */
 type LastWriter = Pick<Workload, 'generated' | 'createOne'>;
 
 const second = 1_000_000;
@@ -28,8 +28,9 @@ const lastLinks = 6;
 const lastRounds = 2;
 
 /**
- * Destroys all machines at once and restores the cluster from the object store onto new disks. First checks that empty
- * machines with the same names do not form a new cluster. `beforeLoss` writes data that may not reach the object store.
+ * Destroys all machines at once and restores the cluster from the object store onto new disks. Before the restore, it
+ * checks that empty machines with the same names do not form a new cluster. `beforeLoss` writes data that might not
+ * reach the object store in time.
  * @returns the new cluster, whose nodes have started.
  */
 export async function loseAndRebuild(
@@ -42,7 +43,7 @@ export async function loseAndRebuild(
   const random = world.random('rebuild');
   const { violations, profile } = options;
   const { checkpointEveryMs } = defined(profile.chunks, 'settings of chunks').settings;
-  // Use several rounds, because a checkpoint references parts of earlier ones.
+  // Use several rounds, because a checkpoint references parts of earlier checkpoints.
   for (let round = 0; round < lastRounds; round++) await backUpNewLinks(cluster, workload, checkpointEveryMs);
   let backup: string | undefined;
   try {
@@ -96,7 +97,7 @@ export async function loseAndRebuild(
   }
 }
 
-/** Creates links that are in no chunk yet, and waits until the object store has a checkpoint with them. */
+/** Creates new links, which are still hot, and waits until the object store has a checkpoint that contains them. */
 async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpointEveryMs: number): Promise<void> {
   const { world, bucket, live } = cluster;
   const random = world.random(`last links ${workload.generated.size}`);
@@ -118,7 +119,7 @@ async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpoint
   // Wait for two checkpoint intervals, because a checkpoint that is already in progress may lack the links.
   const untilUs = world.nowUs + 2 * checkpointEveryMs * 1_000 + 10 * second;
   while (world.nowUs < untilUs && !isDone()) await world.sleep(second / 4);
-  // Allow time for the objects that the checkpoint replaces to be deleted.
+  // Allow time for the cluster to delete the objects that the new checkpoint has replaced.
   await world.sleep(second);
 }
 

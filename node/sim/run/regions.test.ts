@@ -21,7 +21,10 @@ const second = 1_000_000;
 const url = 'https://example.com/';
 const slow = { tags: ['slow'], timeout: 300_000 };
 
-/** Starts three nodes in eu and three in us. For each shard, one node in the other region has no reader. */
+/**
+ * Starts three nodes in eu and three in us. Each shard has two readers, so one node outside its home region has no
+ * replica of the shard.
+ */
 async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
   const world = new World({ seed: 1 });
   const layout = { founders: 3, spares: 3, initialShards: 1, isUpgraded: false, compactEntries: 10_000 };
@@ -80,10 +83,10 @@ function quantile(results: readonly { readonly ms: number }[], share: number): n
   return defined(sorted[Math.ceil(share * sorted.length) - 1], 'a result');
 }
 
-describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
+describe.each([80, 250, 300])('with a round trip of %i ms between regions', (roundTripMs) => {
   const roundTripUs = roundTripMs * 1000;
 
-  it('readers redirect hot and cold links locally, and do not slow down link creation', slow, async () => {
+  it('the reader region redirects hot and cold links locally, and does not slow down link creation', slow, async () => {
     const drawn = chunkProfileOf(new SimRandom(1));
     const policy = { ...drawn.settings.policy, sealAfterMs: 5_000, sealAfterBytes: 1e6 };
     const chunks = { ...drawn, maxHotBytes: 1e9, settings: { ...drawn.settings, policy, redundancy: 2 } };
@@ -117,43 +120,51 @@ describe.each([80, 250, 300])('at a round trip of %i ms', (roundTripMs) => {
     expect(run.violations.found).toEqual([]);
   });
 
-  it('an idle reader holds its lease without a gap, and sees each change immediately', slow, async () => {
-    const { cluster, finish, pass, gatewayOf, visit } = await startRegions({ roundTripUs, hasTwoHomes: false });
-    const home = gatewayOf(cluster.founders[0]);
-    const code = await finish(home.create({ url }, undefined));
-    expect(await finish(gatewayOf(cluster.remotes[0]).follow(code))).toBe(url);
-    await pass(second);
-    const visits = [];
-    for (let i = 0; i < 500; i++) {
-      visits.push(visit(cluster.remotes[i % 3], code));
-      await pass(second / 50);
-    }
-    expect(quantile(await finish(Promise.all(visits)), 1)).toBeLessThan(10);
-    for (const node of cluster.remotes) {
-      await finish(home.updateLink(code, url + node.name, undefined));
-      expect(await finish(gatewayOf(node).follow(code))).toBe(url + node.name);
-    }
-  });
+  it(
+    'an idle reader replica holds its lease continuously, and serves each change as soon as it is acknowledged',
+    slow,
+    async () => {
+      const { cluster, finish, pass, gatewayOf, visit } = await startRegions({ roundTripUs, hasTwoHomes: false });
+      const home = gatewayOf(cluster.founders[0]);
+      const code = await finish(home.create({ url }, undefined));
+      expect(await finish(gatewayOf(cluster.remotes[0]).follow(code))).toBe(url);
+      await pass(second);
+      const visits = [];
+      for (let i = 0; i < 500; i++) {
+        visits.push(visit(cluster.remotes[i % 3], code));
+        await pass(second / 50);
+      }
+      expect(quantile(await finish(Promise.all(visits)), 1)).toBeLessThan(10);
+      for (const node of cluster.remotes) {
+        await finish(home.updateLink(code, url + node.name, undefined));
+        expect(await finish(gatewayOf(node).follow(code))).toBe(url + node.name);
+      }
+    },
+  );
 });
 
-it('each home creates links locally, and a retry through the other home returns the same code', slow, async () => {
-  const { cluster, finish, gatewayOf, timed, homeOfCode } = await startRegions({
-    roundTripUs: 250_000,
-    hasTwoHomes: true,
-  });
-  for (const [i, node] of cluster.nodes.entries()) {
-    const [gateway, other] = [gatewayOf(node), gatewayOf(cluster.nodes[(i + 3) % 6])];
-    for (const key of [undefined, `${i}a`, `${i}b`]) {
-      const near = key && gateway.routingHint();
-      const { value: code, ms } = await finish(timed(async () => gateway.create({ url }, key, near)));
-      expect(homeOfCode(code)).toBe(i < 3 ? 'eu' : 'us');
-      expect(ms).toBeLessThan(125);
-      if (key !== undefined) expect(await finish(other.create({ url }, key, near))).toBe(code);
+it(
+  'each home region creates links locally, and a retry through the other region returns the same code',
+  slow,
+  async () => {
+    const { cluster, finish, gatewayOf, timed, homeOfCode } = await startRegions({
+      roundTripUs: 250_000,
+      hasTwoHomes: true,
+    });
+    for (const [i, node] of cluster.nodes.entries()) {
+      const [gateway, other] = [gatewayOf(node), gatewayOf(cluster.nodes[(i + 3) % 6])];
+      for (const key of [undefined, `${i}a`, `${i}b`]) {
+        const near = key && gateway.routingHint();
+        const { value: code, ms } = await finish(timed(async () => gateway.create({ url }, key, near)));
+        expect(homeOfCode(code)).toBe(i < 3 ? 'eu' : 'us');
+        expect(ms).toBeLessThan(125);
+        if (key !== undefined) expect(await finish(other.create({ url }, key, near))).toBe(code);
+      }
     }
-  }
-});
+  },
+);
 
-it("both homes stay ready and writable during a partition, and serve each other's links as stale", slow, async () => {
+it("during a partition, both home regions stay writable and serve each other's links as stale", slow, async () => {
   const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
   const { cluster, finish, pass, gatewayOf, timed, visit } = run;
   const [eu = '', us = ''] = await finish(
@@ -182,7 +193,7 @@ it("both homes stay ready and writable during a partition, and serve each other'
   expect(run.violations.found).toEqual([]);
 });
 
-it('an unreachable home can be removed only before it is DOWN, and the remaining home stays ready', slow, async () => {
+it('an unreachable home region can be removed before its nodes are marked DOWN, but not afterwards', slow, async () => {
   const { cluster, finish, pass, gatewayOf, cut, admin } = await startRegions({
     roundTripUs: 80_000,
     hasTwoHomes: true,
@@ -204,29 +215,33 @@ it('an unreachable home can be removed only before it is DOWN, and the remaining
   });
 });
 
-it('a shard of the second home splits under writes at a round trip of 300 ms', slow, async () => {
-  const run = await startRegions({ roundTripUs: 300_000, hasTwoHomes: true });
-  const { cluster, finish, pass, gatewayOf, timed, homeOfCode } = run;
-  const splitLast = async () => {
-    const shard = defined(cluster.newestMap()?.shards.at(-1), 'shard');
-    const plan = { kind: 'split', shard: shard.id, at: defined(middleCode(shard), 'cut') } as const;
-    expect(await run.admin({ type: 'beginSuccession', plan })).toMatchObject({ type: 'successionBegun' });
-    const creates = [];
-    for (let i = 0; i < 400; i++) {
-      creates.push(timed(async () => gatewayOf(cluster.remotes[i % 3]).create({ url }, undefined)));
-      await pass(second / 20);
-    }
-    const created = await finish(Promise.all(creates));
-    expect(new Set(created.map(({ value }) => homeOfCode(value)))).toEqual(new Set(['us']));
-    return quantile(created, 1);
-  };
-  const first = await splitLast();
-  expect(first).toBeLessThan(3000);
-  // The home now has a second shard, which accepts new links during the split.
-  expect(await splitLast()).toBeLessThan(150);
-  expect(cluster.newestMap()?.shards.map(({ home }) => home)).toEqual([undefined, 'us', 'us', 'us']);
-  expect(run.violations.found).toEqual([]);
-});
+it(
+  'a shard in the second home region splits while links are being created, at a round trip of 300 ms',
+  slow,
+  async () => {
+    const run = await startRegions({ roundTripUs: 300_000, hasTwoHomes: true });
+    const { cluster, finish, pass, gatewayOf, timed, homeOfCode } = run;
+    const splitLast = async () => {
+      const shard = defined(cluster.newestMap()?.shards.at(-1), 'shard');
+      const plan = { kind: 'split', shard: shard.id, at: defined(middleCode(shard), 'cut') } as const;
+      expect(await run.admin({ type: 'beginSuccession', plan })).toMatchObject({ type: 'successionBegun' });
+      const creates = [];
+      for (let i = 0; i < 400; i++) {
+        creates.push(timed(async () => gatewayOf(cluster.remotes[i % 3]).create({ url }, undefined)));
+        await pass(second / 20);
+      }
+      const created = await finish(Promise.all(creates));
+      expect(new Set(created.map(({ value }) => homeOfCode(value)))).toEqual(new Set(['us']));
+      return quantile(created, 1);
+    };
+    const first = await splitLast();
+    expect(first).toBeLessThan(3000);
+    // The home region now has a second shard, which accepts new links while the other shard splits.
+    expect(await splitLast()).toBeLessThan(150);
+    expect(cluster.newestMap()?.shards.map(({ home }) => home)).toEqual([undefined, 'us', 'us', 'us']);
+    expect(run.violations.found).toEqual([]);
+  },
+);
 
 it('a partitioned read-only region reports servesStale until staleMaxMs has passed', slow, async () => {
   const { cluster, pass, cut } = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false, staleMaxMs: 60_000 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts the second region of a simulated cluster, and moves shards between its homes.
+// Starts the second region of a simulated cluster, and moves shards between the home regions.
 import { regionOfNode, withoutReaders } from '../../src/core/cluster/regions.ts';
 import type { AdminRequest } from '../../src/ports/admin.ts';
 import type { SimNode } from '../process/sim-node.ts';
@@ -9,7 +9,7 @@ import type { RegionProfile } from './profile.ts';
 
 const homes = ['eu', 'us'];
 
-/** Starts the nodes of the second region, and makes it a home if the profile has two. */
+/** Starts the nodes of the second region. If `hasTwoHomes` is set, also makes that region a home region. */
 export async function addRegion(cluster: Cluster, { hasTwoHomes }: RegionProfile): Promise<void> {
   for (const node of cluster.remotes) node.start();
   if (!hasTwoHomes) return;

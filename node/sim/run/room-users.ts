@@ -26,7 +26,7 @@ const passing: readonly SubscribeRequest[] = [
   { rooms: ['news', 'chat.b'], patterns: ['*.b'] },
 ];
 const stepUs = 100_000;
-/** Longer than a session needs to detect lost messages and restart. */
+/** Longer than the time that a session needs to detect lost messages and restart. */
 const settleUs = 8_000_000;
 
 interface OpenSubscription {

@@ -19,7 +19,7 @@ export interface SalvageRun {
 
 const second = 1_000_000;
 const electionUs = 10 * second;
-/** More entries than the next leader appends. */
+/** Exceeds the number of entries that the next leader appends, so that the deposed leader has the longest log. */
 const uncommittedLinks = 30;
 
 /** Returns whether three nodes are running, each with a replica of every shard. */
@@ -52,8 +52,8 @@ export async function loseMajorityAndSalvage(run: SalvageRun): Promise<void> {
 }
 
 /**
- * Leaves a follower as the survivor. It has acknowledged the last link to its leader, but never learns that the link
- * was committed.
+ * Leaves a follower as the only survivor. The follower has acknowledged the last link's log entry, but never learns
+ * that the entry was committed.
  */
 async function leaveFollower({ cluster, workload }: SalvageRun, random: SimRandom): Promise<SimNode> {
   random.pick(cluster.live).crash();
@@ -65,7 +65,8 @@ async function leaveFollower({ cluster, workload }: SalvageRun, random: SimRando
 }
 
 /**
- * Leaves a deposed leader as the survivor. It has the longest log, but the object store has the links of a later term.
+ * Leaves a deposed leader as the only survivor. Its log is the longest, but the object store contains links that were
+ * committed in a later term.
  */
 async function leaveDeposedLeader(run: SalvageRun, random: SimRandom): Promise<SimNode> {
   const { cluster } = run;

@@ -49,7 +49,7 @@ function damageOne(cluster: Cluster, random: SimRandom): string | undefined {
   return name;
 }
 
-/** Runs a scrub on a random node. Returns its findings, or why it did not complete. */
+/** Runs a scrub on a random node. Returns the findings, or an error message if the scrub did not complete. */
 async function scrub(cluster: Cluster, random: SimRandom, repair: boolean): Promise<readonly ScrubFinding[] | string> {
   const { world } = cluster;
   const node = random.pick(cluster.live);

@@ -55,7 +55,7 @@ describe('a simulation', { timeout: 600_000 }, () => {
     expect(marks.get('the formation guard blocks a new cluster')).toBeGreaterThan(0);
   });
 
-  it('restores a backup of a cluster with a retention window', { tags: ['slow'] }, async () => {
+  it('restores a cluster from a backup when a retention window is configured', { tags: ['slow'] }, async () => {
     const profileOf = (random: SimRandom): Profile => {
       const chunks = chunkProfileOf(random.split('with a window'));
       const window = { lengthMs: 5_000, graceMs: 20_000, sweepEveryMs: 5_000 };

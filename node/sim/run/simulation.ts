@@ -45,14 +45,14 @@ import { Workload } from './workload.ts';
 
 const second = 1_000_000;
 /**
- * The maximum time after the faults are healed until all groups have leaders, replicas have caught up and membership
- * changes are done.
+ * The maximum time, after the faults are healed, for all groups to elect leaders, replicas to catch up and membership
+ * changes to finish.
  */
 const healingUs = 120 * second;
 
 /**
- * The maximum time until a new cluster serves and has read leases. The object store may drop responses to the formation
- * guard, and each lost response costs a 10 s timeout.
+ * The maximum time for a new cluster to start serving with read leases. The object store may drop responses to the
+ * formation guard, and each lost response costs a 10 s timeout.
  */
 const formationUs = 60 * second;
 
@@ -90,7 +90,7 @@ export interface SimulationReport {
   /** Number of events of each kind in the chunk work of all nodes. */
   readonly chunkEvents: ReadonlyMap<ChunkEvent, number>;
   readonly faults: ReadonlyMap<FaultName, number>;
-  /** How often each marked branch was taken. */
+  /** How often each branch with a coverage mark was taken. */
   readonly marks: ReadonlyMap<string, number>;
   readonly history: History;
 }
@@ -187,7 +187,7 @@ interface Run {
   readonly world: World;
   readonly cluster: Cluster;
   readonly workload: Workload;
-  /** All clients, those of the workload included. */
+  /** All clients, including the workload's clients. */
   readonly users: readonly Users[];
   readonly streams: StreamUsers;
   readonly counters: CounterUsers;
@@ -253,8 +253,8 @@ async function play(
   if (!faultsFromStart) await reach(run, 'formation', formationUs, isFormed);
   const hasRegions = (): boolean => regions === undefined || isPlaced(cluster, regions);
   if (regions !== undefined) {
-    // Disable network faults while the region joins. They can interrupt a snapshot a dozen times in a row, and progress
-    // is required only without faults.
+    // Disable network faults while the region joins. They can interrupt a snapshot transfer a dozen times in a row, and
+    // the cluster is not required to make progress under faults.
     cluster.network.isHealed = true;
     void addRegion(cluster, regions);
     await reach(run, 'second region', formationUs, hasRegions);
@@ -285,7 +285,8 @@ async function play(
     await reach(run, 'retirement', retirementUs, () => isCold(cluster));
     checkHotTier(run);
     if (isScrubbed) await scrubEverything(cluster, run.violations, world.random('scrub'));
-    // Sometimes delete all local chunk copies. They only speed up reads, so the object store alone must be sufficient.
+    // Sometimes delete all local chunk copies. The copies are only a read optimization, so all data must be readable
+    // from the object store alone.
     if (world.random('the end').chance(0.5)) for (const { copies } of cluster.nodes) copies.files.clear();
   }
   await readEverything(run);
@@ -294,8 +295,8 @@ async function play(
     const rebuilt = await loseAndRebuild(cluster, run.clusterOptions, run.workload, async () => {
       streams.writeLast();
       await reach(run, 'final appends', 60 * second, isWritten);
-      // Lose the machines near the end of a split or merge. Runs with a salvage skip this step, because a salvage at
-      // that moment may lose writes and fail the final checks.
+      // Time the loss of the machines to fall near the end of a split or merge. Runs with a salvage skip this step,
+      // because a salvage at that moment may lose writes and fail the final checks.
       if (hasSplits && !isSalvaged) await run.splitter.switchSoon();
     });
     if (rebuilt === undefined) return;

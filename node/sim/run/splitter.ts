@@ -26,8 +26,8 @@ const shardsMax = 5;
 const fixedKeys = ['5', 'C', 'S', 'b', 'h', 'k', 'r', 's', 'z', '\u00014', '\u00018', '\u0001c', '\u0002'];
 
 /**
- * Acts as an administrator who splits and merges shards, and sometimes cancels the operation. It injects faults just
- * after a source shard closes, and redelivers old commands, as a slow network might.
+ * Acts as an administrator who splits and merges shards, and sometimes cancels the operation. The class also injects
+ * faults just after a source shard closes, and redelivers old commands, as a slow network might.
  */
 export class Splitter {
   readonly #options: SplitterOptions;

@@ -27,7 +27,7 @@ const create: StreamSettings = {
   startsClosed: false,
 };
 const batchMaxMessages = 3;
-/** So small that a stream has several pages. */
+/** Small enough that reading a stream takes several pages. */
 const pageMaxBytes = 1000;
 /** The maximum number of read attempts after all faults are healed. */
 const finalTries = 8;
@@ -62,7 +62,7 @@ export class StreamClient {
     return batch;
   }
 
-  /** Tries once to append at any node. Returns undefined when the outcome is unknown. */
+  /** Makes one attempt to append through a random node. Returns undefined if the outcome is unknown. */
   async append(
     { texts, expected, fence, producer }: SentBatch,
     random: SimRandom,

@@ -18,7 +18,7 @@ export class Producers {
   readonly #client: StreamClient;
   readonly #id: string;
   #epoch = 0;
-  /** The last batch of the newest epoch that is known to be written. */
+  /** The sequence number of the last batch that is known to be written in the current epoch. */
   #written = -1;
 
   constructor(client: StreamClient, id: string) {
@@ -39,7 +39,7 @@ export class Producers {
     await Promise.all(epochs);
   }
 
-  /** Produces in one epoch until a newer one begins. */
+  /** Sends batches in the given epoch until a newer epoch begins. */
   async #produce(epoch: number, random: SimRandom): Promise<void> {
     let sequence = 1;
     for (let isOurs = true; isOurs && !this.#client.isStopped;) {
@@ -63,7 +63,7 @@ export class Producers {
     return this.#client.newBatch(random, { producer: { id: this.#id, epoch, sequence } });
   }
 
-  /** Sends a batch until it is written. Returns false when another epoch has begun. */
+  /** Resends a batch until it is written. Returns false if the batch is rejected because a newer epoch has begun. */
   async #deliver(batch: SentBatch, random: SimRandom): Promise<boolean> {
     const { checker } = this.#client;
     const { epoch = 0, sequence = 0 } = batch.producer ?? {};

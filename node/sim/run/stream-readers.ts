@@ -9,13 +9,16 @@ const quietMs = 5000;
 /** Readers occasionally switch nodes even without a failure. */
 const stayMaxUs = 20 * second;
 
-/** Simulates consumers that each read a stream through changing nodes, and checks every page. */
+/**
+ * Simulates one consumer for each stream, and checks every page that it reads. Consumers switch nodes from time to
+ * time.
+ */
 export class StreamReaders {
   readonly #connections: StreamConnections;
   readonly #clients: readonly StreamClient[];
   /** The sequence number that each reader reads next. */
   readonly #places: number[];
-  /** The stream end at which each reader is waiting. */
+  /** For each reader, the stream's end position if the reader has caught up, and otherwise 0. */
   readonly #ends: number[] = [];
   #isStopped = false;
 
@@ -65,7 +68,7 @@ export class StreamReaders {
     const { coverage } = this.#connections;
     const followed = await gateway.streamTails.open(name);
     try {
-      // Only the first page must be linearizable. Later pages are shared with other readers.
+      // Only the first page must be linearizable, because later pages are shared with other readers.
       let observation = isDone() ? undefined : checker.observe();
       while (!isDone()) {
         const from = this.#places[reader] ?? 1;

@@ -40,7 +40,7 @@ export class StreamUsers {
   readonly #options: StreamUsersOptions;
   readonly #clients: readonly StreamClient[];
   #running = 0;
-  /** What the clients knew of each stream when all its messages were last in the object store. */
+  /** For each stream, what the clients had observed at the last time when all its messages were in the object store. */
   #secured: readonly Observation[] = [];
 
   constructor(options: StreamUsersOptions) {
@@ -76,7 +76,7 @@ export class StreamUsers {
     this.verify();
   }
 
-  /** Starts the final appends, which may be lost with the machines. */
+  /** Starts the final appends, which may be lost when the machines are destroyed. */
   writeLast(): void {
     if (levelOf(this.#options.newestMap()) < streamLevel) return;
     this.#secured = this.#clients.map(({ checker }) => checker.observe());

@@ -40,7 +40,7 @@ export const appendAtKnownEnd: Writer = async (client, random) => {
   }
 };
 
-/** Repeatedly fences the stream. Former owners keep writing until they are rejected. */
+/** Repeatedly takes over the stream with a new fence. Former owners keep writing until an append is rejected. */
 export const takeOver: Writer = async (client, random) => {
   const owners: Promise<void>[] = [];
   let newest = 0;

@@ -80,7 +80,8 @@ export class Visitors {
       let isKnown = await edit({ f: 'create', key, value });
       this.#codes[editor] = key;
       for (let changes = 0; isKnown && changes < changesPerLink; changes++) {
-        // Decided once for each update, so that its retries are the same request even if the feature level rises.
+        // Choose the URL once per update, so that retries send the same request even if the feature level rises in
+        // between.
         const suffix = hasHistory() && changes % 3 === 1 ? '/titled' : '';
         const update = { f: 'update', key, value: `https://example.com/${key}/${changes}${suffix}` } as const;
         if (hasHistory() && random.chance(invalidInputChance)) {
@@ -104,8 +105,8 @@ export class Visitors {
       if (gateway === undefined || this.#codes.length === 0) continue;
       const code = random.pick(this.#codes.filter(Boolean));
       const visitor = `${firstProcess + popularity.links + i} ${code}`;
-      // On a partitioned node, requests for some links block. Do not wait for them, so that requests for cached links
-      // continue.
+      // On a partitioned node, requests for some links block. Do not await the request, so that requests for cached
+      // links continue.
       if (!this.#waiting.has(visitor)) void this.#follow(visitor, gateway, code);
     }
   }

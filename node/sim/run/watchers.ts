@@ -20,7 +20,7 @@ export interface WatchersOptions {
   readonly count: number;
 }
 
-/** Watches the popular links, which their editors update, and all keys. */
+/** The subject of each watch: all keys, and the popular links that the editors update. */
 const interest: Interest = {
   codes: ['a', 'h', 'r', 'z'].flatMap((first) =>
     Array.from({ length: 9 }, (_, i) => `${first}popular${i % 3}-${Math.floor(i / 3)}`),
