@@ -45,7 +45,7 @@ test('a node without a fence does not wait', async () => {
   expect(await node()).toBe(true);
 });
 
-test('a fenced node is live but not ready, and continues when the fence is lowered', async () => {
+test('a fenced node is live but not ready, and continues its startup when the fence is removed', async () => {
   writeFileSync(path, 'true\n');
   fence = new Fence(path, logger, 1);
   const waiting = node();
@@ -67,7 +67,7 @@ test('a fenced node stops waiting on shutdown', async () => {
   expect(await node(Promise.resolve())).toBe(false);
 });
 
-test('a fence that is raised later is detected', async () => {
+test('a fence that is set after startup is detected', async () => {
   fence = new Fence(path, logger, 1);
   const raised = fence.until(true);
   writeFileSync(path, 'true');

@@ -41,7 +41,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds().filter((kind) => /node|replica/.test(kind))).toEqual([]);
   });
 
-  it('is repaired, and the returning node keeps its node ID but destroys its old replicas, whose IDs are not reused', async () => {
+  it('is repaired, and a node that then returns keeps its node ID but destroys its old replicas', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.has(1)) ?? fleet.other;
@@ -63,7 +63,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds()).toEqual(expect.arrayContaining(['nodeOut', 'nodeBack']));
   });
 
-  it('in a three-node cluster marks the node OUT but keeps its voters, which catch up when the node returns', async () => {
+  it("in a three-node cluster does not remove the node's voting replicas, which catch up when the node returns", async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const victim = fleet.other;
@@ -80,7 +80,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds()).not.toContain('replicaAdded');
   });
 
-  it('is repaired by a node that joins', async () => {
+  it('is repaired when a new node joins', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const victim = fleet.other;
@@ -151,7 +151,7 @@ describe('the limit on automatic repair (the brake)', () => {
 });
 
 describe('a new leader of the meta group', () => {
-  it('restarts the full timeout before marking a node OUT', async () => {
+  it('waits the full timeout again before it marks a node OUT', async () => {
     const fleet = await RingFleet.of(5);
     const { cluster } = fleet;
     const victim =
@@ -271,7 +271,7 @@ describe('any node', () => {
 });
 
 describe('an unhealthy node', () => {
-  it('is DOWN although it is connected and its messages arrive', async () => {
+  it('is marked DOWN even though it is connected and its messages arrive', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const unhealthy = fleet.other;
@@ -284,7 +284,7 @@ describe('an unhealthy node', () => {
     await cluster.until('the node to rejoin', () => fleet.node(unhealthy)?.isOut === false, outTicks);
   });
 
-  it('receives no reads from nodes that have no local replica and can choose among all replicas', async () => {
+  it('receives no forwarded reads from nodes that have no replica of the shard', async () => {
     const fleet = await RingFleet.of(5);
     const { cluster } = fleet;
     const idle = fleet.living.find((engine) => !engine.host.replicasByShard.has(1)) ?? fleet.other;
@@ -295,7 +295,8 @@ describe('an unhealthy node', () => {
     await cluster.until('the liveness update', () => idle.ring.isSilent(unhealthy.nodeId), outTicks);
     const response = vi.spyOn(unhealthy.router, 'route');
     for (let i = 0; i < 20; i++) {
-      // Requests go to the node that responded last, until it becomes unreachable.
+      // Simulates a disconnection to force a new choice of replica. Otherwise, requests keep going to the node that
+      // responded last.
       const disconnected = vi.spyOn(idle.deps.peers, 'isConnected').mockReturnValue(false);
       await expect(read(cluster, idle, 'seen')).rejects.toThrow('unavailable');
       disconnected.mockRestore();
@@ -307,7 +308,7 @@ describe('an unhealthy node', () => {
     await cluster.until('the liveness update', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
   });
 
-  it('is not sent chunk copy requests, which fail immediately instead', async () => {
+  it('is not sent requests for chunk copies; such requests fail immediately', async () => {
     const fleet = await RingFleet.of(3);
     const { leader, other: unhealthy } = fleet;
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
@@ -322,7 +323,7 @@ describe('an unhealthy node', () => {
     expect(statuses).toEqual(['unavailable']);
   });
 
-  it('loses its leaderships soon after it is DOWN', async () => {
+  it('stops leading its shards soon after it is marked DOWN', async () => {
     const fleet = await RingFleet.of(5, { initialShards: 5 });
     const { cluster } = fleet;
     const unhealthy = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.size > 0) ?? fleet.other;

@@ -27,7 +27,7 @@ async function falsify(cluster: TestCluster, i: number): Promise<void> {
 }
 
 describe('the state hash (H-I8)', () => {
-  it('stops a replica that differs from its leader, while the others keep serving', async () => {
+  it("stops a replica whose hash differs from the leader's, while the other replicas keep serving", async () => {
     // The check must not depend on how often expired links are collected.
     const cluster = await formedCluster(3, { collectTicks: 864_000 });
     await write(cluster, engineAt(cluster, 0), create('before', 'https://b.example/'));

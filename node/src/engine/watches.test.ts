@@ -76,7 +76,7 @@ describe('a watch', () => {
     client.close();
   });
 
-  it('fails on a partitioned node instead of sending more bookmarks, and resumes on another node without a gap', async () => {
+  it('fails if its node is partitioned, and resumes on another node without missing a change', async () => {
     const cluster = await formedCluster(3);
     const engine = engineAt(cluster, 2);
     const client = new WatchingClient();
@@ -112,7 +112,7 @@ describe('a watch', () => {
     client.close();
   });
 
-  it('never sees the state of a replica that is recorded as destroyed', async () => {
+  it("never sees a destroyed replica's state, because the state row is deleted when the replica is marked destroyed", async () => {
     let halves = 0;
     let slot: number | undefined = undefined;
     const onStep = (node: number, { engines }: TestCluster): void => {
@@ -129,7 +129,7 @@ describe('a watch', () => {
     expect(halves).toBe(0);
   });
 
-  it("is correct again after a snapshot replaces the local replica's rows", async () => {
+  it("reports the correct state after a snapshot replaces the local replica's rows", async () => {
     const cluster = await formedCluster(3);
     const [writer, behind] = [engineAt(cluster, 0), engineAt(cluster, 2)];
     for (const key of ['k1', 'k2']) await put(cluster, writer, key, 'old');

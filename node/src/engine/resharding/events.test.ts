@@ -48,7 +48,7 @@ describe.each([
   { tier: 'hot', options: hot },
   { tier: 'cold', options: cold },
 ])('$tier events', ({ tier, options }) => {
-  it('reach a consumer once and in order while their shards merge and split', async () => {
+  it('reach a consumer exactly once and in order while their shards merge and split', async () => {
     const cluster = await ReshardingCluster.start({ ...options, config: { ...options.config, initialShards: 2 } });
     // Both shards assign the same revisions at the same times.
     const codes = ['0-a', 'z-a', '0-b', 'z-b'];
@@ -132,7 +132,7 @@ it('a restore from the object store or a backup keeps the events, and existing c
   await check(backups.bucket, { backup: 'one' });
 });
 
-it("a snapshot transfers events to a node, and the status reports that the node's events.keepDays differs", async () => {
+it('a node receives events through a snapshot, and the audit status reports its different events.keepDays', async () => {
   const cluster = await ReshardingCluster.start({ nodes: 3, config: { eventsKeepMs, compactEntries: 5 } });
   const { chunks } = cluster;
   const replicaOf = (i: number) => defined(chunks.cluster.engines[i]?.replicas.byShard.get(1), 'replica');

@@ -16,7 +16,7 @@ describe('a request to split', () => {
     return 'message' in response ? response.message : response.type;
   }
 
-  it('is rejected with the reason if it cannot succeed', async () => {
+  it('is rejected with an explanation if the split or merge is not possible', async () => {
     const cluster = await ReshardingCluster.start({ config: { initialShards: 3 } });
     await cluster.write(createLink('z1'));
     expect(await reasonOf(cluster, splitAt(9, 'm'))).toBe('shard 9 not found');
@@ -40,7 +40,7 @@ describe('a request to split', () => {
     expect(cluster.map.nextShardId).toBeUndefined();
   });
 
-  it('is visible on every node as soon as it is accepted, as is its cancellation', async () => {
+  it('is visible on every node as soon as it is accepted, and disappears as soon as it is cancelled', async () => {
     const cluster = await ReshardingCluster.start({ nodes: 3 });
     const clients = cluster.chunks.nodes.map(
       ({ engine, context, cold }) => new ShardsClient({ ...context, engine, coldTier: cold }),
@@ -63,7 +63,7 @@ describe('a request to split', () => {
     expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
   });
 
-  it('needs force if it would separate keys, unless all recorded batches lie on one side of the split key', async () => {
+  it('needs force if it would separate keys, unless all recorded batches are on one side of the split key', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));
     const automatic = { isAutomatic: true, force: true };

@@ -64,7 +64,7 @@ async function populate(cluster: ReshardingCluster): Promise<void> {
   );
 }
 
-/** Returns everything that clients can read, without the shards' own revisions. */
+/** Returns everything that clients can read, with each shard's own revision set to 0. */
 async function contents(cluster: ReshardingCluster): Promise<unknown[]> {
   const points = names.flatMap((name): ReadOp[] => [
     ...['live', 'dead', 'purged'].flatMap((kind): ReadOp[] => [
@@ -121,7 +121,7 @@ describe.each([
     const cluster = await ReshardingCluster.start(options);
     await populate(cluster);
     if (tier === 'cold') await cluster.makeCold();
-    // The driver's `close` is held back, so that these writes follow the whole scan.
+    // Holds back the driver's `close` command, so that the writes below happen after the scan has finished.
     const { router } = cluster.node.engine;
     const route = router.route.bind(router);
     const held: (() => void)[] = [];
@@ -173,7 +173,7 @@ describe('requests for a replaced shard', () => {
   });
 
   it.each([true, false])(
-    'apply a write to each new shard exactly once if the first response is lost (committed: %s)',
+    'are applied exactly once in each new shard if the first response is lost (committed: %s)',
     async (isCommitted) => {
       const cluster = await ReshardingCluster.start();
       const { router } = cluster.node.engine;
@@ -237,7 +237,7 @@ describe("listing a creator's links", () => {
 });
 
 describe('interrupted resharding', () => {
-  it('reopens a closed shard when it is cancelled', async () => {
+  it('reopens the closed shard when the resharding is cancelled', async () => {
     const cluster = await ReshardingCluster.start();
     const { driver } = cluster.node.engine.member;
     const propose = driver.propose.bind(driver);
@@ -252,7 +252,7 @@ describe('interrupted resharding', () => {
     expect(await cluster.admin({ type: 'cancelSuccession' })).toMatchObject({ type: 'refused' });
   });
 
-  it('is abandoned by a new driver if the shard is closed and a successor does not respond', async () => {
+  it('is abandoned after a restart if the old shard is closed and a new shard does not respond', async () => {
     const cluster = await ReshardingCluster.start();
     const { driver } = cluster.node.engine.member;
     const propose = driver.propose.bind(driver);
@@ -303,7 +303,7 @@ describe('the object store after a split', () => {
     return ReshardingCluster.start({ ...withStore, bucket, platters, seed: 9 });
   }
 
-  it("provides the old shard to restores until the new shards have checkpoints, then drops the old shard's objects", async () => {
+  it("keeps the old shard's objects for restores until the new shards have checkpoints", async () => {
     const config = { ...withStore.config, retiredKeepMs: 0 };
     const cluster = await ReshardingCluster.start({ ...withStore, config, collector: { minAgeMs: 3000 } });
     await populate(cluster);

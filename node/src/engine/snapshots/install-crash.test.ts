@@ -133,7 +133,7 @@ describe('C9 and CL-I15: a crash during snapshot installation', () => {
     ({ staged } = await rejoin(behind));
   });
 
-  it('can occur after many different steps', () => {
+  it('is tested at more than ten steps of the installation', () => {
     expect(staged.length).toBeGreaterThan(10);
   });
 

@@ -30,7 +30,7 @@ function partsOf(valueSizes: readonly number[]): readonly Uint8Array[] {
   return parts;
 }
 
-it('splits a snapshot into parts within the transport limit, however large its rows are', () => {
+it('splits a snapshot into parts within the transport limit, even if rows have the maximum size', () => {
   // The state machine adds at most a few bytes to a value.
   const largest = limits.kvValueMaxBytes + 1024;
   const sizes = [10, largest, largest, 200_000, largest, 20, 200_000, 200_000, 30];

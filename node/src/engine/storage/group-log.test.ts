@@ -108,7 +108,7 @@ describe('a reopened log with large entries', () => {
     expect(takeScannedBytes()).toBeLessThan(((count + 1.5) * mib) / 4);
   });
 
-  it('estimates its size from a limited number of bytes', () => {
+  it('estimates its size without reading all entries', () => {
     const { kv, takeScannedBytes } = written();
     expect(open(kv).sizeBytes / mib).toBeCloseTo(16);
     expect(takeScannedBytes()).toBeLessThan(9 * mib);

@@ -5,7 +5,7 @@ import { newestLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { PeerFrame, PeerHandler, Peers, SnapshotSink, SnapshotSource } from '../../ports/peers.ts';
 
-/** The addresses that one process knows. */
+/** The peer addresses that one process knows. */
 interface AddressBook {
   readonly self: () => NodeId;
   addressesByNode: ReadonlyMap<NodeId, string>;
@@ -19,7 +19,7 @@ interface AddressBook {
 export class DirectNetwork {
   readonly #nodes = new Map<NodeId, PeerHandler>();
   readonly #addresses = new Map<string, PeerHandler>();
-  /** The newest process of a node comes last. */
+  /** If a node has been restarted, the address book of its newest process comes last. */
   #books: AddressBook[] = [];
   readonly #cut = new Set<NodeId>();
   /** Pairs of nodes that cannot reach each other, stored in both directions. */

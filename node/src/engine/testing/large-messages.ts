@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Appends large messages to the streams of engines in one process, and reads them.
+// Test helpers that append and read large stream messages on in-process engines.
 import { createHash } from 'node:crypto';
 import { noColdTier } from '../../ports/cold-tier.ts';
 import { newLargeMessages } from '../../services/streams/large/large-messages.ts';

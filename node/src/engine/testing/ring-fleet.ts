@@ -12,7 +12,7 @@ import type { TestCluster } from './test-cluster.ts';
 
 /** A node becomes SUSPECT after ten ticks without a heartbeat. */
 const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
-/** Supporting only level 1 prevents level raises, so all events come from the ring. */
+/** The nodes support only feature level 1, so the level is never raised and all cluster events come from the ring. */
 const short: Partial<EngineConfig> = { ring, supportedLevel: 1 };
 export const outTicks = 200;
 
@@ -83,7 +83,10 @@ export class RingFleet {
     return result ?? expect.fail('no result');
   }
 
-  /** Returns true when every group has `voters` voters on running nodes, in the map and in its Raft configuration. */
+  /**
+   * Returns true if every Raft group has `voters` voters on running nodes, according to both the cluster map and the
+   * group's Raft configuration.
+   */
   isFullyReplicated(voters: number): boolean {
     const living = new Set(this.living.map((engine) => engine.nodeId));
     return [metaShardId, ...this.map.shards.map(({ id }) => id)].every((shard) => {

@@ -8,7 +8,7 @@ export interface Steps {
   readonly onStep: () => void;
 }
 
-/** Returns peers of a node that may crash after each frame that it sends. */
+/** Wraps a node's `Peers`, so that a test can crash the node after any frame that it sends. */
 export function steppedPeers(peers: Peers, { isCrashed, onStep }: Steps): Peers {
   return {
     ...peers,
@@ -20,7 +20,7 @@ export function steppedPeers(peers: Peers, { isCrashed, onStep }: Steps): Peers 
   };
 }
 
-/** Returns the handler of a node that may crash after each part of a snapshot that it receives. */
+/** Wraps a node's `PeerHandler`, so that a test can crash the node after any snapshot part that it receives. */
 export function steppedHandler(handler: PeerHandler, onStep: () => void): PeerHandler {
   return {
     onFrame: (from, frame) => handler.onFrame(from, frame),

@@ -71,7 +71,7 @@ export interface TestVolumes {
   readonly onStep?: ((i: number, cluster: TestCluster) => void) | undefined;
 }
 
-/** Engines on fake disks in one process, whose time the test controls. */
+/** A cluster of engines on fake disks in one process. The test controls the clock. */
 export class TestCluster {
   readonly network = new DirectNetwork();
   readonly engines: Engine[] = [];
@@ -80,7 +80,7 @@ export class TestCluster {
   readonly #disks: FakeDisk[] = [];
   readonly #crashed = new Set<Engine>();
   readonly #onStep: TestVolumes['onStep'];
-  /** Shared by all nodes, as an object store is. */
+  /** The cold tier that all nodes share, like an object store. */
   coldTier: ColdTier = noColdTier;
   /** Replaces the shared cold tier for some nodes. */
   readonly coldTiersByNode = new Map<number, ColdTier>();

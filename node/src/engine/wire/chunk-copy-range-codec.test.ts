@@ -4,7 +4,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { expect, it } from 'vitest';
 import { decodeChunkCopyRange, encodeChunkCopyRange } from './chunk-copy-range-codec.ts';
 
-it('round-trips, and rejects a range larger than one response may hold', () => {
+it('a chunk copy range round-trips, and is rejected if it exceeds the maximum response size', () => {
   const range = { name: 'c/chunks/1', offset: 7, length: limits.copyReadMaxBytes };
   expect(decodeChunkCopyRange(encodeChunkCopyRange(range))).toEqual(range);
   for (const length of [0, limits.copyReadMaxBytes + 1])

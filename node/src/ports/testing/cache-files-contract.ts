@@ -11,7 +11,7 @@ export interface CacheFilesFixture {
 
 /** Tests that every implementation of CacheFiles must pass. */
 export function describeCacheFiles(title: string, fixtureOf: () => CacheFilesFixture): void {
-  describe(`${title} keeps the contract of CacheFiles`, () => {
+  describe(`${title} implements the CacheFiles contract`, () => {
     let fixture: CacheFilesFixture | undefined;
     const open = async (): Promise<CacheFiles> => {
       fixture ??= fixtureOf();

@@ -29,7 +29,7 @@ export function splitAt(shard: ShardId, at: string): ReshardingPlan {
   return { kind: 'split', shard, at: utf8(at) };
 }
 
-/** A cluster at the newest level, with a client that routes by the current map. */
+/** A cluster at the newest feature level, with a client that routes requests by the current cluster map. */
 export class ReshardingCluster {
   readonly chunks: ChunkCluster;
   readonly #clients = new Map<Engine, Shards>();
@@ -70,7 +70,7 @@ export class ReshardingCluster {
     return { shards: this.shards, clock, random, sha256: (bytes) => createHash('sha256').update(bytes).digest() };
   }
 
-  /** Sends the commands concurrently, each to its own shard. */
+  /** Sends the commands concurrently, each to the shard that owns its key. */
   async write(...commands: readonly Command[]): Promise<CommandResult[]> {
     return this.chunks.atRest(
       Promise.all(commands.map(async (command) => proposeCommand(this.shards, command, timeout))),
