@@ -24,10 +24,12 @@ export interface Verdict {
 }
 
 /**
- * Compares the last two measurements, which are taken with half of the links and with all of them. A value that is
- * proportional to the link count would double between them. A value counts as flat if it grew by at most 50% or by its
- * slack, whichever is larger. `hotKeysSlack` is the number of keys in one generation, because the active generation may
- * be full or empty at any measurement.
+ * Compares the last two measurements, which are taken at 50% and 100% of the links. A value that is proportional to the
+ * link count doubles between these measurements. A value counts as flat if it grew by at most 50% or by its slack,
+ * whichever is larger.
+ *
+ * `hotKeysSlack` is the number of keys in one generation, because the active generation may be full or empty at any
+ * measurement.
  */
 export function verdicts(measurements: readonly Measurement[], hotKeysSlack: number): Verdict[] {
   return bounded.map(({ name, of, unit, slack }) => {

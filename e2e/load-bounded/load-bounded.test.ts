@@ -35,7 +35,7 @@ const notFlat = (measurements: readonly Measurement[]): string[] =>
     .map(({ name }) => name);
 
 describe('verdicts', () => {
-  it('reports values that vary within their bounds as flat', () => {
+  it('reports a value as flat if it grows by no more than its tolerance', () => {
     const measurements = [
       measuredAt(200_000, { hotKeys: 0, tableBytes: 9 * mib, snapshotBytes: mib }),
       measuredAt(1_000_000, { hotKeys: 100, tableBytes: 90 * mib }),
@@ -108,7 +108,7 @@ describe('report', () => {
   });
 });
 
-it('applies default options, rejects invalid arguments, and lists the options in the usage text', () => {
+it('parses the command line with defaults, rejects invalid arguments, and lists the options in the usage text', () => {
   expect(parseCommandLine([])).toMatchObject({ links: 2_000_000, 'seal-bytes': 4 * mib });
   expect(parseCommandLine(['--links', '5'])).toContain('--links');
   expect(parseCommandLine(['more'])).toContain('unexpected arguments: more');

@@ -33,7 +33,10 @@ export interface Measurement {
   readonly wrongCount: number;
 }
 
-/** Measures the cluster. Kills one node to time its restart, and wipes the disk of another to time its replacement. */
+/**
+ * Measures the cluster. Kills one node to measure its restart time, and wipes another node's disk to measure the
+ * replacement time.
+ */
 export async function measure(
   cluster: TestCluster,
   links: number,

@@ -41,7 +41,8 @@ const realLinks = 1_700_000;
 const sampleLinks = 1000;
 const noteEvery = 100_000;
 /**
- * The sample size during the object store outage. The sample is large, so that caches cannot quickly hold all of it.
+ * The number of links that are read during the object store outage. The number is large, so that the caches cannot
+ * quickly hold all of these links.
  */
 const cutSampleLinks = 50_000;
 const shares = [0.1, 0.5, 1];
@@ -64,8 +65,8 @@ function settingsOf(flags: BoundedFlags, store: TestStore, proxy: TcpProxy): str
     'backup.windowMs=0',
     'chunks.checkpointEveryMs=5000',
     'idempotency.windowMs=60000',
-    // Small limits make the write-ahead logs (six memtables) and the Raft logs reach their full size while there are
-    // still few links.
+    // With these small limits, the write-ahead logs (six memtables) and the Raft logs reach their maximum size early in
+    // the run.
     'rocksdb.memtableBytes=8MiB',
     'raft.compactBytes=8MiB',
     // Without a cache every redirect reads from the hot or cold tier.
@@ -183,7 +184,7 @@ async function aliveRedirects(cluster: TestCluster): Promise<string[]> {
   return (await Promise.all(answers)).flat();
 }
 
-/** Returns evenly spaced links from the file. The newest links may not have been written to it yet. */
+/** Returns evenly spaced links from the file. The file may not yet contain the newest links. */
 async function sampleOf(linkFile: string, links: number, count: number): Promise<CreatedLink[]> {
   const step = Math.max(1, Math.floor(links / count));
   const sample: CreatedLink[] = [];

@@ -62,7 +62,7 @@ function queriesOf(path: string): (readonly [title: string, query: string])[] {
     const [, metric, label] = /^label_values\((.*), (\w+)\)$/.exec(query) ?? [];
     return metric === undefined ? [] : [[`choice of ${label}`, fill(`count by (${label}) (${metric})`)] as const];
   });
-  // Strip each tile's fallback for missing data, which would hide a query that matches nothing.
+  // Remove each tile's fallback value for missing data, because the fallback would hide a query that matches no series.
   const shown = panels.flatMap(({ title, targets = [] }) =>
     targets.map(({ expr }) => [title, fill(expr.replace(/ or vector\(-1\)$/, ''))] as const),
   );
@@ -143,8 +143,8 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('max(max_over_time(shortlink_node_chunks_under_replicated[10s])) == 0');
       return series > 0;
     });
-    // Keep visiting links, because ratio metrics have no series without recent visits. The total stays below 100
-    // visits, the threshold above which slow redirects can raise alerts.
+    // Keep visiting links, because ratio metrics have no series without recent visits. Stay below 100 visits in total,
+    // because slow redirects can raise alerts above that threshold.
     let count = 0;
     time = await prometheus.wellScrapedInstant(targets.length, async () => {
       await use(cluster, [`c${count++}`]);

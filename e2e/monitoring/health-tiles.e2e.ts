@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Evaluates the first row of each dashboard with promtool. Every scenario is healthy for ten minutes, and then changes
-// some series. The tiles are read three minutes later, when range queries still include the healthy samples.
+// Tests the health tiles in the first row of each dashboard with promtool. In every scenario, all series are healthy
+// for ten minutes, and then some of them change. The tiles are evaluated three minutes later, while range queries still
+// include the healthy samples.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -135,7 +136,10 @@ function samples([name, before]: Series, changes: readonly Change[]): string {
   return `${past} ${after === 'gone' ? 'stale' : present}`;
 }
 
-/** Returns a query that counts the tile's values of one colour. As in Grafana, mappings override thresholds. */
+/**
+ * Returns a query that counts the tile's values that are displayed in the `wanted` colour. As in Grafana, value
+ * mappings override thresholds.
+ */
 function colorQuery({ targets: [{ expr }], fieldConfig: { defaults } }: Tile, wanted: string): string {
   const query = `(${expr.replaceAll('$namespace', 'web').replaceAll('$cluster', 'links').replaceAll('$pod', '.*')})`;
   const mappings = Object.entries(defaults.mappings[0].options);

@@ -68,7 +68,8 @@ export class Installation {
 
   async remove(): Promise<void> {
     if (this.#dev?.exitCode === null) {
-      // npx may exit first. The `close` event also waits for `shortlink dev` to exit and close the pipe.
+      // npx may exit before `shortlink dev` does. Wait for the `close` event, which fires only after `shortlink dev`
+      // has exited and closed the pipe.
       const closed = once(this.#dev, 'close');
       this.#dev.kill('SIGTERM');
       await closed;

@@ -30,7 +30,7 @@ test('arm64 and x64 read each other’s compressed databases', async () => {
   await expect(exchangeDatabases([arm64.node, ...bindingFlags(join(image, prebuilds, '..'))])).resolves.toBeUndefined();
 });
 
-test('three arm64 nodes pass the core end-to-end workflow', async () => {
+test('a cluster of three arm64 nodes serves links, survives the loss of its leader, and reads from a chunk', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, program: arm64.shortlink, startTimeoutMs: 900_000 });
   await expect(runMainJob(cluster)).resolves.toBeUndefined();
 });

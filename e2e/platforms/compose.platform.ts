@@ -113,7 +113,7 @@ test('Caddy meets the documented requirements for a reverse proxy', async () => 
   await expect(checkProxy(proxy, 'go.test')).resolves.toBeUndefined();
 });
 
-test('a new domain and its alias get certificates, and other hosts do not', async () => {
+test('Caddy issues certificates for a new domain and its alias, but not for unknown hosts', async () => {
   await expect(visitThrough(proxy, 'https://brand.test/hello')).rejects.toThrow('tlsv1 alert internal error');
   await shortlink('domain', 'add', 'brand.test', '--alias', 'www.brand.test');
   await clientThrough(proxy).links.create({ url: `${url}brand`, code: 'hello@brand.test' });

@@ -53,7 +53,7 @@ test('a second make up does not recompile', async () => {
   expect(output).toContain('followed  302');
 });
 
-test('the compiled binding runs on a CPU without AVX, and its databases are compatible with npm’s prebuilt binding', async () => {
+test('the compiled binding runs on a CPU without AVX, and its databases are compatible with the prebuilt binding', async () => {
   const nehalem = [await findQemu('x86_64'), '-cpu', 'Nehalem', process.execPath] as const;
   await expect(exchangeDatabases([...nehalem, ...bindingFlags(rocksdb)])).resolves.toBeUndefined();
 });
@@ -61,7 +61,8 @@ test('the compiled binding runs on a CPU without AVX, and its databases are comp
 test('an install from Git uses the compiled binding, and skips the install script of rocksdb', async () => {
   const installation = new Installation('system');
   onTestFinished(async () => installation.remove());
-  // The second variable makes the install script call node-gyp and fail, as it does when there is no prebuilt binding.
+  // `npm_config_build_from_source` makes the install script of rocksdb call node-gyp and fail, as it does when there is
+  // no prebuilt binding.
   const env = ['BINDING_BUILD=always', 'npm_config_build_from_source=true'];
   const source = `git+${pathToFileURL(root).href}`;
   await installation.run('env', ...env, 'npm', 'install', '--no-audit', '--allow-git=root', source);

@@ -36,7 +36,7 @@ export async function redisSource(): Promise<Download> {
   });
 }
 
-/** The source of redis-py, with the packages that its tests need in `packages`. */
+/** Downloads the source of redis-py, and installs its test dependencies in the `packages` subdirectory. */
 export async function redisPySource(): Promise<Download> {
   return download('redis-py-8.1.0', async (run, directory) => {
     const pip = async (...args: readonly string[]): Promise<unknown> => run('python3', '-m', 'pip', ...args);

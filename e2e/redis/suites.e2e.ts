@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the test suites of Redis and redis-py, and the programs in `clients`, which use popular Node.js libraries with their
-// default settings. One of the two nodes owns the cache, and the other forwards to it.
+// Runs the test suites of Redis and redis-py against a two-node cluster. Also runs the programs in `clients`, which use
+// popular Node.js libraries with their default settings. One node owns the cache, and the other node forwards commands
+// to the owner.
 import { execFile } from 'node:child_process';
 import { connect as connectSocket } from 'node:net';
 import { join } from 'node:path';

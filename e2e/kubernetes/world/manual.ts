@@ -12,7 +12,10 @@ import type { World } from './world.ts';
 export class Manual implements Disposable {
   /** Maps the page's example values to the values that replace them. */
   readonly values = new Map<string, string>();
-  /** Runs in place of a `helm` command, because only the provider knows the chart location and its image values. */
+  /**
+   * A callback that replaces the page's `helm` commands, because only the provider knows the chart location and the
+   * image values.
+   */
   helm: (() => Promise<void>) | undefined;
   readonly #world: World;
   readonly #text: string;

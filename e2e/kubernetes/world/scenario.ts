@@ -20,8 +20,8 @@ const providerLimitMs = 120_000;
 export const reports = join(root, '.reports', 'kubernetes');
 
 /**
- * Defines a scenario, which must be the only one in its file and gets its own namespace. If it fails, its objects,
- * events and logs are saved in `.reports/kubernetes`.
+ * Defines a scenario, which runs in its own namespace. A file may define only one scenario. If the scenario fails, its
+ * objects, events and logs are saved in `.reports/kubernetes`.
  */
 export function scenario(title: string, options: ScenarioOptions, body: (world: World) => Promise<void>): void {
   let provider: Provider | undefined;

@@ -96,7 +96,7 @@ export class World {
       data: Object.fromEntries(Object.entries(store.credentials).map(([name, value]) => [name, btoa(value)])),
     } as Parameters<Objects['apply']>[1]);
     const { bucket, endpoint, region } = store;
-    // Each cluster needs its own prefix, because a cluster does not form on a prefix that contains another cluster's
+    // Each cluster needs its own prefix, because a new cluster does not start if its prefix contains another cluster's
     // data.
     const url = `s3://${bucket}/${this.namespace}-${randomUUID()}`;
     return { store, spec: { url, endpoint, region, credentialsSecretRef: { name: credentialsSecret } } };

@@ -7,7 +7,7 @@ import type { TestNode } from '../../harness/test-node.ts';
 export interface DiskUse {
   /** Disk space used by all files in the node's directory. */
   readonly totalBytes: number;
-  /** Disk space used by SST files. Unlike the write-ahead logs, these files are not truncated. */
+  /** Disk space used by SST files, excluding the write-ahead logs. */
   readonly tableBytes: number;
   /** Disk space of the write-ahead logs. */
   readonly logBytes: number;

@@ -38,7 +38,8 @@ export interface UrlStream {
 }
 
 /**
- * Streams the URLs from the packages and the generated URLs without duplicates. Includes URLs that the API will reject.
+ * Streams the URLs from the packages together with the generated URLs, and removes duplicates. The stream includes URLs
+ * that the API will reject.
  */
 export async function openUrlStream(
   directory: string,

@@ -19,8 +19,8 @@ const firstPauseMs = 100;
 const timeoutMs = 60_000;
 
 /**
- * Creates a batch of links. If rows fail temporarily or the response is lost, retries the batch with the same
- * idempotency key, so that rows that were already created return their original result.
+ * Creates a batch of links. If rows fail temporarily or the response is lost, the batch is retried with the same
+ * idempotency key. Rows that were already created then return their original result.
  * @throws Error after the last attempt.
  */
 export async function createBatch(

@@ -95,7 +95,7 @@ describe('createBatch', () => {
 });
 
 describe('loadLinks', () => {
-  test('creates each link once, spreads batches over all API endpoints, and writes the created links to the link file', async () => {
+  test('creates each link once, using all API endpoints, and records it in the link file', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'load-real-'));
     directories.push(directory);
     const apis = [await fakeApi(0), await fakeApi(1)];
@@ -120,7 +120,7 @@ describe('loadLinks', () => {
 });
 
 describe('readBack', () => {
-  test('checks each link through the listener chosen for it, and retries temporary failures', async () => {
+  test('reads each link through its assigned listener, and retries temporary failures', async () => {
     const links = Array.from({ length: 2000 }, (_, i) => ({
       api: i % 2,
       code: `c${i}`,

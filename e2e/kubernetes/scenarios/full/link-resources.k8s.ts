@@ -18,7 +18,7 @@ const batch = 25;
 const url = 'https://example.com/docs';
 
 scenario(
-  'the operator manages ShortLinks in another namespace, and 1,000 of them converge while a pod is replaced',
+  'the operator syncs ShortLinks from another namespace, and syncs 1,000 ShortLinks during a rolling restart',
   { limitMs: 900_000, needs: ['kubectl', 'namespaces', 'rules'] },
   async (world) => {
     const web = await world.sibling('web');
@@ -43,7 +43,7 @@ scenario(
 
     await converge(world, cluster, target);
 
-    // Deleting the cluster first must not block the deletion of a namespace whose ShortLink has a finalizer.
+    // A namespace whose ShortLink has a finalizer can still be deleted after the cluster has been deleted.
     await cluster.delete();
     const key = { namespace: undefined, name: web.namespace };
     await web.objects.delete(kinds.namespaces, key);
@@ -72,7 +72,8 @@ async function converge(world: World, cluster: TestedCluster, target: LinksTarge
     return count - links.filter((link) => reasonOf(link) === 'Synced').length;
   };
   world.measure('operator memory before', await operatorMemoryMib(world), 'MiB');
-  // When the operator starts, all links are pending, and so is a rolling restart that requires it to replace the pods.
+  // Stop the operator while creating the ShortLinks and requesting a rolling restart, so that it finds both tasks
+  // pending when it starts.
   const uids = new Set((await cluster.podUids()).values());
   await world.provider.operator.stop();
   try {

@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
 scenario(
-  'the status reports pods that violate the user ID range of OpenShift, and setting spec.userIDs lets them start',
+  'pods that violate the OpenShift user ID range are reported in the status, and start once spec.userIDs is set',
   { limitMs: 600_000, needs: ['rules'] },
   async (world) => {
     const rule = openShiftRule(world.namespace);

@@ -11,7 +11,7 @@ import type { World } from '../../world/world.ts';
 const convergenceTimeoutMs = 420_000;
 
 scenario(
-  'scaling and upgrades succeed although the operator is killed once after each kind of step',
+  'scaling and upgrades complete even if the operator is killed between the steps of its plan',
   { limitMs: 1_200_000 },
   async (world) => {
     const cluster = await world.cluster();
@@ -38,8 +38,8 @@ interface KillOptions {
 }
 
 /**
- * Applies a change and kills the operator after the first event of each kind of step, until the cluster matches its
- * spec.
+ * Applies a change and waits until the cluster matches its spec. Meanwhile, kills the operator the first time that it
+ * completes each kind of step.
  */
 async function killAfterEachStep(
   world: World,
@@ -57,8 +57,8 @@ async function killAfterEachStep(
       const step = events.find(({ name, reason }) => !known.has(name) && !killedAfter.has(reason));
       if (step === undefined) return false;
       killedAfter.add(step.reason);
-      // Mark only the events from before the kill as known, so that a fast step that completes during the kill also
-      // triggers a kill.
+      // Mark only the events from before the kill as known. If another step completes while the operator is being
+      // killed, that step then triggers its own kill.
       known = new Set(events.map(({ name }) => name));
       await world.provider.operator.kill();
       return false;

@@ -19,7 +19,7 @@ scenario(
       isDeepStrictEqual(await cluster.podUids(), uids),
     );
     await load.waitForProgress();
-    // The new operator scales the cluster.
+    // Check that the new operator can scale the cluster.
     await cluster.apply({ replicas: 4 });
     await cluster.untilConverged(240_000);
     const now = await cluster.podUids();

@@ -71,8 +71,8 @@ scenario(
 );
 
 /**
- * Returns the nodes that have replicas of both the meta group and the only shard. At least two of the four nodes have
- * both.
+ * Returns the nodes that have a replica of both the meta group and the single data shard. At least two of the four
+ * nodes qualify.
  */
 function votersOfAll(ring: unknown): readonly string[] {
   const { nodes } = ring as { readonly nodes: readonly { readonly name: string; readonly replicas: number }[] };

@@ -8,7 +8,7 @@ import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
 const url = 'https://example.com/';
-/** Longer than it takes two failed readiness probes to remove a pod from its Service. */
+/** Long enough for two failed readiness probes to remove a pod from its Service. */
 const watchedMs = 20_000;
 
 scenario(

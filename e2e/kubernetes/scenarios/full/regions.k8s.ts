@@ -29,7 +29,10 @@ interface Regions {
   readonly spec: Fields;
 }
 
-/** Returns a host name that differs from the default, as it would across Kubernetes clusters. */
+/**
+ * Returns a pod's fully qualified host name. It differs from the default peer host, as it would if the regions were in
+ * different Kubernetes clusters.
+ */
 const hostOf = (world: World, cluster: string, pod: string): string =>
   `${pod}.${cluster}-nodes.${world.namespace}.svc.cluster.local`;
 
@@ -64,8 +67,8 @@ async function deleteWithVolumes({ provider, namespace }: World, cluster: Tested
 }
 
 /**
- * Tries to join a region whose node names duplicate those of the first region: first with a wrong port, then with a
- * wrong CA, and then with the correct port and CA. Afterwards, deletes the region's ShortLinkCluster.
+ * Tries to add a region whose node names are already used by the first region. The first attempt uses a wrong port, the
+ * second a wrong CA, and the third the correct settings. Afterwards, deletes the region's ShortLinkCluster.
  */
 async function misconfigure({ first, other, authority, spec }: Regions): Promise<void> {
   const host = hostOf(first, 'links', 'links-0');
@@ -154,7 +157,7 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 }
 
 scenario(
-  'a region in another namespace can be added, made a home region, removed, re-added and used for a salvage',
+  'a second region can join, become a home region, leave, rejoin, and salvage the cluster if the first is lost',
   { limitMs: 3_000_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
     const other = await world.sibling('us');

@@ -15,7 +15,7 @@ const recreation = 'Re-create a ShortLinkCluster';
 const limitMs = 240_000;
 
 scenario(
-  'the documented steps salvage a cluster from one surviving pod, first without a bucket, then with a bucket and Helm',
+  'the documented steps salvage a cluster from one surviving pod, with or without a bucket and Helm',
   { limitMs: 1_500_000, needs: ['helm', 'kubectl', 'objectStore'] },
   async (world) => {
     const { namespace, provider, objects } = world;

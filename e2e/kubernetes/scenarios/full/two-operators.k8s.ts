@@ -14,7 +14,7 @@ scenario(
     await operator.scale(2);
     try {
       await cluster.apply({ replicas: 4 });
-      // The second operator takes the missing lease, while the first still believes that it is the leader.
+      // The second operator acquires a new lease, while the first operator still believes that it is the leader.
       await world.objects.delete(kinds.leases, { namespace: 'shortlink-system', name: 'shortlink-operator' });
       await cluster.untilConverged(300_000);
       const { operatorEpoch = 0 } = (await cluster.read())?.status ?? {};

@@ -19,7 +19,7 @@ const storageClasses: ResourceOf<StorageClass> = {
 };
 
 scenario(
-  'volumes grow without a restart, or the cluster reports that their storage class does not allow expansion',
+  'increasing the storage size expands the volumes without a restart, or reports that expansion is not allowed',
   { limitMs: 420_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -9,7 +9,7 @@ import { condition } from '../../world/tested-cluster.ts';
 const watchedMs = 20_000;
 
 scenario(
-  'an invalid spec is rejected, and a nonexistent image stops the update at the first pod until the change is reverted',
+  'an invalid spec is rejected, and a rolling update to a nonexistent image stops at the first pod',
   { limitMs: 420_000 },
   async (world) => {
     const cluster = await world.cluster();

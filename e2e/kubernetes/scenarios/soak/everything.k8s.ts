@@ -32,7 +32,7 @@ const events: Readonly<Record<string, Event>> = {
 };
 
 scenario(
-  'a cluster survives random events for hours, and no planned event makes a request fail',
+  'a cluster survives hours of random lifecycle events, and requests fail only when a pod is killed',
   { limitMs: soakMs + 2 * convergenceTimeoutMs, needs: ['objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();

@@ -7,7 +7,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 const stepMs = 300_000;
 
 scenario(
-  'if a machine with two of five pods fails, the status names both lost nodes and the ring is then repaired',
+  'if a machine that runs two of five pods fails, both nodes are reported as lost and the ring is repaired',
   { limitMs: 1_500_000, needs: ['kubectl', 'power', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;
@@ -23,7 +23,7 @@ scenario(
       stepMs,
     );
 
-    // Choose a machine without the operator, which must survive to update the status.
+    // Choose a machine that does not run the operator, because the operator must keep updating the status.
     const operators = await provider.kubectl('get', 'pods', '-n', 'shortlink-system', '-o', 'jsonpath={..nodeName}');
     const [machine = '', pods = []] =
       [...Map.groupBy(await cluster.pods(), ({ spec }) => spec.nodeName ?? '')].find(

@@ -12,7 +12,7 @@ const stepMs = 300_000;
 const clientsPerPort = 32;
 
 scenario(
-  'a scale-down causes no errors on persistent connections, even if the memory limit is below the default request',
+  'a scale-down causes no errors for clients that use keep-alive connections',
   { limitMs: 900_000 },
   async (world) => {
     const cluster = await world.request({
