@@ -56,7 +56,7 @@ describe.for(releases)('release $version and this version', ({ version, tags, re
   const level = levelOf(version);
 
   it(
-    'support upgrade and rollback under load until the feature level is raised',
+    'support rolling upgrades under load, and support rollbacks until the feature level is raised',
     { timeout, tags: [...tags] },
     async (context) => {
       await using cluster = await startReleased(context, version, 1);
@@ -138,7 +138,7 @@ it(
 );
 
 it(
-  'with 0.3 nodes in the cluster, changes succeed without audit events and the audit state is belowLevel',
+  'while 0.3 nodes are in the cluster, changes succeed without audit events and the audit state is belowLevel',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.3.0', 1);

@@ -22,7 +22,7 @@ async function expectAnswers({ nodes }: TestCluster, answers: readonly QueryResu
 }
 
 it.each(releasedVersions)(
-  'nodes on %s volumes return the recorded responses before and after a level raise',
+  'nodes on volumes from release %s return the recorded responses before and after the feature level is raised',
   options,
   async (version) => {
     const { data, nodes, env, clockMs, answers } = unpackVolumes(version);
@@ -48,8 +48,8 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
     onTestFinished(() => rmSync(data, { recursive: true }));
     await using cluster = await restoreBackup(data, clockMs, shortlink);
     expect(restored).not.toEqual([]);
-    // A restore by release 0.3 omits the cache definitions in a backup, so expect the cache list of the source cluster
-    // instead of the recorded restore's.
+    // When release 0.3 restores a backup, it omits the cache definitions. Therefore, expect the cache list of the
+    // source cluster, not the list recorded after the restore.
     const isCacheList = ({ question }: QueryResult): boolean =>
       'path' in question && question.path === '/api/v1/caches';
     await expectAnswers(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * Nodes on recorded volumes require this token, which enables authentication so that they also verify signed tokens.
- * Other test nodes ignore it.
+ * The admin token of nodes that run on recorded volumes. Configuring it enables authentication, so these nodes also
+ * verify signed tokens. Other test nodes ignore this token.
  */
 export const adminToken = 'admin-token-of-the-compatibility-tests';
 

@@ -13,7 +13,7 @@ function historySettings(n: number): object {
   return { keepMs: pick([1_000_000, 150], n), actor: pick(['ann', undefined, 'bob'], n) };
 }
 
-/** Adds attributes, a history record and an ownership condition to a link command. `n` selects their values. */
+/** Adds attributes, history settings and an ownership condition to a link command. `n` selects their values. */
 export function withExtension(release: Release, command: Command, n: number): Command {
   if (!linkChanges.includes(command.type)) return command;
   const [sampled] = release.sample(release.attributes, { numRuns: 1, seed: n });

@@ -120,8 +120,8 @@ async function writeUntilMerging(node: TestNode, writer: Writer): Promise<void> 
  * Restarts the nodes, starts to replace the replicas on the leaving node, and kills all nodes while Raft groups are in
  * a joint configuration. The object store is disabled so that no other work progresses.
  *
- * Two nodes are paused once the new replicas are learners. The old configuration still has a quorum and enters the
- * joint configuration, which then lacks the quorum to complete the change.
+ * Two nodes are paused once the new replicas are learners. The old configuration still has a quorum, so the group
+ * enters the joint configuration. The joint configuration has no quorum, so the change cannot complete.
  *
  * These nodes require authentication, so this function also issues the signed tokens. It returns the queries that use
  * those tokens.

@@ -24,7 +24,7 @@ export interface Visit {
   readonly form?: string;
 }
 
-/** A read, or a retry of an earlier write. A query does not change the recorded data. */
+/** A read, or a retry of an earlier write. Running a query does not change the recorded data. */
 export type Query =
   | Visit
   | ApiRequest

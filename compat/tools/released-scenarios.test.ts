@@ -48,15 +48,15 @@ async function run(file: string, ...titles: readonly string[]): Promise<readonly
   return runReleasedScenarios({ ...place, scenarios: { [file]: titles } });
 }
 
-describe('released scenarios', () => {
-  test('use the given program for nodes and the released program for other commands', async () => {
+describe('runReleasedScenarios', () => {
+  test('runs nodes with the given program, and all other commands with the released program', async () => {
     expect(await run('commands.e2e.ts', 'starts nodes (all of them)', 'asks them')).toEqual([
       { title: 'starts nodes (all of them)', status: 'passed', failures: [] },
       { title: 'asks them', status: 'passed', failures: [] },
     ]);
   });
 
-  test('see a ring status only after its chunk counts have become consistent', async () => {
+  test('repeats the ring status command until its chunk counts are consistent', async () => {
     const ring = '{"nodes":[{"chunksHeld":%s}],"chunks":{"total":2,"underReplicated":0}}';
     // Each call reports one more copy.
     write('tree/node/bin/shortlink', `#!/bin/sh\necho >> "$0.calls"\nprintf '${ring}' $(wc -l < "$0.calls")\n`);
@@ -65,13 +65,13 @@ describe('released scenarios', () => {
     ]);
   });
 
-  test('report the reason for a failure', async () => {
+  test('reports why a scenario failed', async () => {
     expect(await run('commands.e2e.ts', 'fails')).toEqual([
       { title: 'fails', status: 'failed', failures: [expect.stringContaining("to be 'pong'")] },
     ]);
   });
 
-  test('throw with the Vitest output if a file cannot be loaded', async () => {
+  test('throws an error with the Vitest output if a scenario file cannot be loaded', async () => {
     write('tree/e2e/scenarios/broken.e2e.ts', `import './absent.ts';`);
     await expect(run('broken.e2e.ts', 'any')).rejects.toThrow('absent.ts');
   });

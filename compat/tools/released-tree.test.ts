@@ -38,7 +38,7 @@ function release(version: string): string {
 }
 
 describe('a released tree', () => {
-  test('has the files of its commit, not those of the checkout', async () => {
+  test('contains the files of its commit, not those of the current checkout', async () => {
     const first = release('1.0.0');
     release('2.0.0');
     const tree = await releasedTree(first.slice(0, 8), locations);
@@ -62,7 +62,7 @@ describe('a released tree', () => {
     expect(readdirSync(locations.cache)).toEqual([commit]);
   });
 
-  test('is reported as missing if its commit is not in the history, which is an error in CI', async () => {
+  test('is reported as missing if its commit is not in the Git history, or causes an error in CI', async () => {
     release('1.0.0');
     vi.stubEnv('CI', undefined);
     expect(await releasedTree('27d88bf', locations)).toEqual({

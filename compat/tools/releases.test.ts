@@ -6,7 +6,7 @@ import releases from '../releases.json' with { type: 'json' };
 
 const compat = dirname(import.meta.dirname);
 
-test('the volumes of each release were written by its commit', () => {
+test('the recorded volumes of each release were written by the commit of that release', () => {
   for (const [version, { commit }] of Object.entries(releases)) {
     const [path = 'no volumes'] = globSync(`${version.replace(/\.0$/, '')}/volumes/answers.json`, { cwd: compat });
     const answers = JSON.parse(readFileSync(join(compat, path), 'utf8')) as { readonly commit: string };

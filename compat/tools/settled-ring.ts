@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { hasTwoCopies } from '../../e2e/harness/ring.ts';
 import type { RingView } from '../../e2e/harness/ring.ts';
 
-/** The number of chunks that the scenario has waited for. */
+/** The number of chunks that the scenario waits for before it runs the command. */
 const chunks = 2;
 const deadlineMs = performance.now() + 60_000;
 
