@@ -14,13 +14,16 @@ if ('missing' in helm) process.stderr.write(`tests of charts are skipped: ${helm
 const chart = new Chart('path' in helm ? helm.path : '', 'shortlink-cluster', 'links');
 
 describe.skipIf('missing' in helm)('the cluster chart', () => {
-  it.each(Object.entries(clusterCases))('renders the manifests in testdata for the %s values', async (name, values) => {
-    expect(await chart.lint(values)).toContain('0 chart(s) failed');
-    const manifests = await chart.render(values);
-    const file = join(import.meta.dirname, 'testdata', `cluster-${name}.yaml`);
-    await expect(canonical(manifests)).toMatchFileSnapshot(file);
-    expect(manifests.flatMap((one) => podSpecOf(one) ?? []).flatMap(violations)).toEqual([]);
-  });
+  it.each(Object.entries(clusterCases))(
+    'with the %s values, renders manifests that match the snapshot in testdata',
+    async (name, values) => {
+      expect(await chart.lint(values)).toContain('0 chart(s) failed');
+      const manifests = await chart.render(values);
+      const file = join(import.meta.dirname, 'testdata', `cluster-${name}.yaml`);
+      await expect(canonical(manifests)).toMatchFileSnapshot(file);
+      expect(manifests.flatMap((one) => podSpecOf(one) ?? []).flatMap(violations)).toEqual([]);
+    },
+  );
 
   it('passes every field of the spec through unchanged', async () => {
     const { spec } = clusterCases['full'] as { readonly spec: Json };
@@ -123,7 +126,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     expect(await placed({ test: { image: 'shortlink/node:1' } })).toEqual({ ...pulled, policy: 'Never' });
   });
 
-  it('prints notes on how to create a link and what an uninstall keeps', async () => {
+  it('prints notes that explain how to create a link and which resources an uninstall keeps', async () => {
     expect(await chart.notes()).toMatch(
       /secret links-admin-token[\s\S]*links-redirect[\s\S]*\(data-links-0 …\)[^.]*are retained/,
     );

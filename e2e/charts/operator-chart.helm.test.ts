@@ -37,7 +37,7 @@ const isUserRole = ({ metadata }: Manifest): boolean => /-(?:view|edit)$/.test(m
 
 describe.skipIf('missing' in helm)('the operator chart', () => {
   describe.each(Object.entries(operatorCases))('with the %s values', (name, values) => {
-    it('passes helm lint, and renders the manifests in testdata', async () => {
+    it('passes helm lint, and renders manifests that match the snapshot in testdata', async () => {
       expect(await chart.lint(values)).toContain('0 chart(s) failed');
       const manifests = await chart.render(values);
       const file = join(import.meta.dirname, 'testdata', `operator-${name}.yaml`);
@@ -137,24 +137,21 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     for (const role of roles) expect([...rulesOf(role), ...clusterRoles.flatMap(rulesOf)]).toEqual(all?.['rules']);
   });
 
-  it.each(namesWithRoles)(
-    'includes every granted permission in the helm test check, with the %s values',
-    async (name) => {
-      const manifests = await chart.render(operatorCases[name]);
-      const pod = manifests.find(({ kind }) => kind === 'Pod');
-      const env = ((pod === undefined ? undefined : podSpecOf(pod))?.containers[0]?.['env'] ?? []) as readonly Env[];
-      const permissions = JSON.parse(env.find((one) => one.name === 'RIGHTS')?.value ?? '[]') as readonly {
-        readonly namespace: string;
-        readonly rules: readonly Rule[];
-      }[];
-      const granted = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')]
-        .filter((role) => !isUserRole(role))
-        .flatMap((role) => rulesOf(role).map((rule) => ruleText(role.metadata.namespace ?? '', rule)));
-      const checked = permissions.flatMap(({ namespace, rules }) => rules.map((rule) => ruleText(namespace, rule)));
-      expect(checked.length).toBeGreaterThan(10);
-      expect(checked.toSorted()).toEqual(granted.toSorted());
-    },
-  );
+  it.each(namesWithRoles)('checks every granted RBAC permission in its helm test, with the %s values', async (name) => {
+    const manifests = await chart.render(operatorCases[name]);
+    const pod = manifests.find(({ kind }) => kind === 'Pod');
+    const env = ((pod === undefined ? undefined : podSpecOf(pod))?.containers[0]?.['env'] ?? []) as readonly Env[];
+    const permissions = JSON.parse(env.find((one) => one.name === 'RIGHTS')?.value ?? '[]') as readonly {
+      readonly namespace: string;
+      readonly rules: readonly Rule[];
+    }[];
+    const granted = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')]
+      .filter((role) => !isUserRole(role))
+      .flatMap((role) => rulesOf(role).map((rule) => ruleText(role.metadata.namespace ?? '', rule)));
+    const checked = permissions.flatMap(({ namespace, rules }) => rules.map((rule) => ruleText(namespace, rule)));
+    expect(checked.length).toBeGreaterThan(10);
+    expect(checked.toSorted()).toEqual(granted.toSorted());
+  });
 
   it.each(Object.entries(operatorCases))(
     'grants no wildcards and neither the escalate nor the bind verb, with the %s values',
@@ -192,7 +189,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     await expect(chart.render(values)).rejects.toThrow(where);
   });
 
-  it('prints notes on the watched namespaces and what an uninstall keeps', async () => {
+  it('prints notes that list the watched namespaces and the resources that an uninstall keeps', async () => {
     expect(await chart.notes()).toMatch(
       /all namespaces[\s\S]*helm -n shortlink-system test[\s\S]*volumes are retained/,
     );

@@ -21,7 +21,7 @@ function backend(path: string, name: string, number: number): Json {
 }
 
 describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
-  it('expose only the configured hosts, and tolerate values from an older release that lack these sections', async () => {
+  it('expose only the configured hosts, and are omitted if their values are null, as after an upgrade', async () => {
     expect(await routes({})).toEqual([]);
     expect(await routes({ ingress: null, httpRoute: null })).toEqual([]);
     expect(await routes({ keep: true, ingress: { redirect: { host } } })).toMatchObject([
@@ -66,7 +66,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it('use GKE policies for timeouts, and allow stale health checks only for redirects', async () => {
+  it('use GKE policies for timeouts, and pass allow=stale only in the health check of the redirect Service', async () => {
     const manifests = await chart.render({ ...example('gke'), spec: { redirect: { serveWithoutQuorum: true } } });
     const specsOf = (wanted: string): unknown[] =>
       manifests.filter(({ kind }) => kind === wanted).map(({ spec }) => spec);
