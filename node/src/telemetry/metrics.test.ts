@@ -15,7 +15,7 @@ test('names follow the conventions of Prometheus and of the project', () => {
   }
 });
 
-test('labels have bounded values and never hold a code, URL or creator', () => {
+test('labels have a bounded number of values and never contain a code, URL or creator', () => {
   for (const [name, { labels = {} }] of table) {
     for (const [label, values] of Object.entries(labels)) {
       expect(label, name).not.toMatch(/code|url|creator/i);
@@ -35,7 +35,7 @@ test('histogram buckets are in ascending order', () => {
   }
 });
 
-test('merges threads by summing counters and histograms and aggregating gauges as defined', async () => {
+test('merges the metrics of all threads: sums counters and histograms, and aggregates each gauge by its definition', async () => {
   const main = new LocalMetrics();
   const hub = new MetricsHub(main);
   const worker = new LocalMetrics();

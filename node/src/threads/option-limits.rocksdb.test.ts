@@ -312,7 +312,7 @@ const components: Readonly<Record<string, Component>> = {
   'the limit on misses': {
     takes: ['redirect.missesPerMinute'],
     use: async ({ redirect: { missesPerMinute: perMinute } }) => {
-      // With 0, the redirect thread creates no limiter.
+      // For the value 0, the redirect thread creates no limiter, so this test uses 1 instead.
       const misses = new MissLimiter({ perMinute: perMinute || 1, clientAddress: () => '::1', monotonicMs: () => 0 });
       const head = { bytes: Buffer.alloc(0), start: 0, end: 0 };
       misses.countMiss('code', {}, head);

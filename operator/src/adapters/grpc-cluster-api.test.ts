@@ -22,7 +22,10 @@ import type { ClusterCommand } from '../ports/cluster-api.ts';
 import { GrpcClusterApi } from './grpc-cluster-api.ts';
 import type { Route } from './grpc-cluster-api.ts';
 
-/** Records every call with its token. Responses are fixed, and commands with epoch 1 are rejected. */
+/**
+ * The calls that the test server has received, with their tokens. The server returns fixed responses, and rejects
+ * commands with operator epoch 1.
+ */
 const calls: { readonly name: string; readonly token: string; readonly request: unknown }[] = [];
 let server: Server;
 let address: string;

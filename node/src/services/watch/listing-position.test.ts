@@ -51,7 +51,7 @@ it.each([
   ['links and is out of range', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
   ['links, and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
 ])(
-  'a token reveals only watched rows if its forged position is among %s (W-I3)',
+  'a forged token reveals only watched rows (W-I3), even if its listing position is among %s',
   async (_, interest, after, received) => {
     const { watch, hash } = await newWorld(interest);
     const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
@@ -62,7 +62,7 @@ it.each([
   },
 );
 
-it('tokens contain only the names of matching streams, and can resume the listing (W-I3)', async () => {
+it('resume tokens contain only the names of matching streams, and still allow the listing to resume (W-I3)', async () => {
   const { addStream, watch } = await newWorld(news);
   for (let i = 0; i < 2100; i++) await addStream(`news.payroll.s${i}`);
   await addStream('news.z');
@@ -72,7 +72,7 @@ it('tokens contain only the names of matching streams, and can resume the listin
   expect([...(await watch(tokens[0])).known.keys()]).toEqual(['stream news.z']);
 }, 30_000);
 
-it('a forged stream list cursor stays within the prefix', async () => {
+it('listing streams with a forged cursor returns only names that have the requested prefix', async () => {
   const { streams } = await newWorld(news);
   const namesAfter = async (cursor: string) => (await streams.list({ prefix: 'news.', cursor }, options)).names;
   expect([await namesAfter('a'), await namesAfter('o')]).toEqual([['news.a'], []]);
@@ -83,9 +83,12 @@ it.each([
   [false, 'd', []],
   [true, 'z', ['colour/red']],
   [true, 'a', []],
-])('a forged key list cursor stays within the range (reverse: %s, cursor key: %s)', async (reverse, last, keys) => {
-  const { kv } = await newWorld(colours);
-  const cursor = Buffer.from([reverse ? 2 : 1, ...utf8(last)]).toString('base64url');
-  const { rows } = await kv.range({ ...colours.ranges[0], reverse, keysOnly: true, limit: 10, cursor }, options);
-  expect(rows.map(({ key }) => Buffer.from(key).toString())).toEqual(keys);
-});
+])(
+  'listing keys with a forged cursor returns only keys in the requested range (reverse: %s, cursor key: %s)',
+  async (reverse, last, keys) => {
+    const { kv } = await newWorld(colours);
+    const cursor = Buffer.from([reverse ? 2 : 1, ...utf8(last)]).toString('base64url');
+    const { rows } = await kv.range({ ...colours.ranges[0], reverse, keysOnly: true, limit: 10, cursor }, options);
+    expect(rows.map(({ key }) => Buffer.from(key).toString())).toEqual(keys);
+  },
+);

@@ -44,7 +44,7 @@ it('the feed does not claim to be up to date if an older response arrives after 
   expect(feed.isWhole).toBe(false);
 });
 
-it('requests changes from another node while the local replica lags the feed', async () => {
+it("the feed requests changes from another node while the local replica is behind the feed's position", async () => {
   const shards = new FakeShards();
   const time = new FakeTime();
   const kv = newKvService(fakeDependencies(shards));

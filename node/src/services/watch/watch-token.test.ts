@@ -68,7 +68,7 @@ describe('a token', () => {
     expect(decodeWatchToken(hash, token)).toBeUndefined();
   });
 
-  it('cannot name more than the maximum number of shards', () => {
+  it('is rejected if it names more than the maximum number of shards', () => {
     const runs = Array.from({ length: 600 }, () => [1, 0xff, 0x1f]).flat();
     const raw = Uint8Array.from([1, ...hash, 1, 0xd8, 0x04, ...runs]);
     const started = process.memoryUsage().heapUsed;

@@ -130,7 +130,8 @@ function setLink(code: string, at: number): Action {
   const url = `https://example.com/${at}`;
   return async ({ links }) =>
     links.create({ code, url, creatorId: at % 2 === 0 ? 'ann' : 'bob' }, { timeoutMs: 1 }).catch(async () => {
-      // An update keeps the creator, so the URL's last digit, which identifies the creator, must keep its parity.
+      // The parity of the URL's last digit identifies the creator. An update keeps the creator, so it must also keep
+      // that parity.
       const before = await links.get(code, { timeoutMs: 1, consistency: 'linearizable' });
       const next = ((at * 2) % 10) + (Number(before.url.at(-1)) % 2);
       return links.update(code, { url: `${before.url.slice(0, -1)}${next}` }, { timeoutMs: 1 });
@@ -231,50 +232,54 @@ async function remember({ shards, kv, links, streams }: World, states: Map<strin
   }
 }
 
-it('at each bookmark, a client has exactly the watched state at that index (W-I1)', { tags: ['slow'] }, async () => {
-  let marks = 0;
-  await fc.assert(
-    fc.asyncProperty(fc.array(action, { minLength: 5, maxLength: 60, size: 'medium' }), async (actions) => {
-      const world = newWorld();
-      const states = new Map<string, Known>();
-      const hash = watchedHash(
-        (bytes) => createHash('sha256').update(bytes).digest(),
-        world.shards.map()?.clusterId ?? '',
-        interest,
-      );
-      const seen: { known: Known; token: string }[] = [];
-      world.client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
-      await remember(world, states);
-      world.connect();
-      for (const one of actions) {
-        await one(world).catch((error: unknown) => {
-          if (!(error instanceof ServiceError)) throw error;
-        });
-        const failing = new Map(world.shards.failures);
-        world.shards.failures.clear();
+it(
+  "at each bookmark, the client's copy equals the watched data at the bookmark's log index (W-I1)",
+  { tags: ['slow'] },
+  async () => {
+    let marks = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.array(action, { minLength: 5, maxLength: 60, size: 'medium' }), async (actions) => {
+        const world = newWorld();
+        const states = new Map<string, Known>();
+        const hash = watchedHash(
+          (bytes) => createHash('sha256').update(bytes).digest(),
+          world.shards.map()?.clusterId ?? '',
+          interest,
+        );
+        const seen: { known: Known; token: string }[] = [];
+        world.client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
         await remember(world, states);
-        for (const [shard, error] of failing) world.shards.failures.set(shard, error);
-      }
-      world.client.resume();
-      world.client.breakAfter(Infinity);
-      if (world.client.error !== undefined || !world.client.isConnected) world.connect();
-      // Let the client reach the final state and receive another bookmark while idle.
-      await world.time.pass(12_000);
-      world.client.close();
-      expect(seen.length).toBeGreaterThan(1);
-      for (const { known, token } of seen) {
-        const positions = decodeWatchToken(hash, token);
-        const expected = [...(positions ?? [])].flatMap(([shard, { index }]) => [
-          ...(states.get(`${shard} ${index}`) ?? new Map([['no state', `${shard} ${index}`]])),
-        ]);
-        expect([...known].sort()).toEqual(expected.filter(isWatched).sort());
-      }
-      const newest = [...(decodeWatchToken(hash, seen.at(-1)?.token ?? '') ?? [])];
-      for (const [shard, { index }] of newest)
-        expect(index).toBe(world.shards.logOf(shard).after(undefined, false).index);
-      marks += seen.length;
-    }),
-    { numRuns: 200 },
-  );
-  expect(marks).toBeGreaterThan(400);
-});
+        world.connect();
+        for (const one of actions) {
+          await one(world).catch((error: unknown) => {
+            if (!(error instanceof ServiceError)) throw error;
+          });
+          const failing = new Map(world.shards.failures);
+          world.shards.failures.clear();
+          await remember(world, states);
+          for (const [shard, error] of failing) world.shards.failures.set(shard, error);
+        }
+        world.client.resume();
+        world.client.breakAfter(Infinity);
+        if (world.client.error !== undefined || !world.client.isConnected) world.connect();
+        // Let the client reach the final state and receive another bookmark while idle.
+        await world.time.pass(12_000);
+        world.client.close();
+        expect(seen.length).toBeGreaterThan(1);
+        for (const { known, token } of seen) {
+          const positions = decodeWatchToken(hash, token);
+          const expected = [...(positions ?? [])].flatMap(([shard, { index }]) => [
+            ...(states.get(`${shard} ${index}`) ?? new Map([['no state', `${shard} ${index}`]])),
+          ]);
+          expect([...known].sort()).toEqual(expected.filter(isWatched).sort());
+        }
+        const newest = [...(decodeWatchToken(hash, seen.at(-1)?.token ?? '') ?? [])];
+        for (const [shard, { index }] of newest)
+          expect(index).toBe(world.shards.logOf(shard).after(undefined, false).index);
+        marks += seen.length;
+      }),
+      { numRuns: 200 },
+    );
+    expect(marks).toBeGreaterThan(400);
+  },
+);

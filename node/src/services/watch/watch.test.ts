@@ -32,7 +32,7 @@ function newWorld(...splits: string[]) {
 it('bookmarks never go backwards when a client moves to a lagging node (W-I1)', async () => {
   const { shards, time, put, client, marks, newNode } = newWorld();
   const [ahead, behind] = [newNode(), newNode()];
-  // The node has no replica, so it polls for changes.
+  // The nodes have no replicas, so they poll for changes.
   shards.hasReplicas = false;
   const other = new WatchingClient();
   other.connect(behind, interest);
@@ -95,7 +95,7 @@ it('a hung chunk read does not block other links or keys', async () => {
   other.close();
 });
 
-it('a client that reconnects is told that a key was deleted, even if it got the key before any listing page', async () => {
+it("a client that received a key before any listing page is notified of the key's deletion after reconnecting", async () => {
   const { shards, time, put, remove, client, newNode } = newWorld();
   await put('old', 'cold');
   const unavailable = Promise.reject(new ServiceError('unavailable', 'the chunk is unavailable'));
@@ -117,7 +117,7 @@ it('a client that reconnects is told that a key was deleted, even if it got the 
   client.close();
 });
 
-it('1,000 clients that reconnect together share reads', async () => {
+it('1,000 clients that reconnect at the same time share their shard reads', async () => {
   const { shards, time, put, newNode } = newWorld();
   const clients = Array.from({ length: 1000 }, () => new WatchingClient());
   const left = newNode();
@@ -146,7 +146,7 @@ it('1,000 clients that reconnect together share reads', async () => {
   expect(shards.calls.length).toBeLessThan(100);
 });
 
-it('one hung client among 1,000 delays no others and causes no extra reads', async () => {
+it('one hung client among 1,000 does not delay the other clients or cause extra reads', async () => {
   const run = async (hanging: number) => {
     const { shards, time, put, newNode } = newWorld();
     const node = newNode();
@@ -172,7 +172,7 @@ it('one hung client among 1,000 delays no others and causes no extra reads', asy
   expect(faulty.reads).toBe(healthy.reads);
 });
 
-it('resuming with a token from before a shard split resets the client, so that it drops deleted keys', async () => {
+it('a client that resumes with a token from before a shard split is reset, and so drops deleted keys', async () => {
   const before = newWorld('m');
   const after = newWorld('g', 'm');
   const everything = { ...interest, keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
@@ -216,7 +216,7 @@ it('a bookmark immediately follows a reset, even with nothing to list', async ()
   expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
 });
 
-it('a client that received bookmarks during a long idle period is not reset by a burst of writes afterwards', async () => {
+it('a burst of writes after a long idle period does not reset a client that kept receiving bookmarks', async () => {
   const { shards, time, put, client, newNode } = newWorld();
   shards.logOf(1).pageEntries = 2000;
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] });
@@ -250,7 +250,7 @@ it('the initial listing continues past a long run of deleted keys', { tags: ['sl
 });
 
 it.each([false, true])(
-  "a client that disconnects during a delayed shard's first page keeps no deleted keys (resumed: %s)",
+  'a client that disconnects during the first page of a delayed shard later drops deleted keys (resumed: %s)',
   async (resumes) => {
     const { shards, time, put, remove, client, newNode } = newWorld('m');
     const all = { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };

@@ -82,7 +82,7 @@ async function create(...codes: readonly string[]): Promise<void> {
   }
 }
 
-/** Returns the requests since the last call, such as "link.created a". */
+/** Returns a summary, such as "link.created a", of each request sent since the last call. */
 function sent(): string[] {
   return requests.splice(0).map(({ body = '' }) => {
     const { type, data } = JSON.parse(body) as { type: string; data: { subject?: string } };
@@ -94,7 +94,7 @@ async function newWebhook(receiver = url): Promise<string> {
   return (await webhooks.create({ url: receiver }, options)).id;
 }
 
-test("only the leader sends events: those of the selected types since the webhook's creation, once and in order", async () => {
+test('only the leader delivers new events of the selected types, each exactly once and in order', async () => {
   await create('before');
   await webhooks.create({ url, types: ['link.created', 'link.deleted'] }, options);
   const codes = Array.from({ length: 150 }, (_, i) => `${'az'[i % 2]}${i}`);
@@ -121,7 +121,7 @@ test('writes nothing while idle, and makes no shard calls if events are disabled
   expect([...shards.calls, ...shards.adminRequests]).toEqual([]);
 });
 
-test('retries only the failed event, with backoff, the same ID and a new signature', async () => {
+test('retries only the failed event, with backoff, and sends the same ID but a new signature each time', async () => {
   const id = await newWebhook();
   await create('a', 'b', 'c');
   respond = ({ body }) => (body?.includes('"subject":"b"') === true ? 500 : 200);
@@ -162,11 +162,11 @@ test('a hanging receiver delays no other webhook', async () => {
   expect(requests.map((request) => request.url === url).toSorted()).toEqual([false, true, true, true]);
 });
 
-test('a new leader resumes from the stored position, and the former leader cannot move that position back', async () => {
+test('a new leader resumes from the stored delivery position, which the former leader cannot move backwards', async () => {
   await newWebhook();
   await create('a', 'b');
   const stalled = Promise.withResolvers<number>();
-  // The first response is slow enough to cause a checkpoint, and the second stalls.
+  // The first response is slow enough that the deliverer stores its position. The second response stalls.
   respond = async () => (requests.length === 1 ? ((shards.nowMs += 1000), 200) : stalled.promise);
   const former = startNode();
   await former.poll();
@@ -229,7 +229,7 @@ test('sends events.missed once if undelivered events expired, but not if the web
   expect(sent()).toEqual(['events.missed', 'link.created kept']);
 });
 
-test('does not send an event created after the webhook was paused, even if no poll has seen the pause yet', async () => {
+test('does not send an event that was created after a pause, even if the deliverer has not yet noticed the pause', async () => {
   const id = await newWebhook();
   await create('a', 'b');
   respond = async () => {
@@ -243,7 +243,7 @@ test('does not send an event created after the webhook was paused, even if no po
   expect(sent()).toEqual(['link.created a']);
 });
 
-test('a webhook that is deleted during a delivery gets nothing more, and leaves no metric', async () => {
+test("deleting a webhook during a delivery stops further deliveries and removes the webhook's lag metric", async () => {
   const id = await newWebhook();
   await create('a', 'b');
   const pending = Promise.withResolvers<number>();
@@ -272,7 +272,7 @@ test('does not resend events while the delivery position cannot be stored, and r
   expect(sent()).toEqual(['link.created b']);
 });
 
-test('a slow receiver whose events keep expiring is notified of each gap', async () => {
+test('a slow receiver is notified of every gap that is caused by events expiring before delivery', async () => {
   await newWebhook();
   // Three events expire during each request.
   for (let i = 0; i < 330; i++) await create(`a${i}`).then(() => (shards.nowMs += 333));
@@ -285,7 +285,7 @@ test('a slow receiver whose events keep expiring is notified of each gap', async
   expect([messages.length > 100, unannounced]).toEqual([true, []]);
 });
 
-test('the stored position stays bounded in size while events keep expiring for a receiver that often fails', async () => {
+test('the stored delivery position does not grow while deliveries keep failing and events keep expiring', async () => {
   const id = await newWebhook();
   for (let i = 0; i < 150; i++) await create(`a${i}`).then(() => (shards.nowMs += 999));
   shards.nowMs += 3 * dayMs - 149_000;

@@ -22,7 +22,7 @@ it.each([
   { seal: '1s', gc: '1s', within: '4s', every: '1m' },
   { seal: '1d', gc: '1s', within: '49h', every: '1d' },
 ])(
-  'deleted messages leave checkpoints within $within if checkpoints are taken every $every',
+  'deleted messages are erased from checkpoints within $within if checkpoints are taken every $every',
   ({ seal, gc, within, every }) => {
     const config = configOf(
       `--chunks.sealAfterMs=${seal}`,
@@ -42,23 +42,26 @@ it.each([
   { flags: ['--streams.eraseWithinMs=10d'], windowMs: 5 * dayMs - 25 * hourMs, withinMs: 10 * dayMs },
   { flags: ['--streams.eraseWithinMs=50h'], windowMs: 0, withinMs: 50 * hourMs },
   { flags: ['--backup.windowMs=30d'], windowMs: 30 * dayMs, withinMs: 60 * dayMs + 50 * hourMs },
-])('the retention window fits into the erasure deadline with $flags', ({ flags, windowMs, withinMs }) => {
-  const config = configOf(...flags);
-  expect([config.backup.windowMs, config.streams.eraseWithinMs]).toEqual([windowMs, withinMs]);
-  const { window, checkpointAges, checkpointEveryMs, erasures, policy } = chunkWorkSettings(config);
-  const { lengthMs, graceMs, sweepEveryMs } = defined(window, 'window');
-  const inChunksMs = erasures.rewriteAfterMs + 2 * erasures.searchEveryMs;
-  const inPartsMs = defined(checkpointAges, 'ages').rewriteAfterMs + 3 * checkpointEveryMs;
-  expect(policy.sealAfterMs + Math.max(inChunksMs, inPartsMs) + lengthMs + graceMs + sweepEveryMs).toBeLessThan(
-    withinMs,
-  );
-});
+])(
+  'with $flags, the backup retention window is short enough to meet the erasure deadline',
+  ({ flags, windowMs, withinMs }) => {
+    const config = configOf(...flags);
+    expect([config.backup.windowMs, config.streams.eraseWithinMs]).toEqual([windowMs, withinMs]);
+    const { window, checkpointAges, checkpointEveryMs, erasures, policy } = chunkWorkSettings(config);
+    const { lengthMs, graceMs, sweepEveryMs } = defined(window, 'window');
+    const inChunksMs = erasures.rewriteAfterMs + 2 * erasures.searchEveryMs;
+    const inPartsMs = defined(checkpointAges, 'ages').rewriteAfterMs + 3 * checkpointEveryMs;
+    expect(policy.sealAfterMs + Math.max(inChunksMs, inPartsMs) + lengthMs + graceMs + sweepEveryMs).toBeLessThan(
+      withinMs,
+    );
+  },
+);
 
 it('rejects a retention window that conflicts with the erasure deadline', () => {
   expect(() => configOf('--backup.windowMs=7d', '--streams.eraseWithinMs=10d')).toThrow(/and backup\.windowMs/);
 });
 
-it('uses the default checkpoint ages without streams.eraseWithinMs', () => {
+it('uses the default checkpoint ages if streams.eraseWithinMs is not set', () => {
   expect(chunkWorkSettings(configOf('--chunks.checkpointEveryMs=1d', '--chunks.gcMinAgeMs=1s'))).toMatchObject({
     checkpointEveryMs: 24 * 60 * 60_000,
     checkpointAges: defaultCheckpointAges,

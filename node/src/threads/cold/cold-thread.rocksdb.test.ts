@@ -101,9 +101,10 @@ async function makeCopy(files: DiskChunkFiles, content: Uint8Array): Promise<voi
   await file.finish();
 }
 
-it('responds while another thread is blocked building chunks', { tags: ['slow'] }, async () => {
+it('the cold thread responds while another thread is blocked building chunks', { tags: ['slow'] }, async () => {
   await makeCopy(await DiskChunkFiles.open(dataDirPaths(directory).chunks), bytes);
-  // Because a chunk copy exists, the cold thread starts now. This thread could not start it later, while it is blocked.
+  // Because a chunk copy exists, the cold thread starts immediately. A later start would be impossible, because the
+  // test's thread is then blocked.
   openCold();
   const port = cold.connect();
   const wanted = rowAt(777);

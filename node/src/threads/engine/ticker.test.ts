@@ -6,7 +6,8 @@ const tickMs = 100;
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {
-  // Otherwise Vitest restores the spy on the fake setTimeout after this file, and later files inherit the fake.
+  // Restore mocks first. Otherwise Vitest removes the setTimeout spy only after this file, which reinstalls the fake
+  // setTimeout for later files.
   vi.restoreAllMocks();
   vi.useRealTimers();
 });

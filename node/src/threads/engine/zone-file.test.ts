@@ -27,7 +27,7 @@ function open(): ZoneFile {
   return file;
 }
 
-/** Longer than any test. */
+/** A timeout that is longer than any test. */
 const longMs = 60_000;
 
 test('reads an existing zone immediately', async () => {
@@ -48,7 +48,7 @@ test.each([
   ['from the start', ['-\n', '-']],
   ['while the node waits', ['', '-']],
 ])(
-  'stops waiting if the file states "no zone" %s, but still accepts a zone that is written later',
+  'stops waiting if the file states "no zone" %s, and still accepts a zone that is written later',
   async (_when, texts) => {
     const [before = '', after = ''] = texts;
     writeFileSync(path, before);

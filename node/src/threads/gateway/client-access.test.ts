@@ -53,7 +53,7 @@ test('files may be UTF-16, as PowerShell writes them', () => {
   expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['granted', 'granted']);
 });
 
-test('with an admin token, the tokens file may be missing and appear later', async () => {
+test('if an admin token is configured, the tokens file may be missing at startup and is loaded when it appears', async () => {
   writeFileSync(join(directory, 'adminTokenFile'), 'two');
   const access = open('tokensFile', 'adminTokenFile');
   expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['unauthenticated', 'granted']);
@@ -61,7 +61,7 @@ test('with an admin token, the tokens file may be missing and appear later', asy
   await vi.waitUntil(() => kindOf(access, 'one') === 'granted', { timeout: 10_000 });
 });
 
-test('fails if the admin token file is missing, or if the tokens file is missing and no other file is configured', () => {
+test('fails if the admin token file is missing, or if the tokens file is missing and there is no admin token', () => {
   expect(() => open('tokensFile')).toThrow('tokensFile not found');
   writeFileSync(join(directory, 'tokensFile'), '');
   expect(() => open('tokensFile', 'adminTokenFile')).toThrow('adminTokenFile not found');

@@ -6,15 +6,15 @@ const gib = 2 ** 30;
 const automatic = { data: { minFreeBytes: 0 }, streams: { minFreeBytes: 0 } };
 
 it.each([
-  // A small volume reserves a fraction of its size.
+  // On a small volume, the reserve is a fraction of the volume size.
   [10 * gib, 1.1 * gib, undefined],
   [10 * gib, 0.9 * gib, 'streams'],
   [10 * gib, 0.2 * gib, 'rows'],
-  // A large volume caps the reserve.
+  // On a large volume, the reserve is capped.
   [1000 * gib, 6 * gib, undefined],
   [1000 * gib, 4 * gib, 'streams'],
   [1000 * gib, 0.9 * gib, 'rows'],
-])('a volume of %i bytes with %i free has shortage %s', (sizeBytes, freeBytes, shortage) => {
+])('for a volume of %i bytes with %i bytes free, shortageOf returns %s', (sizeBytes, freeBytes, shortage) => {
   expect(shortageOf({ sizeBytes, freeBytes }, automatic)).toBe(shortage);
 });
 
@@ -33,7 +33,7 @@ it('explicit options override the automatic reserves', () => {
 });
 
 it.each([0, 20 * gib])(
-  'spaceForStreams is exactly the space that appends need (streams.minFreeBytes: %i)',
+  'spaceForStreams returns the minimum free space at which appends are allowed (streams.minFreeBytes: %i)',
   (minFreeBytes) => {
     const config = { data: { minFreeBytes: 0 }, streams: { minFreeBytes } };
     const sizeBytes = 100 * gib;

@@ -14,7 +14,7 @@ async function collections(): Promise<[Collected, Collected]> {
 }
 
 test(
-  'threads that become idle at the same time shrink their heaps, but not during a short pause',
+  'threads that become idle at the same time all shrink their heaps, but only after a sustained idle period',
   { tags: ['slow'] },
   async () => {
     keepOptimizedCode();

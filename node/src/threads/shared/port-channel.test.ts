@@ -3,7 +3,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { atIterationEnd } from './port-channel.ts';
 
-test('atIterationEnd waits for the current task, and runs nested work in the same iteration', async () => {
+test('atIterationEnd runs its callback after the current task, and runs nested callbacks in the same iteration', async () => {
   const order: string[] = [];
   atIterationEnd(() => {
     atIterationEnd(() => order.push('nested'));

@@ -23,7 +23,7 @@ class PausedThread {
 }
 
 test(
-  'idle threads run garbage collection repeatedly, but latency-sensitive threads run it only once',
+  'when idle, the cold thread collects garbage repeatedly, but the latency-sensitive redirect thread does so only once',
   { tags: ['slow'] },
   async () => {
     const threads = { cold: new PausedThread('cold'), redirect: new PausedThread('redirect') };

@@ -26,8 +26,8 @@ const keptRows = 500_000;
 const { thread } = workerData as PausedThreadData;
 const kept: object[] = [];
 let reports = 0;
-// V8 does not mark these collections as forced, so count the polls that trigger them instead. idle-heap.test.ts checks
-// that the collections actually run.
+// V8 does not mark the collections that IdleHeap triggers as forced, so count the `poll` calls that trigger them
+// instead. idle-heap.test.ts checks that the collections actually run.
 const poll = mock.method(IdleHeap.prototype, 'poll');
 
 const root = new ThreadRoot<PausedThreadData, never>(thread);

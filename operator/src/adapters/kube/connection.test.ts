@@ -33,7 +33,7 @@ test('connections are reused while the credentials are the same, and replaced wh
   connection.close();
 });
 
-test('changed credentials let in-flight requests finish and close idle connections', async () => {
+test('when credentials change, in-flight requests finish and idle connections are closed', async () => {
   const { promise: slow, resolve: finish } = Promise.withResolvers<void>();
   const server = await startServer(async ({ url }, response) => {
     if (url.pathname === '/slow') await slow;

@@ -7,8 +7,8 @@ import type { Watch, WatchEvent } from '../watch.ts';
 import type { WatchService } from '../watches.ts';
 
 /**
- * A client's view of the data. Maps `/code` to a link's URL, `key` to its value, and `stream name` to the stream's next
- * number.
+ * A client's view of the data. Maps `/code` to a link's URL, `key` to the key's value, and `stream name` to the
+ * stream's next message number.
  */
 export type Known = Map<string, string>;
 
