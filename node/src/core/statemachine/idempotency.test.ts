@@ -135,7 +135,7 @@ describe('the idempotency table', () => {
     expect(remembered(shard)).toBeLessThanOrEqual(20);
   });
 
-  it('uses a changed window length from the next log entry on', () => {
+  it('applies a new window length starting with the next log entry', () => {
     const shard = new TestShard();
     const create = createLink('a');
     const first = shard.apply(create);
@@ -148,7 +148,7 @@ describe('the idempotency table', () => {
     expect(shard.apply(create).kind).toBe('taken');
   });
 
-  it('keeps the cost of a create at three point reads when it has two epochs', () => {
+  it('needs only three point reads per create, even when the table has two epochs', () => {
     const shard = new TestShard();
     shard.apply(createLink('a'));
     shard.timeMs += testWindowMs;

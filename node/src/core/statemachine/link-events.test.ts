@@ -88,12 +88,12 @@ it('records the net effect of a transaction, and nothing if it is rolled back', 
   ]);
 });
 
-it('records an event for a change in the same log entry that closes the shard', () => {
+it('records an event for a change that precedes the close command in the same log entry', () => {
   const commands = [createLink('a'), { type: 'close', resharding: 2 } as const, createLink('b')];
   expect(summary(audit(new TestShard(), ...commands))).toEqual(['link.created a']);
 });
 
-it('adds nothing to a log entry if events are disabled, the feature level is too low or no link is involved', () => {
+it('does not annotate a log entry if events are disabled, the feature level is too low, or no link changes', () => {
   const { memory: reader, scope, state } = new TestShard();
   const tier = { reader, scope, generations: state.generations };
   const context = { tier, seenIndex: 0, shardLevel: 4, clusterLevel: 5, eventsKeepMs: keepMs, random };

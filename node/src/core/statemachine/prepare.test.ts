@@ -86,7 +86,7 @@ describe('preparing a proposal', () => {
 
   it('never generates a code that is used by the proposal, a link or a tombstone', () => {
     const shard = new TestShard();
-    // 36 codes in the range: all but three are in use.
+    // The range contains 36 codes, and all but three of them are in use.
     const shardRange = { start: utf8('abc0'), end: utf8('abd0') };
     const codes = [...'0123456789abcdefghijklmnopqrstuvw'].map((digit) => `abc${digit}`);
     shard.applyAll(...codes.map((code) => createLink(code)), deleteLink('abc0'));
@@ -96,7 +96,7 @@ describe('preparing a proposal', () => {
     expect(codesOf(prepared).sort()).toEqual(['abcx', 'abcy', 'abcz']);
   });
 
-  it("checks generated codes against stored rows only if the shard's rows could fill 1/1024 of the code space", () => {
+  it("checks generated codes for collisions only if the shard's row count reaches 1/1024 of the code space", () => {
     const shard = new TestShard();
     const readsOf = (codeLength: number): number => {
       shard.memory.pointReads = 0;
@@ -106,7 +106,7 @@ describe('preparing a proposal', () => {
     const holdRows = (rows: number): void => {
       shard.state.generations = shard.state.generations.map((generation) => ({ ...generation, rows }));
     };
-    // A restore skips revisions without adding rows.
+    // A high revision does not imply many rows, because a restore skips revisions without adding rows.
     shard.state.revision = 2 ** 40;
     holdRows(36 ** 4 / 1024 - 1);
     expect(readsOf(4)).toBe(0);

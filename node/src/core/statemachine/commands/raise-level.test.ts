@@ -6,7 +6,7 @@ import { decodeShardState, encodeShardState } from '../state/shard-state.ts';
 import { createLink } from '../testing/commands.ts';
 import { TestShard } from '../testing/test-shard.ts';
 
-it('raises the level of a shard permanently and changes nothing else', () => {
+it("raiseLevel persists the shard's new feature level, and does not change the state hash or the revision", () => {
   const shard = new TestShard();
   shard.apply(createLink('a'));
   const { stateHash, revision } = shard.state;
@@ -17,10 +17,10 @@ it('raises the level of a shard permanently and changes nothing else', () => {
   expect(decodeShardState(encodeShardState(shard.state)).level).toBe(2);
 });
 
-it('stops a replica that does not support the level', () => {
+it('raiseLevel stops a replica that does not support the new level', () => {
   expect(() => new TestShard().apply({ type: 'raiseLevel', to: 1000 })).toThrow('this node needs a later release');
 });
 
-it('has a stable log encoding', () => {
+it('raiseLevel has a stable log encoding', () => {
   expect(toHex(encodeCommand({ type: 'raiseLevel', to: 2 }))).toBe('021602');
 });

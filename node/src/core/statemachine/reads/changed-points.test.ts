@@ -36,7 +36,7 @@ it('finds the creator of a link that was already in a chunk, or that moved to a 
   expect(ownersIn(shard, [updateLink('a')], [])).toBeUndefined();
 });
 
-it('reports that a link has no owner only if it is known that no in-flight entry created the link', () => {
+it('reports that a link has no owner only if the in-flight entries are known and none of them creates the link', () => {
   const shard = new TestShard();
   const entry = noted(shard, deleteLink('a'));
   expect(ownersIn(shard, entry, [])).toEqual([]);
@@ -44,7 +44,7 @@ it('reports that a link has no owner only if it is known that no in-flight entry
   expect(ownersIn(shard, entry, undefined)).toBeUndefined();
 });
 
-it('creates that cannot replace a link need neither a read nor an owners note', () => {
+it('a create that cannot replace an existing link needs no storage read and no record of the previous owner', () => {
   const shard = new TestShard();
   const getMany = vi.spyOn(shard.memory, 'getMany');
   const creates = [createLink('a'), createLink('b', { generated: true, reuseDeadCodes: true }), createLinks(['c'])];

@@ -31,7 +31,7 @@ it('a resolution has the URL and expiry, and treats a disabled link as not found
   expect(resolutionOf({ kind: 'gone', reason: 'deleted' })).toEqual({ kind: 'gone' });
 });
 
-it('a resolution becomes gone at the exact millisecond of its expiry', () => {
+it('a resolution changes to "gone" at the exact millisecond at which the link expires', () => {
   const found = resolutionOf({ kind: 'link', link });
   expect(resolutionAt(found, 999)).toBe(found);
   expect(resolutionAt(found, 1000)).toEqual({ kind: 'gone', reason: 'expired' });

@@ -82,7 +82,7 @@ describe('keys', () => {
     expect(prefix('ab').startsWith(prefix('a'))).toBe(false);
   });
 
-  it('of a live idempotency epoch are outside the range that deletes the earlier epochs', () => {
+  it('of a live idempotency epoch are not covered by the range delete for earlier epochs', () => {
     const scope = { shard: 1, slot: 1 };
     const range = idempotencyRangeBefore(scope, 500);
     expect(contains(range, idempotencyKey(scope, 499, new Uint8Array(16).fill(255)))).toBe(true);

@@ -15,7 +15,7 @@ it('rangeDeletedSince returns a range that contains every message deleted after 
   );
 });
 
-it('16 spans summarize the last 4,000 deletions, and each reported range is under three times the exact length', () => {
+it('at most 16 spans cover the last 4,000 deletions, and reported ranges are less than 3 times the true length', () => {
   let deletions = noDeletions;
   let [mostSpans, worstRatio] = [0, 0];
   for (let number = 1; number <= 100_000; number++) {

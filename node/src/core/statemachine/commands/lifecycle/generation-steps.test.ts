@@ -57,7 +57,7 @@ function verdict(shard: TestShard, command: Command): unknown {
 }
 
 describe('CL-I1: SEAL', () => {
-  it('seals earlier writes and directs later ones to the next generation', () => {
+  it('seals the rows written so far, and directs later writes to the next generation', () => {
     const shard = sealedShard();
     expect(shard.state.generations).toMatchObject([
       { id: 2, state: 'active', rows: 0 },
@@ -116,7 +116,7 @@ describe('CL-I2: every lifecycle step of a generation', () => {
 });
 
 describe('CL-I3: a generation references at most one object', () => {
-  it('accepts a new export only as a replacement for the old one, which becomes garbage', () => {
+  it('accepts a second export only if it explicitly replaces the first object, which then becomes garbage', () => {
     const shard = sealedShard();
     for (const step of exportSteps(1, chunkObject('chunk-1'))) shard.apply(step);
     expect(
@@ -202,7 +202,7 @@ describe('CL-I4: RETIRE', () => {
 });
 
 describe('CL-I5: after RETIRE', () => {
-  it('the chunk is in the set, the set version increases, and the hot rows are deleted', () => {
+  it("the chunk is added to the chunk set, the set's version increases, and the hot rows are deleted", () => {
     const shard = sealedShard();
     shard.apply(createLink('three'));
     expect(retireOldest(shard)).toEqual({ kind: 'lifecycle', verdict: 'done' });
@@ -246,7 +246,7 @@ describe("CL-I7: the leader's cold check", () => {
     expect(shard.apply(createLink('y', { cold: cold(1) })).kind).toBe('link');
   });
 
-  it('is rejected as stale if the code was created and retired to a chunk before the entry is applied', () => {
+  it('is rejected as stale if the code was created and moved to a chunk between the check and the apply', () => {
     const shard = sealedShard();
     retireOldest(shard);
     const seen = cold(shard.state.chunkSetVersion);

@@ -30,7 +30,7 @@ describe('creating links in a batch with an idempotency key for each link', () =
   const batch = (codes: readonly (string | undefined)[], keys = ['k0', 'k1']) =>
     createLinks(codes, { rows: newLinkRows(links), linkDedups: keys.map((key) => dedup(key)) });
 
-  it('writes the same idempotency rows as single creates, so that a single create can retry a link of the batch', () => {
+  it('writes the same idempotency rows as single creates, so that each link can be retried individually', () => {
     const [together, apart] = [new TestShard(), new TestShard()];
     together.apply(batch(['aaaa1111', 'bbbb2222']));
     const results = apart.applyAll(single('aaaa1111', 0), single('bbbb2222', 1));
@@ -54,7 +54,7 @@ describe('creating links in a batch with an idempotency key for each link', () =
     });
   });
 
-  it('does not record the idempotency key of a link that gets no code, so that a retry can create the link', () => {
+  it('does not record the idempotency key of a link that was not created, so that a retry can create it', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('aaaa1111'), batch(['aaaa1111', undefined]));
     expect(shard.apply(batch(['cccc3333', 'dddd4444']))).toMatchObject({ created: { notCreated: [] } });
@@ -147,7 +147,7 @@ describe('creating links in a batch', () => {
 });
 
 describe('idempotency of a batch create', () => {
-  it('a retry returns the original results despite newly generated codes and later changes', () => {
+  it('a retry returns the original results, even if it has newly generated codes and a link has since been deleted', () => {
     const shard = new TestShard();
     shard.apply(createLink('taken111'));
     const first = createLinks(['aaaa1111', 'taken111', undefined, 'bbbb2222']);

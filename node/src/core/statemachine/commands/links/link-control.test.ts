@@ -33,7 +33,7 @@ const visit = () => resolutionOf(shard.read({ type: 'link', code: 'a' }, shard.t
 const history = () => shard.read({ type: 'linkHistory', code: 'a' }, shard.timeMs);
 
 describe('transferLink', () => {
-  it("moves a cold link to the new owner's listing, and keeps its create revision and history after a merge", async () => {
+  it('lists a cold link under its new owner, and preserves its create revision and history across a merge', async () => {
     apply(createLink('a'));
     moveToChunk();
     const link = linkOf(transfer('bo'));
@@ -53,7 +53,7 @@ describe('transferLink', () => {
     expect(linkOf(restore('bo', 1))).toMatchObject({ creatorId: 'bo', disabled: false });
   });
 
-  it('changes nothing if the owner stays the same, the expected owner does not match, or the link is deleted', () => {
+  it('changes nothing if the owner is unchanged, ifCreator does not match, or the link is deleted', () => {
     apply(createLink('a'));
     expect(linkOf(transfer('ada')).revision).toBe(1);
     expect(transfer('bo', 'bo')).toEqual({ kind: 'notFound' });
@@ -81,7 +81,7 @@ describe('blockLink', () => {
   });
 
   it.each([false, true])(
-    'returns the link to disabled=%s when it is unblocked, and restoring a version does not block it again',
+    'is undone by unblocking, which restores disabled=%s, and restoring a version does not block the link again',
     (disabled) => {
       [createLink('a'), updateLink('a', { disabled })].forEach(apply);
       block();
@@ -117,7 +117,7 @@ describe('blockLink', () => {
     expect(linkOf(restore()).disabled).toBe(false);
   });
 
-  it('keeps a blocked, deleted link in the trash without allowing a restore, and reserves its code after a purge', () => {
+  it('prevents the restore of a deleted link from the trash, and keeps the code reserved after a purge', () => {
     [createLink('a'), deleteLink('a')].forEach(apply);
     block();
     expect(restore()).toEqual({ kind: 'blocked' });

@@ -78,7 +78,7 @@ describe('creating a link', () => {
     }
   });
 
-  it("reuses the code of a deleted or expired link if the policy allows it, and removes the old link's index rows", () => {
+  it("reuses a deleted or expired code if the policy allows it, and removes the old link's index rows", () => {
     const shard = new TestShard();
     shard.applyAll(createLink('deleted'), createLink('expired', { expiresAtMs: 1500 }), deleteLink('deleted'));
     shard.timeMs = 1500;
@@ -147,7 +147,7 @@ describe('deleting a link', () => {
 });
 
 describe('collecting an expired link', () => {
-  it('does nothing when the link has changed since it was found', () => {
+  it('does nothing if the link has changed since the expiry scan found it', () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     const [found] = shard.findExpired(1500);

@@ -40,7 +40,7 @@ function actions(): readonly string[] {
   return result.kind === 'linkHistory' ? result.versions.map(({ action }) => action) : [];
 }
 
-it('a link keeps its history, attributes and index rows when each change moves to a chunk, and after a merge', async () => {
+it('a link keeps its history, attributes and index rows when its versions are in separate chunks that are merged', async () => {
   for (const command of [
     createLink('a', { attributes: { title: 'A' } }),
     updateLink('a', { disabled: true }),
@@ -59,7 +59,7 @@ it('a link keeps its history, attributes and index rows when each change moves t
   expect(trash()).toMatchObject({ removals: [] });
 });
 
-it.each(['collected', 'in a chunk'])('restores an expired link that is %s, without its expiry', (where) => {
+it.each(['collected', 'in a chunk'])('restoring an expired link that is %s clears its expiry time', (where) => {
   apply(createLink('a', { expiresAtMs: 2000 }));
   if (where === 'in a chunk') moveToChunk();
   shard.timeMs = 3000;
@@ -70,7 +70,7 @@ it.each(['collected', 'in a chunk'])('restores an expired link that is %s, witho
   expect(trash()).toMatchObject({ removals: [] });
 });
 
-it('never shows or restores an earlier link with the same code', () => {
+it('the history of a reused code neither shows nor restores the earlier link', () => {
   [createLink('a', { creatorId: 'bo' }), deleteLink('a'), createLink('a', { reuseDeadCodes: true })].forEach(apply);
   expect(actions()).toEqual(['created']);
   expect(trash()).toMatchObject({ removals: [] });
@@ -83,7 +83,7 @@ it('cannot restore a link that was deleted while history was disabled', () => {
   expect(apply(restore())).toEqual({ kind: 'notFound' });
 });
 
-it('a change to a hot link needs no cold check, but must be proposed again if the link moves to a chunk first', () => {
+it('a change to a hot link must be proposed again if the link moves to a chunk before the change is applied', () => {
   apply(createLink('other'));
   moveToChunk();
   apply(createLink('a'));

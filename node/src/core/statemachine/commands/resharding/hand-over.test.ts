@@ -26,7 +26,7 @@ function successor(): TestShard {
 }
 
 describe('a new shard created by a split or merge', () => {
-  it('applies inherit commands only in sequence order, and rejects them after it has opened', () => {
+  it('applies inherit commands only in sequence order, and only until the shard opens', () => {
     const shard = successor();
     const kinds = [inherit(2, 'early'), inherit(1, 'a'), inherit(1, 'again')].map((one) => shard.apply(one).kind);
     expect(kinds).toEqual(['moved', 'nothing', 'moved']);
@@ -38,7 +38,7 @@ describe('a new shard created by a split or merge', () => {
     );
   });
 
-  it('rejects writes until it opens without recording them for deduplication, and keeps the inherited time', () => {
+  it('rejects a write before the shard opens, and applies a retry of that write afterwards', () => {
     const shard = successor();
     const put = kvPut('k', 'v');
     shard.apply(inherit(1, 'a'));
@@ -48,7 +48,7 @@ describe('a new shard created by a split or merge', () => {
     expect(shard.apply(put)).toEqual({ kind: 'kv', revision: 8, existed: false });
   });
 
-  it('has commands and state that survive encoding and decoding', () => {
+  it('can encode and decode its resharding commands and its state without loss', () => {
     const shard = successor();
     const commands: Command[] = [
       inherit(1, 'a'),

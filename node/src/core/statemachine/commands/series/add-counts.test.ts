@@ -48,7 +48,7 @@ it("ignores a writer's repeated and delayed batches, even if the writer's record
   expect([totals(), bucket()]).toEqual([{ n: -6 }, { n: -6 }]);
 });
 
-it('ignores a batch that was applied under an earlier writer ID before a split or merge', () => {
+it('ignores a batch that was already applied, under an earlier writer ID, before a split or merge', () => {
   apply(batch(5, { n: 1 }));
   moveToChunk();
   for (const sequence of [5, 6, 6])
@@ -67,7 +67,7 @@ it('changes nothing if rows moved to a chunk after the cold check', () => {
   expect(totals()).toEqual({ n: 2 });
 });
 
-it('adds two deltas for the same cold rows in one batch', () => {
+it('applies both deltas when a batch contains two deltas for the same cold rows', () => {
   apply(batch(1, { n: 1 }));
   moveToChunk();
   const { deltas } = batch(2, { n: 2 });

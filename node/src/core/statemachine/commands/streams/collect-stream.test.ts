@@ -8,7 +8,7 @@ import { retireOldest } from '../../testing/lifecycle.ts';
 import { appendStream } from '../../testing/stream-commands.ts';
 import { TestShard } from '../../testing/test-shard.ts';
 
-it("collects an expired stream that is stored only in chunks, but not before the shard's time reaches the expiry", () => {
+it("collectStream deletes a stream that is stored only in chunks, once the shard's time reaches its expiry", () => {
   const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
   const list = (prefix: string, timeMs?: number) =>
     shard.read({ type: 'streams', prefix, after: '', limit: 9 }, timeMs);
