@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Covers the decision to compile and the error messages. The builds themselves are tested in e2e/platforms.
+// Tests when ensure.sh compiles the RocksDB binding, and which errors it prints. The builds themselves are tested in
+// e2e/platforms.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +25,10 @@ function write(path: string, content: string): void {
   writeFileSync(join(checkout, path), content, { mode: 0o755 });
 }
 
-/** Runs ensure.sh with `loader` in place of the binding, and with a compiler that fails for the given arguments. */
+/**
+ * Runs ensure.sh with `loader` in place of the binding. The fake compiler fails if its arguments match the shell
+ * pattern `rejected`.
+ */
 function ensure(loader: string, { system = 'Linux', rejected = '*', env = {} } = {}) {
   write('node_modules/rocksdb/binding.js', loader);
   write('bin/uname', `#!/bin/sh\ncase $1 in -s) echo ${system} ;; -m) echo aarch64 ;; esac`);
@@ -52,7 +56,7 @@ test.each([throws, dies])(
   },
 );
 
-test('distinguishes a missing zstd from an outdated compiler', () => {
+test('reports a missing zstd library and an outdated compiler with different messages', () => {
   expect(ensure(throws, { rejected: '*-lzstd' }).stderr).toMatch(/ install libzstd-dev(el)?\n$/);
   expect(ensure(throws, { rejected: '*-std=c++20*' }).stderr).toContain('g++ is too old');
 });

@@ -10,7 +10,9 @@ const parsers = { line: parseClosingLine, verdicts: parseVerdicts, seeds: parseS
 export interface Stage {
   readonly name: string;
   readonly command: readonly string[];
-  /** How test counts are read from the output. A `check` only succeeds or fails. */
+  /**
+   * The format in which the command reports its test counts. A `check` reports no counts and only succeeds or fails.
+   */
   readonly report: 'check' | keyof typeof parsers;
   readonly timeoutMs: number;
   /** Why the stage cannot run on this machine. It then counts as one skipped test. */
@@ -18,7 +20,7 @@ export interface Stage {
 }
 
 export interface StageResult {
-  /** A failed stage always counts at least one failed test. */
+  /** The test counts. If the stage failed, they include at least one failed test. */
   readonly counts: Counts;
   /** Why the stage failed, or undefined if it succeeded. */
   readonly failure: string | undefined;

@@ -9,7 +9,10 @@ const hourMs = 3_600_000;
 const node = process.execPath;
 const bin = (name: string): string => join('node_modules', '.bin', name);
 
-/** Optional directories: third-party test data, and scripts that set up Docker on a machine that lacks it. */
+/**
+ * Two optional directories. The first holds third-party test data. The second holds scripts that set up Docker on a
+ * machine without it.
+ */
 const conformanceData = process.env['CONFORMANCE_DATA'] ?? join('..', 'shared', 'data');
 const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
 
@@ -84,7 +87,8 @@ export function fullStages(): Stage[] {
     simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
     simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
     simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
-    // Fails unless every marked branch is covered by some seed. About one seed in 30 covers the rarest branch.
+    // With --marks, the stage fails unless at least one seed executes each marked branch. About one seed in 30 executes
+    // the rarest branch.
     simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
     vitest('processes', ['processes'], ...scenarios),

@@ -48,12 +48,12 @@ describe('a value that clients send', () => {
     ['accepts any value', { values: ['a'] }, {}],
     ['loses its pattern', { pattern: 'a' }, {}],
     ['gains an optional part', {}, { parts: { y: text } }],
-    ['gains an optional part that has required fields', {}, { parts: { y: { parts: { z: { required: true } } } } }],
+    ['gains an optional field that has required subfields', {}, { parts: { y: { parts: { z: { required: true } } } } }],
   ])('stays compatible when it %s', (_, released, today) => {
     expect(changes(sent, released, today)).toEqual([]);
   });
 
-  test('is reported as incompatible when it gains a required part, even if that part is nested in a value that clients read', () => {
+  test('is reported as incompatible when it gains a required field', () => {
     const today = { parts: { y: { required: true } } } as const;
     expect(changes(sent, {}, today)).toEqual(['x > y > is new and required']);
     expect(changes(read, {}, today)).toEqual([]);
@@ -91,7 +91,7 @@ describe('a value that clients read', () => {
   });
 });
 
-test('reports a removed or renamed entry at any depth, with its path', () => {
+test('reports the path of a removed or renamed entry at any nesting depth', () => {
   const released = { parts: { a: { parts: { b: text, c: text } }, d: {} } };
   expect(differences(released, { parts: { a: { parts: { c: text, B: text } } } })).toEqual([
     'a > b > was removed',
@@ -101,7 +101,7 @@ test('reports a removed or renamed entry at any depth, with its path', () => {
   expect(differences({ parts: { toString: {} } }, { parts: {} })).toEqual(['toString > was removed']);
 });
 
-test('reports all breaking changes at once, and none for equal entries', () => {
+test('reports every breaking change of an entry, and reports nothing if the entry is unchanged', () => {
   const released: Entry = { use: 'sent', types: ['int'], limits: { min: 1, max: 9 }, parts: { a: text } };
   expect(differences(released, structuredClone(released))).toEqual([]);
   expect(differences(released, { use: 'sent', types: ['bytes'], limits: { min: 2, max: 8 } })).toHaveLength(4);

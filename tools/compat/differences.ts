@@ -11,9 +11,9 @@ interface Difference {
 }
 
 /**
- * Returns one line for each change in `today` that would break a client written for `released`. New names are allowed
- * unless clients must send them. Validation of inputs may become looser, but not stricter. Outputs may gain parts, but
- * not lose any.
+ * Returns one line for each change in `today` that would break a client written for `released`. A new field is
+ * compatible unless clients must send it. Validation of inputs may become looser, but not stricter. Outputs may gain
+ * fields, but must not lose any.
  */
 export function differences(released: Entry, today: Entry): string[] {
   return differencesOf(released, today, 'read').map(({ path, change }) => [...path, change].join(' > '));

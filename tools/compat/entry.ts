@@ -8,11 +8,11 @@ type Value = string | number | boolean | null;
  * breaking changes.
  */
 export interface Entry {
-  /** Whether clients send or read this value. Nested parts inherit the setting. The default is `read`. */
+  /** Whether clients send or read this value. Nested entries inherit the setting. The default is `read`. */
   readonly use?: 'sent' | 'read';
   /** The allowed types of the value. If omitted, any type is allowed. */
   readonly types?: readonly string[];
-  /** Clients must always send the value, or can rely on receiving it. */
+  /** For a sent value, clients must always send it. For a read value, clients can rely on receiving it. */
   readonly required?: true;
   /** Properties that must not change, such as a default value or a status code. */
   readonly fixed?: Readonly<Record<string, unknown>>;
@@ -33,7 +33,7 @@ export function entry(fields: { readonly [K in keyof Entry]: Entry[K] | undefine
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/** Creates an entry with one part per table row, using `read` to convert each row. */
+/** Creates an entry with one nested entry per table row. `read` converts each row. */
 export function listOf<T>(table: Readonly<Record<string, T>>, read: (one: T, name: string) => Entry): Entry {
   return { parts: Object.fromEntries(Object.entries(table).map(([name, one]) => [name, read(one, name)])) };
 }

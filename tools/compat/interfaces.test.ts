@@ -14,7 +14,7 @@ import { protobufDifferences } from './testing/protobufs.ts';
 const exceptions = JSON.parse(readSource('compat/exceptions.json')) as Readonly<Record<string, string>>;
 const releases = globSync('compat/*/interfaces', { cwd: root }).map((path) => path.split('/')[1] ?? '');
 
-/** One line per release and breaking change since that release. */
+/** The breaking changes that were found, with one line for each change and each release that it breaks. */
 const found: string[] = [];
 
 beforeAll(async () => {
@@ -50,7 +50,7 @@ describe('the public interfaces', () => {
   });
 });
 
-describe('each exception', () => {
+describe('each entry in compat/exceptions.json', () => {
   test('matches an actual breaking change', () => {
     expect(Object.keys(exceptions).filter((line) => !found.includes(line))).toEqual([]);
   });

@@ -7,8 +7,8 @@ import type { Entry } from './entry.ts';
 export function optionEntry(spec: OptionSpec, aliases: readonly string[] = []): Entry {
   const isNumber = spec.kind === 'int' || spec.kind === 'durationMs' || spec.kind === 'bytes';
   return entry({
-    // Enums count as strings, so that a change between enum and string is checked through `values` instead of being
-    // reported as a type change.
+    // An enum has the type string here. A change between enum and string is therefore checked by comparing `values`,
+    // and is not reported as a type change.
     types: [spec.kind === 'enum' ? 'string' : spec.kind],
     required: spec.required,
     fixed: spec.default === undefined ? undefined : { default: spec.default },

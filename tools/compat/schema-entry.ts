@@ -96,8 +96,8 @@ function takesAnyField(schema: JsonSchema, { isOpen }: Dialect): boolean {
 }
 
 /**
- * Describes a `oneOf` or `anyOf` as the union of its types. Each alternative with fields or items becomes a numbered
- * part.
+ * Describes a `oneOf` or `anyOf` as the union of its types. Each alternative that has fields or items becomes a
+ * numbered nested entry.
  */
 function choiceEntry(alternatives: readonly JsonSchema[], dialect: Dialect): Entry {
   const entries = alternatives.map((one) => schemaEntry(one, dialect));

@@ -2,7 +2,7 @@
 import type { KubeObject, ObjectKey, Resource } from '../../src/ports/kube-api.ts';
 import { fieldsOf, mapIn, objectOf } from '../objects/json.ts';
 
-/** One change. `after` is undefined for a deletion. */
+/** A change of one object. `after` is undefined for a deletion. */
 export interface StoredEvent {
   readonly revision: number;
   readonly resource: Resource;

@@ -11,8 +11,9 @@ import { matchesSelector } from './label-selector.ts';
 const apiServer: Manager = { manager: 'kube-apiserver', operation: 'Update', subresource: 'status' };
 
 /**
- * The eviction subresource of a pod: deletes the pod if its disruption budget allows it.
- * @throws KubeError 404 when the pod does not exist, 429 when the budget forbids it, 500 when there are two budgets.
+ * Implements the eviction subresource of a pod, which deletes the pod if its disruption budget allows it.
+ * @throws KubeError 404 if the pod does not exist, 429 if the budget forbids the eviction, and 500 if several budgets
+ * select the pod.
  */
 export function evictPod(core: Core, key: ObjectKey, options: DeleteOptions): void {
   const pod = core.get(pods, key);

@@ -6,11 +6,11 @@ import type { JsonMap } from '../objects/json.ts';
 
 /** A resource whose objects have the TypeScript type `T`. */
 export interface ResourceOf<T extends KubeObject> extends Resource {
-  /** Never set: it only carries the type. */
+  /** This field is never set. It exists only to carry the type `T`. */
   readonly sample?: T;
 }
 
-/** Other objects that admission and validation may read. */
+/** Gives admission and validation functions read access to other objects. */
 export interface Scope {
   readonly nowMs: number;
   get<T extends KubeObject>(resource: ResourceOf<T>, key: ObjectKey): T | undefined;
@@ -31,7 +31,8 @@ export interface Kind {
   /** Sets server-assigned fields after the schema defaults are applied. `old` is undefined for a new object. */
   readonly admit?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => JsonMap;
   /**
-   * Returns the reason for rejecting the object with 422, if any, or throws another error. CRD rules can be added here.
+   * Validates the object. Returns the reason for a 422 response, or undefined if the object is valid. It may throw to
+   * return a different status. CRD validation rules can be added here.
    */
   readonly validate?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => string | undefined;
   /** The grace period of a deleted object; 0 for kinds that are removed immediately. */

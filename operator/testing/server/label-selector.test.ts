@@ -13,7 +13,7 @@ test.each([
   ['!c', true],
   ['!a', false],
   ['', true],
-])('%s', (selector, expected) => {
+])('evaluates the label selector "%s"', (selector, expected) => {
   expect(selectorTest(selector)({ a: '1', b: '2' })).toBe(expected);
 });
 

@@ -33,7 +33,7 @@ function placeOf(object: KubeObject): string {
   return `${namespace ?? ''}/${name}`;
 }
 
-/** Returns the text at a path such as `involvedObject.uid`; empty when there is none. */
+/** Returns the string at a path such as `involvedObject.uid`, or an empty string if the path holds no string. */
 function textAt(object: KubeObject, path: string): string {
   const steps = path.split('.');
   const holder = steps.slice(0, -1).reduce(mapIn, fieldsOf(object));

@@ -43,7 +43,7 @@ export function checkNamespace(kind: Kind, object: JsonMap, scope: Scope): void 
   }
 }
 
-/** Defaults, admits and validates a new object, and returns the form in which it is stored. */
+/** Applies defaults, admission and validation to a new object, and returns the object to store. */
 export function admitted(kind: Kind, object: JsonMap, how: { readonly scope: Scope; readonly uid: string }): JsonMap {
   const given = mapIn(object, 'metadata');
   const metadata = {

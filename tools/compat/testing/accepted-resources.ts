@@ -11,8 +11,8 @@ interface Accepted {
 
 /**
  * Returns the ShortLinkClusters that a release accepted but `schema` rejects, with the reasons. `directory` contains
- * the release's `crds/fixtures`. CEL rules cannot be compared structurally like names and limits, so they are tested
- * against these objects.
+ * the release's `crds/fixtures`. Unlike field names and limits, CEL rules cannot be compared between two schemas, so
+ * the current rules are run on these objects instead.
  */
 export async function rejectedResources(schema: DescribedSchema, directory: string): Promise<string[]> {
   const judge = celValidator(schema);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The `live` listener has no OpenAPI document, so its interface is read from the responses to a fixed list of requests.
+// The `live` listener has no OpenAPI document, so its interface is inferred from its responses to a fixed list of
+// requests.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { serveStreams } from '../../../node/src/servers/live/streams/testing/stream-server.ts';
 import { EventReader } from '../../../node/src/servers/live/testing/event-reader.ts';

@@ -27,7 +27,7 @@ interface Template {
   readonly spec?: { readonly containers?: readonly Container[] };
 }
 
-/** The parts of a Kubernetes object that other objects refer to. */
+/** The fields of a Kubernetes object that other objects refer to. */
 export interface NamedObject {
   readonly kind: string;
   readonly metadata: Metadata;
@@ -96,7 +96,7 @@ function portsEntry(ports: readonly Port[]): Entry {
   return { parts: Object.fromEntries(numbers) };
 }
 
-/** Returns only the entries that have at least one part. */
+/** Returns only the entries that contain at least one nested entry. */
 function filled(entries: Entries): Entries {
   return Object.fromEntries(Object.entries(entries).filter(([, { parts = {} }]) => Object.keys(parts).length > 0));
 }

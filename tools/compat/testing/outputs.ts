@@ -41,7 +41,10 @@ async function outputOf(run: Run, name: string, ...args: readonly string[]): Pro
   return [name, shapeEntry(JSON.parse(out))];
 }
 
-/** Runs the `shortlink` commands. Those that need a cluster use real API servers backed by an in-memory cluster. */
+/**
+ * Runs the `shortlink` commands. Commands that need a cluster connect to real API servers that are backed by an
+ * in-memory cluster.
+ */
 async function shortlinkOutputs(directory: string): Promise<Readonly<Record<string, Entry>>> {
   const [api, grpc] = await Promise.all([startApi(), startGrpc()]);
   const env = { SHORTLINK_API: api.origin, SHORTLINK_GRPC: `127.0.0.1:${grpc.port}`, SHORTLINK_TOKEN: adminToken };
