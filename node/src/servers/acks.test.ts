@@ -81,7 +81,7 @@ describe('the HTTP API', () => {
     },
   );
 
-  test("reports the shard's replica count if it has fewer replicas than the acknowledgement level requires", async () => {
+  test('reports the replica count of a shard that has too few replicas for the acknowledgement level', async () => {
     const { request, shards } = await start();
     const map = shards.map();
     const limitReplicas = (...counts: number[]) =>
@@ -188,7 +188,7 @@ describe('the live listener', () => {
     expect((await live.request('POST', 'log', append('none'))).status).toBe(202);
   });
 
-  test('counts an unacknowledged append that is rejected later', async () => {
+  test('counts an append as lost if it was accepted at acknowledgement level "none" and is rejected later', async () => {
     await using live = await serveStreams();
     expect((await live.request('POST', 'missing', append('none'))).status).toBe(202);
     await expect.poll(() => live.lostAppends).toMatchObject([{ kind: 'notFound' }]);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// API keys on the gRPC and live listeners.
+// Tests API keys on the gRPC and live listeners.
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -77,7 +77,7 @@ test('a token without a scope may use gRPC reflection', async () => {
 test.each([
   ['revoked on another node', status.UNAUTHENTICATED],
   ['unverifiable', status.UNAVAILABLE],
-])('a gRPC watch closes when its key is %s', async (_, code) => {
+])('a gRPC watch closes when its API key is %s', async (_, code) => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const { grpc, key, asMember } = await startWithMember();
   const call = serviceClient(WatchService, grpc.client).watch(asMember);

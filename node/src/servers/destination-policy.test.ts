@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tries every way of setting a destination with a host that the policy rejects.
+// Checks that every API that sets a destination rejects hosts that the destination policy forbids.
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';

@@ -10,7 +10,7 @@ const text = concatBytes(...Array.from({ length: 200 }, () => sentence));
 
 /** Tests that every ChunkCodec must pass. */
 export function describeChunkCodecContract(name: string, codec: ChunkCodec): void {
-  describe(`${name} keeps the contract of ChunkCodec`, () => {
+  describe(`${name} implements the ChunkCodec contract`, () => {
     it('round-trips with and without a dictionary', () => {
       for (const dictionary of [undefined, text.slice(0, 3000)]) {
         for (const raw of [new Uint8Array(0), Uint8Array.of(7), sentence, text]) {

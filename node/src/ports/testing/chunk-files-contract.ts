@@ -5,7 +5,7 @@ import type { ChunkFiles } from '../chunk-files.ts';
 
 export interface ChunkFilesFixture {
   open(): Promise<ChunkFiles>;
-  /** Opens the files that a crash has left, as the next process does. */
+  /** Simulates a crash, and reopens the remaining files as the next process would. */
   crash(): Promise<ChunkFiles>;
   dispose(): Promise<void>;
 }
@@ -14,7 +14,7 @@ const name = 'cluster/chunks/00000001/0000-ab.chunk';
 
 /** Tests that every implementation of ChunkFiles must pass. */
 export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFixture): void {
-  describe(`${title} keeps the contract of ChunkFiles`, () => {
+  describe(`${title} implements the ChunkFiles contract`, () => {
     let fixture: ChunkFilesFixture | undefined;
     const open = async (): Promise<ChunkFiles> => {
       fixture = fixtureOf();

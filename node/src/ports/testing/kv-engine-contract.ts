@@ -37,7 +37,7 @@ function getText(engine: KvEngine, column: Column, key: string): string | undefi
 
 /** Registers the tests that every KvEngine must pass. `fixture` creates an empty store for each test. */
 export function describeKvEngineContract(name: string, fixture: () => Promise<KvEngineFixture>): void {
-  describe(`${name} keeps the contract of KvEngine`, () => {
+  describe(`${name} implements the KvEngine contract`, () => {
     let current: KvEngineFixture;
     let engine: KvEngine;
 
@@ -89,7 +89,7 @@ function describePoints(engine: () => KvEngine): void {
       expect(store.getMany('raft', [])).toEqual([]);
     });
 
-    it('makes a batch visible only when it is written, and then in full', () => {
+    it('makes a batch visible atomically, and only when it is written', () => {
       const store = engine();
       putAll(store, 'state', { gone: 'x' });
       const batch = store.batch();
@@ -189,14 +189,14 @@ function describeScans(engine: () => KvEngine): void {
       expect(found.map((row) => row.key[0])).toEqual([0x00, 0x7f, 0x80, 0xff]);
     });
 
-    it('returns rows in descending order with reverse, under the same bounds', () => {
+    it('returns the same range in descending order if reverse is set', () => {
       const store = engine();
       putAll(store, 'state', rows);
       expect(texts(store.scan('state', range('a', 'd'), { limit: 2, reverse: true }))).toEqual(['c=4', 'b=3']);
       expect(texts(store.scan('state', range('ab', 'b'), { limit: 9, reverse: true }))).toEqual(['ab=2']);
     });
 
-    it('stops at the limit of rows', () => {
+    it('stops at the row limit', () => {
       const store = engine();
       putAll(store, 'state', rows);
       expect(texts(store.scan('state', range('a', 'z'), { limit: 3 }))).toEqual(['a=1', 'ab=2', 'b=3']);
@@ -369,7 +369,7 @@ function describeDurability(engine: () => KvEngine, reopen: () => Promise<void>,
       for (const column of columns) expect(getText(engine(), column, 'k')).toBe(column);
     });
 
-    it('finds synchronous writes, and all writes before them, after a crash', async (context) => {
+    it('keeps synchronous writes, and all writes before them, after a crash', async (context) => {
       putAll(engine(), 'state', { before: '1' });
       putAll(engine(), 'raft', { synced: '2' }, true);
       putAll(engine(), 'state', { after: '3' });

@@ -14,7 +14,7 @@ export function describeObjectStoreContract(
   fixture: () => Promise<ObjectStoreFixture>,
   traits: StoreTraits = { listsUploadsByPrefix: true },
 ): void {
-  describe(`${name} keeps the contract of ObjectStore`, () => {
+  describe(`${name} implements the ObjectStore contract`, () => {
     let current: ObjectStoreFixture;
     beforeEach(async () => {
       current = await fixture();
@@ -113,7 +113,7 @@ function describeCreation(stores: Stores): void {
 
 function describeReads(stores: Stores): void {
   describe('reads', () => {
-    it('of missing objects return undefined, even for names close to an existing one', async () => {
+    it('of missing objects return undefined, even if the name resembles that of an existing object', async () => {
       const { store } = stores();
       await putText(store, 'a/b', 'x');
       for (const name of ['c', 'a', 'a/b/c', 'a/bb', 'a/b.']) {

@@ -13,11 +13,11 @@ export interface ObjectStoreFixture {
   dispose(): Promise<void>;
 }
 
-/** Differences between real stores that do not matter to this program. */
+/** Known differences between real object stores. The product does not depend on these behaviours. */
 export interface StoreTraits {
-  /** False when abandoned uploads are listed only by their full name (MinIO). */
+  /** False if the store lists abandoned uploads only by their full name, not by prefix (MinIO). */
   readonly listsUploadsByPrefix: boolean;
-  /** True when a put may fail while the last other object in its directory is deleted (versitygw). */
+  /** True if a put may fail while the only other object in its directory is being deleted (versitygw). */
   readonly racesOnEmptyDirectories?: boolean;
 }
 
@@ -25,7 +25,7 @@ export const call = { timeoutMs: 60_000 };
 
 export type Stores = () => ObjectStoreFixture;
 
-/** Returns bytes in which no two ranges are equal, so that a wrong offset is noticed. */
+/** Returns pseudo-random bytes, so that a read at the wrong offset returns different data. */
 export function pattern(length: number, seed = 1): Uint8Array {
   const out = new Uint8Array(length);
   let state = seed * 2_654_435_761;

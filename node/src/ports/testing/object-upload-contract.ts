@@ -138,7 +138,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       expect(await textOf(store, 'a')).toBe('first');
     });
 
-    it('that races with other uploads and puts of the same name yields exactly one winner', async () => {
+    it('creates the object exactly once if it races with other uploads and puts of the same name', async () => {
       const { store, other } = stores();
       const uploads = await Promise.all(
         [1, 2, 3, 4].map(async (seed) => begin(seed % 2 === 0 ? store : other, 'race', 1, seed)),
@@ -179,7 +179,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       expect(await other.abortUploads({ prefix: 'a/b', startedBeforeMs: Date.now() + 3_600_000 }, call)).toEqual([]);
     });
 
-    it('that was abandoned is found by name and age, and aborted', async () => {
+    it('that was abandoned can be aborted by its name prefix and age', async () => {
       const { store, other } = stores();
       const hourAgo = Date.now() - 3_600_000;
       const inAnHour = Date.now() + 3_600_000;

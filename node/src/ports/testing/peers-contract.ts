@@ -8,7 +8,7 @@ import type { PeerFrame, PeerHandler, Peers, SnapshotSource } from '../peers.ts'
 
 export interface ContractNode {
   readonly peers: Peers;
-  /** The address at which other nodes reach it. */
+  /** The address at which other nodes reach this node. */
   readonly address: string;
   /** Stops the node without closing its connections, as far as the transport allows. */
   crash(): Promise<void>;
@@ -78,7 +78,7 @@ export function frameOf(part: Partial<PeerFrame>): PeerFrame {
   return { raft: [], requests: [], replies: [], clockMs: 0, mapEpoch: 0, ...part };
 }
 
-/** An append of one entry, from replica 1 to 2. */
+/** Returns a MsgApp with one entry, from replica 1 to replica 2. */
 export function appendOf(index: number, data: Uint8Array = new Uint8Array(0)): Message {
   const message = newMessage('MsgApp', 2);
   message.from = 1;
@@ -122,7 +122,7 @@ class World {
     this.fixture = fixture;
   }
 
-  /** Two nodes of one cluster that know each other and are connected. */
+  /** Starts two nodes of one cluster, and waits until they are connected. */
   async pair(): Promise<{ a: ContractNode; b: ContractNode }> {
     const a = await this.fixture.addNode({ nodeId: 'node-a', clusterId: cluster, handler: this.handlers.a });
     const b = await this.fixture.addNode({ nodeId: 'node-b', clusterId: cluster, handler: this.handlers.b });
@@ -137,7 +137,7 @@ class World {
  * Registers the tests that every transport between nodes must pass. `fixture` creates an empty network for each test.
  */
 export function describePeersContract(name: string, fixture: () => Promise<PeersFixture>): void {
-  describe(`${name} keeps the contract of Peers`, () => {
+  describe(`${name} implements the Peers contract`, () => {
     let world: World;
     beforeEach(async () => {
       world = new World(await fixture());
@@ -174,7 +174,7 @@ function describeFrames(world: () => World): void {
     expect(handlers.b.frames.every(({ from }) => from === 'node-a')).toBe(true);
   });
 
-  it('carries requests, replies, the clock and the epoch of the map', async () => {
+  it("carries requests, replies, the sender's clock and the cluster map epoch", async () => {
     const { fixture, handlers } = world();
     const { a } = await world().pair();
     const request = { id: 7, hops: 1, shard: 3, kind: 'write', timeoutMs: 250, payload: utf8('do it') } as const;
@@ -314,7 +314,7 @@ function describeSnapshots(world: () => World): void {
     const source = new TextSource('header', ['one', 'throw', 'three']);
     await send(source);
     expect(source.outcomes).toEqual(['failed']);
-    // The receiver may not have seen the snapshot at all. If it has, the last event is that it was aborted.
+    // The receiver may not have seen the snapshot at all. Otherwise, its last event is `abort`.
     const events = world().handlers.b.snapshotEvents;
     const arrived = events.slice(0, -1);
     expect(arrived).toEqual(['node-a: header', 'one'].slice(0, arrived.length));

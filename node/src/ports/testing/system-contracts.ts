@@ -5,7 +5,7 @@ import type { Random } from '../random.ts';
 
 /** Tests that every Clock must pass. */
 export function describeClockContract(name: string, make: () => Clock): void {
-  describe(`${name} keeps the contract of Clock`, () => {
+  describe(`${name} implements the Clock contract`, () => {
     it('has a monotonic time that never decreases', () => {
       const clock = make();
       let last = clock.monotonicMs();
@@ -27,7 +27,7 @@ export function describeClockContract(name: string, make: () => Clock): void {
 
 /** Tests that every Random must pass. */
 export function describeRandomContract(name: string, make: () => Random): void {
-  describe(`${name} keeps the contract of Random`, () => {
+  describe(`${name} implements the Random contract`, () => {
     it('returns the requested number of bytes, different each time', () => {
       const random = make();
       for (const length of [0, 1, 16, 5000, 20_000]) expect(random.bytes(length)).toHaveLength(length);

@@ -50,7 +50,7 @@ test('a token grants only its own scope, except that the admin scope includes th
   }
 });
 
-test('an empty tokens file rejects all clients; no configuration admits all clients', () => {
+test('an empty tokens file rejects all clients, but all clients are admitted if no authentication is configured', () => {
   const credentials = { authorization: 'Bearer a', hasClientCertificate: false };
   expect(newAuthenticator(() => []).authenticate(credentials, 'api').kind).toBe('unauthenticated');
   expect(newAuthenticator(undefined)).toMatchObject({ isConfigured: false });
@@ -124,7 +124,7 @@ test.each(['limited', 'live'])('a token with the %s scope has only its grants', 
   expect(authenticator.authenticate(credentials, 'api').kind).toBe('forbidden');
 });
 
-test('a tokens file with wildcards that cannot match loads with warnings', () => {
+test('a tokens file loads with a warning for each wildcard that can never match', () => {
   const warnings: string[] = [];
   const line = `limited ${'0'.repeat(64)} page | watch code=*, read stream=news/*, read stream=news.*, read key=%2A`;
   expect(parseTokens(line, (warning) => warnings.push(warning))).toHaveLength(1);

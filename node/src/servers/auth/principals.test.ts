@@ -40,7 +40,7 @@ test('a signed token has its grants, the name of its issuer, and no scope', () =
   expect(authenticator.authenticate(of(token), 'api')).toMatchObject({ kind: 'forbidden' });
 });
 
-test('a signed token exceeds neither the permissions nor the lifetime of its parent', () => {
+test('a signed token cannot have more permissions or a later expiry than the token that issued it', () => {
   const { issue } = fixture();
   expect(() => issue('b', ['read prefix=colour/', 'read key=shape'])).toThrow('exceeds your permissions');
   const { token, expiresAtMs } = issue('b', ['read prefix=colour/'], 60);
@@ -65,7 +65,7 @@ test('a signed token expires, and loses permissions that its issuer loses', () =
   expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated' });
 });
 
-test('removing a signing key invalidates its tokens, also during a request', () => {
+test('removing a signing key invalidates the tokens that it signed, even during an open request', () => {
   const { issue, authenticator, of, signed } = fixture();
   const credentials = of(issue('a', ['read prefix=colour/']).token);
   expect(authenticator.authorize(credentials, [colour]).kind).toBe('granted');
@@ -77,7 +77,7 @@ test('removing a signing key invalidates its tokens, also during a request', () 
   ).toThrow('not in the cluster map');
 });
 
-test('a token with an unknown key is reported as expired until a day after its expiry', () => {
+test('a token with an unknown signing key is reported as expired until a day after its expiry time', () => {
   const { issue, authorize, signed, clock } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   const forged = `${token.slice(0, -86)}${'A'.repeat(86)}`;
@@ -107,7 +107,7 @@ test.each([0, 1, 2])(
   },
 );
 
-test('exchanging a token at the node that signed it does not make the token longer', () => {
+test('exchanging a token at the node that signed it returns a token with the same number of characters', () => {
   const { issue } = fixture();
   const { token } = issue('a', ['read key=a']);
   expect(issue(token, ['read key=a']).token).toHaveLength(token.length);
@@ -117,7 +117,7 @@ test.each([
   ['the admin token', 'admin token'],
   ['client certificates', 'client certificate'],
   ['another token after truncation', `${'x'.repeat(128)} one`],
-])('removing a static token invalidates the tokens derived from it, even if it has the same name as %s', (_, name) => {
+])('removing a static token invalidates its derived tokens, even if it has the same name as %s', (_, name) => {
   const { issue, file, signed, of } = fixture();
   const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
   file.text = `api ${hash('a')} ${name}\n${other}`;
@@ -178,7 +178,7 @@ test('revocation affects open requests and derived tokens, but no other token', 
   expect(authorize(neighbour.token, colour).kind).toBe('granted');
 });
 
-test("a revocation list that overflows expires the issuer's older tokens, but not tokens issued afterwards", () => {
+test("when an issuer's revocation list overflows, its existing tokens expire but new tokens are valid", () => {
   const { issue, authorize, signed, clock } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ token, expiresAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];

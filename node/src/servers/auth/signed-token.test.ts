@@ -28,7 +28,7 @@ test('claims survive a round trip', () => {
   });
 });
 
-test('other programs can check the token', async () => {
+test('a token is a standard EdDSA JWT that WebCrypto can verify', async () => {
   const [header = '', payload = '', signature = ''] = token.split('.');
   const { alg, typ, kid } = JSON.parse(Buffer.from(header, 'base64url').toString());
   expect({ alg, typ }).toEqual({ alg: 'EdDSA', typ: 'JWT' });

@@ -46,7 +46,7 @@ test.each([
   ['', '[::1]:7400', 'http://[::1]:7400'],
   ['', '0.0.0.0:8080', ':8080'],
   ['', '[::]:8080', ':8080'],
-])('public URL "%s" and redirect address %s give the base %s', (publicUrl, address, base) => {
+])('with public URL "%s" and redirect address %s, the base of short URLs is %s', (publicUrl, address, base) => {
   expect(shortUrlBase(publicUrl, address)).toBe(base);
 });
 

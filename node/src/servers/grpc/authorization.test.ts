@@ -33,7 +33,7 @@ it('a stream closes when its token is revoked', async () => {
 });
 
 /**
- * Starts a server whose tokens can change. The returned `state` counts token lookups, and all tokens are revoked after
+ * Starts a server whose tokens can change. The returned `state` counts token lookups. All tokens are revoked after
  * `state.endsAfter` lookups.
  */
 async function startWithTokens() {
@@ -91,7 +91,7 @@ it('a large message is rejected if its permission is revoked during the upload',
 });
 
 it.each([1, 2])(
-  'a watch is rejected if its token is revoked after %d token lookups while the watch is being authorized',
+  'a watch is rejected if its token is revoked during authorization, after %d token lookups',
   async (lookups) => {
     const { state, grpc } = await startWithTokens();
     const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));

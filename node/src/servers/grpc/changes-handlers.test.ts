@@ -30,7 +30,7 @@ const append = (text: string, more: object = {}): RequestPart => ({
   value: { stream, messages: [{ value: utf8(text) }], ...more },
 });
 
-it('returns the same result for each part as the standalone request would', async () => {
+it('each operation of a transaction returns the same result as the standalone request would', async () => {
   const link = { code: 'team', url: 'https://example.org/' };
   const made = await change(
     { case: 'createLink', value: { link } },
@@ -67,7 +67,7 @@ it('returns the same result for each part as the standalone request would', asyn
   ]);
 });
 
-it('has no effect when a part is rejected, and names that part', async () => {
+it('a transaction has no effect if an operation is rejected, and the error identifies that operation', async () => {
   const put: RequestPart = { case: 'putKey', value: { key, value: utf8('half') } };
   await change(append('a', { create: {} }));
   const cases: readonly (readonly [RequestPart, number, string])[] = [

@@ -41,7 +41,7 @@ async function failureOf(promise: Promise<unknown>): Promise<GrpcError> {
   );
 }
 
-test('uploads one shard or all, and reports what was sealed', async () => {
+test('upload seals the active generation of one shard or of all shards, and reports the result per shard', async () => {
   await createLinks('a', 'z');
   expect((await upload(1)).results).toMatchObject([{ shardId: 1, sealedGeneration: 1n, waitForGeneration: 1n }]);
   grpc.shards.failures.set(2, new ServiceError('overloaded', 'the object store is unavailable'));
@@ -66,7 +66,7 @@ test('upload fails without the admin scope, for an unknown shard, and on a node 
   await storeless.close();
 });
 
-test('shows generations, chunks and garbage page by page', async () => {
+test("getChunks returns a shard's generations, chunks and garbage, page by page", async () => {
   await createLinks('a');
   await upload(1);
   await createLinks('b');
