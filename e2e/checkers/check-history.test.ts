@@ -64,7 +64,7 @@ describe('a link history', () => {
     expect(checkHistory(events, linkModel).verdict).toBe('not linearizable');
   });
 
-  it('reports the key, the longest linearizable prefix and the impossible response', () => {
+  it('is reported with its key, longest linearizable prefix and impossible response if it is not linearizable', () => {
     const other: LinkEvent[] = [
       { process: 7, type: 'invoke', input: { f: 'get', key: 'other' } },
       { process: 7, type: 'ok', output: { result: 'absent' } },
@@ -143,7 +143,7 @@ describe('an operation with an unknown outcome', () => {
     expect(checkHistory([...events, ...read(4, 5)], registerModel).verdict).toBe('not linearizable');
   });
 
-  it('may take effect twice if it was invoked twice, but may not take effect a third time', () => {
+  it('may take effect twice if it was invoked twice, but not three times', () => {
     const lost = [...unknownWrite(1, 5), ...unknownWrite(2, 5), ...unknownWrite(3, 6), ...unknownWrite(4, 7)];
     const events = [...lost, ...read(9, 5), ...read(9, 6), ...read(9, 5)];
     expect(checkHistory(events, registerModel).verdict).toBe('linearizable');
@@ -159,7 +159,7 @@ describe('an operation with an unknown outcome', () => {
     expect(checkHistory([...failed, ...read(2, null)], registerModel).verdict).toBe('linearizable');
   });
 
-  it('does not blow up the search, even if a non-linearizable history contains 150 such operations', () => {
+  it('keeps the search within its limits, even if a non-linearizable history contains 150 such operations', () => {
     const lost = Array.from({ length: 150 }, (_, index) => unknownWrite(index, index)).flat();
     const reads = Array.from({ length: 10 }, (_, index) => read(1_000, index * 10)).flat();
     const limits = { maxSteps: 5_000_000, maxBytes: 16 * 1024 * 1024 };
@@ -194,17 +194,17 @@ function badGet(key: string): KvEvent[] {
 describe('search limits', () => {
   const model = kvModel(null);
 
-  it('leave a history undecided at the step limit', () => {
+  it('give the verdict "undecided" when the step limit is reached', () => {
     const verdict = checkHistory(hardAppends('k', 12), model, { maxSteps: 5_000, maxBytes: 1e8 });
     expect(verdict).toEqual({ verdict: 'undecided', key: 'k', limit: 'steps' });
   });
 
-  it('leave a history undecided at the memory limit', () => {
+  it('give the verdict "undecided" when the memory limit is reached', () => {
     const verdict = checkHistory(hardAppends('k', 12), model, { maxSteps: 1e9, maxBytes: 200_000 });
     expect(verdict).toEqual({ verdict: 'undecided', key: 'k', limit: 'memory' });
   });
 
-  it('do not hide a violation in another partition', () => {
+  it('do not hide a violation in one partition when another partition reaches a limit', () => {
     const events = [...hardAppends('k', 12), ...badGet('m')];
     const bySteps = checkHistory(events, model, { maxSteps: 5_000, maxBytes: 1e8 });
     const byMemory = checkHistory(events, model, { maxSteps: 1e9, maxBytes: 200_000 });
@@ -216,7 +216,7 @@ describe('search limits', () => {
 });
 
 describe('a malformed history', () => {
-  it('makes the checker throw, because it indicates a bug in the recorder', () => {
+  it('makes the checker throw, because a malformed history indicates a bug in the recorder', () => {
     const answer: RegisterEvent = { process: 1, type: 'ok', output: { result: 'ok' } };
     const call: RegisterEvent = { process: 1, type: 'invoke', input: { f: 'read' } };
     expect(() => checkHistory([answer], registerModel)).toThrow('process 1 ends a call that it has not made');

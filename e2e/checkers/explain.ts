@@ -7,8 +7,8 @@ import type { SearchLimits } from './wgl.ts';
 import { searchLinearization } from './wgl.ts';
 
 /**
- * Explains why a partition is not linearizable: the history is linearizable until just before `operation` returns, but
- * not once that return is included. `prefix` may end earlier if the search reached its limits.
+ * Explains why a partition is not linearizable. The history is linearizable up to the response of `operation`, but not
+ * if that response is included. `prefix` may end earlier if the search reached its limits.
  */
 export interface Contradiction<Input, Output> {
   /** The operation whose response is impossible. */

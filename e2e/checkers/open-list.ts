@@ -90,9 +90,9 @@ export function firstToReturn(list: OpenList): number {
 }
 
 /**
- * Returns the next candidate after `tried`, or the first candidate if `tried` is `NONE`. Candidates are the operations
- * that were called before the operation with the index `deadline` returned. Completed operations come first because
- * they must all be placed, whereas a pending operation is needed only when no completed operation is legal.
+ * Returns the next candidate after `tried`, or the first candidate if `tried` is `NONE`. `deadline` is the index of an
+ * operation, and the candidates are the operations that were called before it returned. Completed operations come first
+ * because they must all be placed, whereas a pending operation is needed only when no completed operation is legal.
  */
 export function nextCandidate(list: OpenList, tried: number, deadline: number): number {
   if (tried < list.completedCount) {

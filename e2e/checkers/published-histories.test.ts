@@ -87,13 +87,13 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     expect(accepted.length).toBeGreaterThan(0);
   });
 
-  it('receive the same verdicts from this checker as the published ones', () => {
+  it('get the published verdicts from this checker', () => {
     const found = verdicts.map(([name]) => [name, verdictOf(readPublishedHistory(name))]);
     expect(found).toEqual(verdicts);
   });
 
   it.each(KV_NAMES)(
-    'of a key-value store (%s) become non-linearizable if a read returns invented or repeated data, or an append is removed',
+    'of a key-value store (%s) become non-linearizable if a read is corrupted or an append is removed',
     (name) => {
       const events = readKv(`kv/${name}-ok.txt`);
       const invented = withChangedGet(events, (value) => `${value}x 999 0 y`);
@@ -105,7 +105,7 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     60_000,
   );
 
-  it('of a register become non-linearizable if a read or a swap observes a value that was never written', () => {
+  it('of a register become non-linearizable if a read or a compare-and-swap sees a value that was never written', () => {
     const mutants = accepted.flatMap(([name]) => {
       const events = readRegister(name);
       const wrong = events.flatMap((event, index): RegisterEvent[][] => {

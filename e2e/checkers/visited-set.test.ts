@@ -27,7 +27,7 @@ const operationSets = fc
   });
 
 describe('the visited set', () => {
-  it('treats a configuration as seen if a visited entry has the same state and completed set, and a subset of its pending set', () => {
+  it('treats a configuration as seen if it differs from a visited one only by additional pending operations', () => {
     const small = fc.array(fc.tuple(operationSets, fc.integer({ min: 0, max: 2 })), { maxLength: 60 });
     fc.assert(
       fc.property(small, (configurations) => {

@@ -49,8 +49,8 @@ export function createVisitedSet(maxBytes: number): VisitedSet {
  * Records the configuration (`placed`, `stateId`).
  *
  * Returns 'seen' if a visited configuration has the same state, the same completed operations and a subset of the
- * pending operations. A pending operation need not take effect, so any linearization from the new configuration also
- * exists from the visited one.
+ * pending operations. A pending operation need not take effect, so any linearization that continues from the new
+ * configuration can also continue from the visited configuration.
  *
  * Returns 'full', without recording the configuration, if its entry would exceed `maxBytes`.
  */

@@ -15,7 +15,7 @@ async function openAs(role: 'viewer' | 'member' | 'editor' | 'admin', route?: st
   return { page, id };
 }
 
-test('signs in and out, and stores no credential where scripts can read it', async () => {
+test('a user signs in and out, and no credential is stored where scripts can read it', async () => {
   const page = await site.open();
   await field(page, 'API key or token').fill('wrong');
   await press(page, 'Sign in');
@@ -87,7 +87,7 @@ test('a viewer has no controls that change links', async () => {
   expect(await controls.count()).toBe(0);
 });
 
-test("an editor can change another user's link, and an unsaved edit is preserved when they must sign in again", async () => {
+test("an editor can change another user's link, and keeps an unsaved edit after signing in again", async () => {
   await site.api.createLink({ body: { url, code: 'edited' } });
   const { page, id } = await openAs('editor', '/links/edited?tab=settings');
   await field(page, 'Title').fill('Unsaved');
@@ -104,7 +104,7 @@ test("an editor can change another user's link, and an unsaved edit is preserved
   await expectText(page, 'No matching links');
 });
 
-test('the error from a submission with an expired session is cleared after the next sign-in', async () => {
+test('the error from submitting a form after the session ended is cleared by the next sign-in', async () => {
   const { page, id } = await openAs('editor');
   await field(page, 'Long URL').fill(url);
   // Revoke the key during the POST request, so that a background poll cannot detect the revocation first.
@@ -120,7 +120,7 @@ test('the error from a submission with an expired session is cleared after the n
   expect(await page.getByRole('alert').allInnerTexts()).toEqual([]);
 });
 
-test('a page on another port can neither use the session nor frame the console', async () => {
+test('a page on another port can neither use the session nor embed the console in a frame', async () => {
   const { page } = await openAs('admin');
   const { api } = site.cluster.node(0);
   using other = await startWebSite();

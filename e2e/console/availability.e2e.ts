@@ -6,7 +6,7 @@ import { expectAccessible, expectText, field, press, shorten, signIn } from './t
 const site = useSite({ authentication: true, nodes: 3 });
 const url = 'https://example.com/';
 
-test('admins see a degraded cluster after one node fails, and both admins and members see the loss of the quorum', async () => {
+test('the console warns admins when one node fails, and also warns members when the quorum is lost', async () => {
   await site.api.createLink({ body: { url, code: 'known' } });
   const member = await site.open();
   await signIn(member, (await site.api.createApiKey({ body: { name: 'ann', role: 'member' } })).token);

@@ -86,7 +86,7 @@ export class Chart {
       const file = join(directory, 'values.yaml');
       // Helm reads YAML 1.1, in which `yes` is a boolean.
       writeFileSync(file, stringify(values, { version: '1.1' }));
-      // Without a kubeconfig Helm contacts no cluster.
+      // Point to a nonexistent kubeconfig, so that Helm contacts no cluster.
       const env = { ...process.env, KUBECONFIG: join(directory, 'none'), HELM_CACHE_HOME: join(directory, 'cache') };
       const { stdout } = await run(this.#helm, args(file), { env, maxBuffer: maxOutputBytes });
       return stdout;

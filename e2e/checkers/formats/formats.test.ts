@@ -51,7 +51,7 @@ describe('a Jepsen log', () => {
     });
   });
 
-  it('treats a timed-out failure as an operation with no effect and no response', () => {
+  it('is parsed so that a `fail` event with a timeout has no effect and no response', () => {
     const text = 'INFO  jepsen.util - 1 :invoke :read nil\nINFO  jepsen.util - 1 :fail :read :timed-out';
     expect(parseHistory(text)).toMatchObject({ events: [{ type: 'invoke' }, { process: 1, type: 'fail' }] });
   });

@@ -22,9 +22,8 @@ export interface Model<State, Input, Output> {
    */
   step(state: State, input: Input, output: Output | undefined): State | typeof ILLEGAL;
   /**
-   * Returns true if the operation, given this output, leaves the state unchanged wherever it is legal. The search
-   * places such an operation at the first legal position and tries no other position, so an incorrect `true` causes
-   * wrong verdicts.
+   * Returns true if the operation, given this output, never changes the state. The search places such an operation at
+   * the first legal position and tries no other position, so an incorrect `true` causes wrong verdicts.
    */
   readOnly(input: Input, output: Output | undefined): boolean;
   /** Returns a string that is the same for equal states and differs for others. */
