@@ -23,8 +23,8 @@ export interface Verdict {
 }
 
 /**
- * The supported commands. They are listed here instead of being read from the node, so that the suites fail if the node
- * lacks one.
+ * The supported commands. The list is hard-coded instead of being read from the node, so that the suites fail if the
+ * node stops supporting a command.
  */
 const supported = new Set(
   [
@@ -37,7 +37,7 @@ const supported = new Set(
   ].flatMap((line) => line.split(' ')),
 );
 
-/** Classifies the results, and writes each one to `.reports/SUITE.tsv` with the reason for any skip. */
+/** Classifies the results, and writes them to `.reports/SUITE.tsv` together with the reasons for skipped tests. */
 export function judge(suite: string, results: readonly TestResult[], exclusions: Exclusions): Verdict {
   const used = new Set<RegExp>();
   const judged = results.map((result): TestResult => {

@@ -26,8 +26,8 @@ async function run(family: Family, command: readonly string[], more: NodeJS.Proc
 }
 
 /**
- * A script that starts the operator as its chart does, without an API server, and prints the response to its liveness
- * probe.
+ * A script that starts the operator with the listen address from its chart, but without an API server. It prints the
+ * response to the liveness probe.
  */
 const probeOperator = `
 import { spawn } from 'node:child_process';

@@ -59,7 +59,7 @@ it('hides a member’s links from other members in search, tags, history and the
   expect((await bob.listTrash()).links).toMatchObject([{ code: 'bob-deleted', removedBy: 'bob' }]);
 });
 
-it('a browser signs in through nginx with TLS and a path prefix, and a page on another port cannot use the session', async ({
+it('a browser signs in through nginx with TLS and a path prefix, and other origins cannot use its session', async ({
   skip,
 }) => {
   const nginx = await findNginx();
@@ -97,7 +97,7 @@ it('a browser signs in through nginx with TLS and a path prefix, and a page on a
 });
 
 it(
-  'an API key works on all listeners, revoking it closes its watches, and the revocation survives kill -9',
+  'revoking an API key closes its watches, and the key stays revoked after all nodes are killed',
   { tags: ['smoke'] },
   async () => {
     const kept = await newMember('dee');
@@ -135,7 +135,7 @@ it('restores API keys and their revocations from the object store', async () => 
   const client = (token: string): Api.Methods => connect({ nodes: [lost.node(0).api], token, timeoutMs: 60_000 }).api;
   const create = async (name: string) => client(adminToken).createApiKey({ body: { name, role: 'viewer' } });
   const [kept, revoked] = [await create('kept'), await create('revoked')];
-  // Both keys move into a chunk, so the revocation has to override an older row.
+  // Move both keys into a chunk, so that the revocation must override a row in the cold tier.
   expect(await cli(lost, 'shard', 'upload', '--all', '--wait', '--token', adminToken)).toMatchObject({ exitCode: 0 });
   await client(adminToken).revokeApiKey({ id: revoked.id });
   const revokedAtMs = performance.now();

@@ -81,7 +81,7 @@ async function fill(cluster: TestCluster, film: string): Promise<Api.CreatedApiK
   return key;
 }
 
-it('a backup under load completes despite kill -9 of the meta leader, and restores all data after a total loss', async () => {
+it('a backup completes under load even if the meta leader is killed, and restores all data after a total loss', async () => {
   await using live = directoryStore();
   await using backups = directoryStore();
   // The rate limit makes the backup last long enough to be interrupted.
@@ -141,7 +141,7 @@ it('a backup under load completes despite kill -9 of the meta leader, and restor
 }, 240_000);
 
 it(
-  'a point-in-time restore to a second cluster undoes a bad change, and the source cluster keeps uploading',
+  'a point-in-time restore into a second cluster omits later changes, and the source cluster keeps uploading',
   { tags: ['smoke'], timeout: 240_000 },
   async () => {
     await using live = directoryStore();

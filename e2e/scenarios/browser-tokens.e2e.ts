@@ -81,7 +81,7 @@ it('an EventSource survives a node shutdown and token renewals, and closes when 
 
   const cookies: Issued[] = [];
   const renew = async (): Promise<void> => {
-    // The new token outlives the previous one long enough for the page to reconnect twice.
+    // This lifetime gives the page enough time to reconnect twice after the previous token has expired.
     const next = await issue(third, 23);
     await page.renew(next.token, grants);
     cookies.push(next);
@@ -101,7 +101,7 @@ it('an EventSource survives a node shutdown and token renewals, and closes when 
   const denied = await issue(third, 900);
   const deniedPage = await watch(otherTab, `${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
   await eventually('the second page to watch', () => deniedPage.count('mark') > 0);
-  // The cookie is revoked together with the token that requested it.
+  // Revoking a token also revokes the cookie that was obtained with it.
   await deniedPage.renew(denied.token, grants);
   await renew();
   expect((await sendRequest('DELETE', `${third.api}/api/v1/tokens/${denied.id}`, undefined)).status).toBe(204);

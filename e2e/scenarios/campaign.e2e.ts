@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the statistics of a large tag from real nodes, and prints how long that takes.
+// Queries the click statistics of a tag with many links on real nodes, and prints the query times.
 import { connect } from '@shortlink/client';
 import { expect, test } from 'vitest';
 import { cli } from '../harness/command-line.ts';

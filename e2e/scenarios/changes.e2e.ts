@@ -14,7 +14,7 @@ import { eventually } from '../harness/wait.ts';
 const urlOf = (n: number): string => `https://example.com/${n}`;
 
 it(
-  'changes a link, a key and a stream atomically and exactly once across a node crash',
+  'a transaction changes a link, a key and a stream atomically and exactly once, even if a node crashes',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });

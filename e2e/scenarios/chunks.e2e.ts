@@ -52,7 +52,7 @@ async function retired(cluster: TestCluster, atLeast: number): Promise<void> {
   }
 }
 
-it('moves links to the object store, bounds hot data, and serves them through every node', async () => {
+it('every node serves links that have moved to the object store, and the hot tier stays bounded', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
   await load(cluster, 'a', 1500);
   await retired(cluster, 2);

@@ -113,7 +113,7 @@ it.for([
   await expect(client.evaluate(async (shortlink) => shortlink.watch({ keys: ['k'] }).next())).rejects.toThrow(cause);
 });
 
-it('a page gets a descriptive error for an oversized message', async ({ skip }) => {
+it('a page gets a descriptive error when it appends an oversized message', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   const client = await connectPage(browser);
   await expect(client.evaluate(async ({ stream }) => stream('first').append('x'.repeat(2e7)))).rejects.toThrow(
@@ -121,7 +121,7 @@ it('a page gets a descriptive error for an oversized message', async ({ skip }) 
   );
 });
 
-it('a page can still append when it has more watches and stream consumers than the browser’s connection limit', async ({
+it('a page can append even if its watches and stream consumers outnumber the browser’s connection limit', async ({
   skip,
 }) => {
   await using browser = await startBrowser(skip);

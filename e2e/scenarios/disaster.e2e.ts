@@ -62,7 +62,9 @@ async function retired(cluster: TestCluster): Promise<void> {
   );
 }
 
-/** Checks, through every node, the links and deletions that were acknowledged before the last checkpoint. */
+/**
+ * Checks that every node reflects the link creations and deletions that were acknowledged before the last checkpoint.
+ */
 async function expectAll(cluster: TestCluster): Promise<void> {
   for (const node of cluster.nodes) {
     for (let i = 0; i < inChunks; i += 7) {

@@ -53,9 +53,9 @@ it.skipIf(!hasStrace)('a quorum of nodes calls fsync at least once for each link
   }
   const counts = await Promise.all(counters.map(async (counter) => counter.stop()));
   const message = `syncs by node: ${counts.join(', ')}`;
-  // Creates are sequential, so no two share an fsync on the leader or on the follower that completed the quorum. The
-  // other follower may cover several appends with one fsync. The followers can swap these roles, so their counts are
-  // summed.
+  // Links are created one at a time, so each needs its own fsync on the leader and on the follower that completes the
+  // quorum. The slower follower may cover several appends with one fsync. Either follower can be the slower one at any
+  // time, so the counts of both followers are summed.
   const atLeader = counts[leader.index] ?? 0;
   const atFollowers = counts.reduce((sum, count) => sum + count, 0) - atLeader;
   expect(atLeader, message).toBeGreaterThanOrEqual(creates);

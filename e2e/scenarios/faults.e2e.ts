@@ -11,8 +11,8 @@ import { tryFault } from '../faults/trial.ts';
 
 const lastsMs = 1000;
 /**
- * This limit exceeds the timeouts within a test, even on a busy machine, so that a failure names the specific wait that
- * timed out.
+ * This limit is longer than the timeouts inside a test, even on a busy machine. A failure therefore reports which
+ * condition timed out.
  */
 const limitMs = 600_000;
 

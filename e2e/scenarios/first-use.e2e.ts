@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests that optional threads start on first use, and that the request or click that triggers the start is not lost.
+// Tests that optional threads start on first use, and that the request or click that starts a thread is not lost.
 import { once } from 'node:events';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
