@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { allMarks, Coverage } from './checkers/coverage.ts';
 import { Summary } from './summary.ts';
 
-it('lists the marked branches that no seed reached, and sums the totals of all seeds', () => {
+it('sums the totals of all seeds, and lists the coverage marks that no seed reached', () => {
   const [first, second] = [new Coverage(), new Coverage()];
   first.counted('merged');
   second.logged('1 became leader at term 2');

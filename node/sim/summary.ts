@@ -25,7 +25,7 @@ export class Summary {
     return this.#violations;
   }
 
-  /** The marked branches that no seed took. */
+  /** The coverage marks that no seed reached. */
   get missedMarks(): readonly string[] {
     return allMarks.filter((mark) => !this.#marks.has(mark));
   }

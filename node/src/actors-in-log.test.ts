@@ -82,7 +82,7 @@ async function settled<T>(cluster: TestCluster, work: Promise<T>): Promise<T> {
   return work;
 }
 
-/** Returns the leader of the shard, then its followers. */
+/** Returns the engines, with the shard's leader first. */
 function rolesIn({ engines }: TestCluster): readonly Engine[] {
   return engines.toSorted((a, b) => Number(leads(b)) - Number(leads(a)));
 }
@@ -98,7 +98,7 @@ function commandsIn(engine: Engine): readonly Command[] {
   return commands.flat().filter((command) => 'dedup' in command || command.type === 'freeParts');
 }
 
-/** Writes as two clients over HTTP and gRPC, one after the other. */
+/** Writes as two different clients, first over HTTP and then over gRPC. */
 async function writeAll({ request, client }: Awaited<ReturnType<typeof serve>>): Promise<void> {
   const url = 'https://example.org/a';
   expect(await request('POST', 'links', apiToken, { url, code: 'a' })).toBe(201);
@@ -119,7 +119,7 @@ async function writeAll({ request, client }: Awaited<ReturnType<typeof serve>>):
   );
 }
 
-/** Returns the names of the actors of all links and writes of a command. */
+/** Returns the actor name recorded for each link or write in a command. */
 function actorsIn(command: Command): readonly (string | undefined)[] {
   const count = command.type === 'createLinks' ? command.count : 1;
   return Array.from({ length: count }, (_, place) => actorAt(command, place));
@@ -218,36 +218,43 @@ function namedMetaCommandsIn(engine: Engine): readonly string[] {
 it.each([
   [actorLevel, ['takeOperatorEpoch', 'order', 'takeOperatorEpoch', 'order', 'setNodeState', 'setNodeState']],
   [actorLevel - 1, []],
-])('at level %d, the meta group log records the administrator for %j', async (supportedLevel, named) => {
-  const cluster = await formedCluster(4, { supportedLevel });
-  await cluster.until('the level', () => cluster.engines.every(({ volume }) => levelOf(volume.map) === supportedLevel));
-  const engine = defined(
-    cluster.engines.find(({ replicas }) => replicas.byShard.has(metaShardId)),
-    'member',
-  );
-  const { request, client } = await serve(engine);
-  const admin = serviceClient(AdminService, client);
-  const nodeId = defined(cluster.engines.find((other) => other !== engine)?.nodeId, 'id');
-  const administer = async (): Promise<readonly number[]> => {
-    const { operatorEpoch } = await admin.takeOperatorEpoch(create(TakeOperatorEpochRequestSchema), asAdmin);
-    await admin.holdNode(create(HoldNodeRequestSchema, { nodeId, operatorEpoch, durationMs: 60_000n }), asAdmin);
-    return [
-      await request('POST', 'admin/operator:takeEpoch', adminToken),
-      await request('POST', `admin/nodes/${nodeId}:release`, adminToken, { operatorEpoch: Number(operatorEpoch) + 1 }),
-      await request('POST', `admin/nodes/${nodeId}:remove`, adminToken),
-      await request('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
-    ];
-  };
-  expect(await settled(cluster, administer())).toEqual([200, 202, 202, 202]);
-  await cluster.run(5);
-  expect(namedMetaCommandsIn(engine)).toEqual(named.map((type) => `${type} root`));
-});
+])(
+  "at feature level %d, the meta group's log records the administrator for these commands: %j",
+  async (supportedLevel, named) => {
+    const cluster = await formedCluster(4, { supportedLevel });
+    await cluster.until('the level', () =>
+      cluster.engines.every(({ volume }) => levelOf(volume.map) === supportedLevel),
+    );
+    const engine = defined(
+      cluster.engines.find(({ replicas }) => replicas.byShard.has(metaShardId)),
+      'member',
+    );
+    const { request, client } = await serve(engine);
+    const admin = serviceClient(AdminService, client);
+    const nodeId = defined(cluster.engines.find((other) => other !== engine)?.nodeId, 'id');
+    const administer = async (): Promise<readonly number[]> => {
+      const { operatorEpoch } = await admin.takeOperatorEpoch(create(TakeOperatorEpochRequestSchema), asAdmin);
+      await admin.holdNode(create(HoldNodeRequestSchema, { nodeId, operatorEpoch, durationMs: 60_000n }), asAdmin);
+      return [
+        await request('POST', 'admin/operator:takeEpoch', adminToken),
+        await request('POST', `admin/nodes/${nodeId}:release`, adminToken, {
+          operatorEpoch: Number(operatorEpoch) + 1,
+        }),
+        await request('POST', `admin/nodes/${nodeId}:remove`, adminToken),
+        await request('POST', `admin/nodes/${nodeId}:cancelRemove`, adminToken),
+      ];
+    };
+    expect(await settled(cluster, administer())).toEqual([200, 202, 202, 202]);
+    await cluster.run(5);
+    expect(namedMetaCommandsIn(engine)).toEqual(named.map((type) => `${type} root`));
+  },
+);
 
 it('records the administrator who raises the cluster to the feature level that introduces actors', async () => {
   const levelSoakMs = 3_600_000;
   const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1, levelSoakMs });
   await levelOfShard(cluster, actorLevel - 1);
-  // With an operator, the cluster does not raise its level automatically.
+  // Take the operator epoch, because a cluster with an operator does not raise its feature level automatically.
   const { promise, resolve } = Promise.withResolvers<unknown>();
   cluster.engines[0]?.admin({ type: 'takeOperatorEpoch', actor: 'early' }, resolve);
   await settled(cluster, promise);

@@ -34,7 +34,7 @@ interface Seen {
 /** The retry policy of an operation. */
 interface Retries {
   readonly max: number;
-  /** Waits, and returns the node for the next try. */
+  /** Waits, and returns the node for the next attempt. */
   readonly next: (node: SimNode) => Promise<SimNode>;
 }
 
@@ -97,7 +97,7 @@ export class Workload {
     return response !== undefined;
   }
 
-  /** Returns the destination of a generated code according to one node. */
+  /** Resolves a generated code through one node, and returns its destination. */
   async resolveThrough(node: SimNode, code: string): Promise<string> {
     const response = await this.#retry(node, this.#atSameNode(), (at) =>
       this.#request(at, (gateway) => gateway.destinationOf(code).catch(rejectionText)),
@@ -126,7 +126,7 @@ export class Workload {
     return this.#runOne(client, node, random);
   }
 
-  /** Chooses one of the nodes that were ever started. */
+  /** Chooses a node that has been started at least once. */
   #pickNode(random: SimRandom): SimNode {
     return random.pick(this.#options.nodes.filter(({ lastNodeId }) => lastNodeId !== undefined));
   }
@@ -220,7 +220,8 @@ export class Workload {
   }
 
   /**
-   * Checks a link that is never changed. In any tier, it must keep its destination, and its code must not be reused.
+   * Checks a link that is never changed. Whether the link is hot or cold, it must keep its destination, and its code
+   * must not be reused.
    */
   async #revisit(node: SimNode, random: SimRandom): Promise<boolean> {
     const { violations } = this.#options;
@@ -247,8 +248,9 @@ export class Workload {
   }
 
   /**
-   * Creates links in one request. If it has an idempotency key, the client sends it again through any node, as if the
-   * first response had been lost. Batches without a response are checked at the end.
+   * Creates a batch of links in one request. If the batch has an idempotency key, the client resends it through a
+   * random node, as if the first response had been lost. Batches that got no response are checked at the end of the
+   * run.
    */
   async #createBatch(node: SimNode, random: SimRandom): Promise<boolean> {
     const batch = new Batch(this.#batches.length, 1 + random.int(batchMaxLinks));
@@ -367,7 +369,7 @@ export class Workload {
     }
   }
 
-  /** Stores a value that was read, and checks that it always has the same revision. */
+  /** Records a value that was read, and checks that every read of this value reports the same revision. */
   #recordValue(key: string, seen: Seen): void {
     this.#seen.set(key, seen);
     const name = `${key} ${seen.value}`;

@@ -4,7 +4,7 @@ import { runOnThreads } from './run-on-threads.ts';
 import type { PostedResult } from './run-on-threads.ts';
 
 it(
-  'distributes consecutive seeds over threads, and finishes running seeds after the time limit',
+  'runs consecutive seeds on worker threads, and starts no new seed after the time limit',
   { tags: ['slow'] },
   async () => {
     const results: PostedResult[] = [];

@@ -13,7 +13,9 @@ export interface WorkerPool {
 /** The message that a thread posts after each seed. */
 export type PostedResult = Pick<SeedResult, 'text' | 'totals'>;
 
-/** A seed allocates many short-lived objects, so a larger young generation reduces garbage collection. */
+/**
+ * A simulation run allocates many short-lived objects, so a larger V8 young generation reduces garbage collection time.
+ */
 const resourceLimits = { maxYoungGenerationSizeMb: 96 };
 
 /** Runs consecutive seeds on several threads until the time limit. */

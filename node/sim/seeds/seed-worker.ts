@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A worker thread that runs each seed it receives, and exits when it receives undefined.
+// A worker thread that runs a simulation for each seed that it receives, and exits when it receives undefined.
 import { parentPort, workerData } from 'node:worker_threads';
 import type { PostedResult } from './run-on-threads.ts';
 import { runSeed } from './seed.ts';

@@ -63,7 +63,10 @@ export async function runSeed(
   };
 }
 
-/** Enables splits and makes upgrades rarer, because most upgrades reach the feature level for splits too late. */
+/**
+ * Enables splits and makes upgrades rarer. In most runs with an upgrade, the cluster reaches the feature level that
+ * splits require too late to exercise them.
+ */
 function withSplits(profile: Profile, random: SimRandom): Profile {
   return { ...profile, hasSplits: true, isUpgraded: profile.isUpgraded && random.split('few upgrades').chance(0.3) };
 }

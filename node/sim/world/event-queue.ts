@@ -10,12 +10,12 @@ export interface Owner {
 
 export interface QueuedEvent {
   atUs: number;
-  /** The order of events at the same time. */
+  /** The tie-breaker for events that are due at the same time. */
   sequence: number;
   readonly owner: Owner | undefined;
   /** Undefined if the event was cancelled. */
   run: (() => void) | undefined;
-  /** Runs instead if the owner is dead. */
+  /** Runs instead of `run` if the owner has exited. */
   readonly otherwise: (() => void) | undefined;
 }
 

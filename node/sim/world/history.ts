@@ -38,7 +38,7 @@ export interface RecordedOperation {
 /** A moment between two events of the history. */
 export type Position = number;
 
-/** A read that is recorded after it has completed, without events in the history. */
+/** A read that is added to the history after it has completed. It has no invocation or response events. */
 export interface LaterRead {
   readonly process: number;
   readonly key: string;
@@ -84,7 +84,7 @@ export class History {
     return this.#events.length - 0.5 + ++this.#ticks / 1_000_000;
   }
 
-  /** Adds a read of a link that was not recorded while it took place. */
+  /** Adds a completed read of a link, which was not recorded when it started. */
   addRead({ process, key, output, called, returned }: LaterRead): void {
     const input: OperationInput = { f: 'get', key };
     this.operations.push({ kind: 'link', process, input, output, calledAt: called, returnedAt: returned });

@@ -8,7 +8,7 @@ const second = 1_000_000;
 
 describeClockContract('SimClock', () => new SimClock(new World({ seed: 1 }), 0));
 
-it("each process has its own monotonic origin and its machine's clock rate", async () => {
+it("each process's monotonic clock has its own origin, but runs at the rate of the machine's clock", async () => {
   const world = new World({ seed: 1 });
   await world.run(second);
   const machine = new SimClock(world, 0, 1.01);

@@ -2,7 +2,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import type { Random } from '../../src/ports/random.ts';
 
-/** Hashes a text by FNV-1a with 32 bits. */
+/** Returns the 32-bit FNV-1a hash of a string. */
 export function hashText(text: string, start = 0x811c_9dc5): number {
   let hash = start;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x0100_0193);

@@ -24,7 +24,7 @@ function filesBelow(root: string) {
 
 describeCacheFiles('DiskCacheFiles', () => filesBelow(mkdtempSync(join(tmpdir(), 'cache-files-'))));
 
-it('reports a broken cache and returns no data if its directory is missing', async () => {
+it('reports the cache as broken and returns no data if the cache directory is missing', async () => {
   const root = mkdtempSync(join(tmpdir(), 'cache-files-'));
   const { open, dispose } = filesBelow(root);
   const files = await open();

@@ -4,7 +4,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 import { FileHandles } from './file-handles.ts';
 
-it('keeps the handle opened after `forget`, even if an earlier open of the same file then fails', async () => {
+it('keeps a handle that was opened after `forget`, even if an earlier open of the same file fails later', async () => {
   const first = Promise.withResolvers<FileHandle>();
   const second = await open(import.meta.filename);
   const opens = [first.promise, Promise.resolve(second)];

@@ -73,21 +73,24 @@ function traced(run: string, count: number): string[] {
     });
 }
 
-it.runIf(hasStrace)("syncs an object's data, then its name and directories, before reporting it", () => {
-  const calls = traced('run', 2);
-  const ofOne = (name: string): string[] => {
-    const end = calls.indexOf(`reported ${name}`);
-    return calls.slice(calls.lastIndexOf('fsync data', end), end + 1);
-  };
-  for (const i of [0, 1]) {
-    const name = `run/${i}/object-${i}`;
-    expect(ofOne(name)).toEqual([
-      'fsync data',
-      `link ${name}`,
-      `fsync run/${i}`,
-      'fsync run',
-      'fsync .',
-      `reported ${name}`,
-    ]);
-  }
-});
+it.runIf(hasStrace)(
+  "fsyncs an object's data, links it into place and fsyncs its parent directories before reporting success",
+  () => {
+    const calls = traced('run', 2);
+    const ofOne = (name: string): string[] => {
+      const end = calls.indexOf(`reported ${name}`);
+      return calls.slice(calls.lastIndexOf('fsync data', end), end + 1);
+    };
+    for (const i of [0, 1]) {
+      const name = `run/${i}/object-${i}`;
+      expect(ofOne(name)).toEqual([
+        'fsync data',
+        `link ${name}`,
+        `fsync run/${i}`,
+        'fsync run',
+        'fsync .',
+        `reported ${name}`,
+      ]);
+    }
+  },
+);

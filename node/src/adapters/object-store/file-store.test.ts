@@ -75,7 +75,7 @@ describe('the directory of a file store', () => {
     await expect(store.get('../../secret', get)).rejects.toMatchObject({ kind: 'invalid' });
   });
 
-  it('is unavailable, not empty, when it is missing', async () => {
+  it('makes calls fail as unavailable when it is missing, instead of appearing empty', async () => {
     await store.put('a', utf8('x'), call);
     renameSync(root(), join(directory, 'elsewhere'));
     const unavailable = { kind: 'unavailable' };
@@ -86,7 +86,7 @@ describe('the directory of a file store', () => {
     expect(existsSync(root())).toBe(false);
   });
 
-  it('is unavailable, not empty, when it is an empty mount point', async () => {
+  it('makes calls fail as unavailable when it is replaced by an empty mount point', async () => {
     await store.put('a/b', utf8('x'), call);
     renameSync(root(), join(directory, 'elsewhere'));
     mkdirSync(root());
@@ -98,7 +98,7 @@ describe('the directory of a file store', () => {
     expect(await store.put('c', utf8('x'), call)).toBe('created');
   });
 
-  it('is purged on open of temporary files older than a day, and keeps all other files', async () => {
+  it('is cleared of temporary files older than a day when the store opens, and keeps all other files', async () => {
     const left = join(root(), '.uploads', 'left');
     const young = join(root(), '.uploads', 'young');
     mkdirSync(join(root(), '.uploads', 'busy'));
@@ -145,7 +145,7 @@ describe('fromFileError', () => {
     ['EXDEV', 'invalid', 'mount point'],
     ['EPERM', 'invalid', 'hard links'],
     ['EIO', 'unavailable', 'check the disk'],
-  ])('maps %s to %s with advice', (code, kind, advice) => {
+  ])('maps %s to the error kind %s, with advice in the message', (code, kind, advice) => {
     const error = failed(code);
     expect(error).toMatchObject({ kind });
     expect(error.message).toContain(advice);

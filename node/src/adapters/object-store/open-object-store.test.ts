@@ -13,7 +13,7 @@ import { reply, StubS3 } from './testing/stub-s3.ts';
 const call = { timeoutMs: 20_000 };
 const nothing = { endpoint: '', region: '', pathStyle: 'auto', credentialsFile: '' } as const;
 
-describe('an S3 store is opened', () => {
+describe('openObjectStore with an S3 URL', () => {
   let stub: StubS3;
   beforeEach(async () => {
     stub = new StubS3();
@@ -30,12 +30,12 @@ describe('an S3 store is opened', () => {
     return stub.requests.at(-1);
   }
 
-  it('with the prefix of its URL, or none', async () => {
+  it('uses the path of the URL, if any, as the key prefix', async () => {
     expect((await requestOf({ url: 's3://chunks/team/one/' }))?.path).toBe('/chunks/team/one/a');
     expect((await requestOf({ url: 's3://chunks' }))?.path).toBe('/chunks/a');
   });
 
-  it('with path-style addressing for a custom endpoint, unless overridden', async () => {
+  it('uses path-style addressing for a custom endpoint, unless pathStyle is false', async () => {
     expect((await requestOf({ pathStyle: 'true' }))?.path).toBe('/chunks/a');
     // The bucket's host name resolves either to this machine or not at all.
     const { port } = new URL(stub.settings().endpoint);
@@ -44,7 +44,7 @@ describe('an S3 store is opened', () => {
     expect(typeof seen === 'string' ? seen : seen?.headers.host).toMatch(/chunks\.localhost|ENOTFOUND/);
   });
 
-  it('with the configured region, or us-east-1', async () => {
+  it('signs requests for the configured region, which defaults to us-east-1', async () => {
     const regionOf = (request: Awaited<ReturnType<typeof requestOf>>): string | undefined =>
       /Credential=[^/]+\/\d+\/([^/]+)\/s3/.exec(request?.headers.authorization ?? '')?.[1];
     expect(regionOf(await requestOf({}))).toBe('us-east-1');

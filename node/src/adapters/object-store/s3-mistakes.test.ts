@@ -45,8 +45,8 @@ const errorWith = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => (
   message: expect.stringMatching(new RegExp(`^list in s3://chunks/p/: [^\\n]*${words.join('[^\\n]*')}[^\\n]*$`)),
 });
 
-describe('a configuration error is reported immediately, with advice:', () => {
-  it('a missing or invalid region', async () => {
+describe('an S3 configuration error', () => {
+  it('reports a missing or invalid region without sending a request', async () => {
     expect(await failure({ endpoint: '' })).toMatchObject(
       errorWith('invalid', 'Region is missing; set objectStore.region'),
     );
@@ -56,7 +56,7 @@ describe('a configuration error is reported immediately, with advice:', () => {
     expect(stub.requests).toEqual([]);
   });
 
-  it('an https endpoint for a plain HTTP server', async () => {
+  it('reports an https endpoint that points to a plain HTTP server', async () => {
     const endpoint = stub.settings().endpoint.replace('http:', 'https:');
     expect(await failure({ endpoint })).toMatchObject(
       errorWith('invalid', 'wrong version number; check objectStore.endpoint'),
@@ -73,24 +73,27 @@ describe('a configuration error is reported immediately, with advice:', () => {
       'must allow 8 MiB request bodies',
     ],
     ['a port that expects TLS', reply(400, 'Client sent an HTTP request to an HTTPS server.\n'), 'invalid'],
-  ])('%s instead of an S3 server', async (_, response, kind, words = 'this is not an S3 response: check objectSt') => {
-    stub.script(response);
-    expect(await failure({})).toMatchObject(errorWith(kind, words));
-  });
+  ])(
+    'reports that the endpoint is not an S3 server if the response comes from %s',
+    async (_, response, kind, words = 'this is not an S3 response: check objectSt') => {
+      stub.script(response);
+      expect(await failure({})).toMatchObject(errorWith(kind, words));
+    },
+  );
 
-  it('a missing web identity token file', async () => {
+  it('reports a missing web identity token file', async () => {
     vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', '/nowhere/token');
     vi.stubEnv('AWS_ROLE_ARN', 'arn:aws:iam::1:role/x');
     expect(await failure({ credentialsFile: '' })).toMatchObject(errorWith('denied', '/nowhere/token', 'AWS_'));
   });
 
-  it('an empty access key', async () => {
+  it('reports an empty access key without sending a request', async () => {
     stub.writeCredentials('');
     expect(await failure({})).toMatchObject({ kind: 'denied', message: expect.stringContaining('must contain') });
     expect(stub.requests).toEqual([]);
   });
 
-  it('an access key with invalid characters, without revealing the key', async () => {
+  it('reports an access key with invalid characters, without revealing the key', async () => {
     stub.writeCredentials('hidden-\u0001');
     const error = await failure({});
     expect(error).toMatchObject(errorWith('denied', 'the credentials contain an invalid character'));
@@ -98,7 +101,7 @@ describe('a configuration error is reported immediately, with advice:', () => {
   });
 });
 
-describe('an error without a response', () => {
+describe('an error that occurs without an HTTP response', () => {
   it.each<[string, ObjectStoreErrorKind, string]>([
     ['SELF_SIGNED_CERT_IN_CHAIN', 'denied', 'NODE_EXTRA_CA_CERTS'],
     ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'denied', 'NODE_EXTRA_CA_CERTS'],
@@ -107,12 +110,12 @@ describe('an error without a response', () => {
     ['ECONNREFUSED', 'unavailable', 'objectStore.endpoint'],
     ['ECONNRESET', 'unavailable', 'ECONNRESET'],
     ['ETIMEDOUT', 'unavailable', 'ETIMEDOUT'],
-  ])('%s maps to %s', (code, kind, words) => {
+  ])('with the code %s maps to the error kind %s', (code, kind, words) => {
     const error = Object.assign(new Error('the words of Node.js'), { code, $metadata: { attempts: 1 } });
     expect(fromS3Error('put a', error)).toMatchObject({ kind, message: expect.stringContaining(words) });
   });
 
-  it('is a configuration error only if the SDK throws it before sending', () => {
+  it('is classified as a configuration error only if the SDK throws it before sending the request', () => {
     const unsent = new Error('Cannot load boolean');
     expect(fromS3Error('put a', unsent)).toMatchObject({ kind: 'invalid', message: expect.stringContaining('AWS_*') });
     const sent = Object.assign(new Error('something'), { $metadata: { attempts: 1 } });
@@ -127,7 +130,7 @@ it.each([
   ['QuotaExceeded', 'quota'],
   ['AllAccessDisabled', 'provider'],
   ['KMS.DisabledException', 'encryption key'],
-])('%s is reported with advice', async (code, words) => {
+])('the S3 error %s is not retryable, and its message includes advice', async (code, words) => {
   stub.script(errorResponse(code.startsWith('KMS') ? 400 : 403, code));
   const store = new S3ObjectStore(stub.settings());
   const call = store.get('a', { maxBytes: 1, timeoutMs: 20_000 });
@@ -148,7 +151,7 @@ function replacingStore(): StubResponder {
   };
 }
 
-it('rejects a server that overwrites objects, and mentions Google Cloud Storage', async () => {
+it('object-store check rejects a server that overwrites objects, and names Google Cloud Storage as an example', async () => {
   stub.script(replacingStore());
   const { endpoint, credentialsFile } = stub.settings();
   const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', credentialsFile];
@@ -157,7 +160,7 @@ it('rejects a server that overwrites objects, and mentions Google Cloud Storage'
   expect(result.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
 });
 
-it('an error from Google Cloud Storage notes that the service is not supported', () => {
+it('the message for an error from Google Cloud Storage says that the service is not supported', () => {
   const rejected = Object.assign(new Error('Invalid argument'), {
     name: 'SignatureDoesNotMatch',
     $metadata: { httpStatusCode: 403 },
@@ -186,7 +189,7 @@ describe.skipIf(!hasOpenssl())('a server with a self-signed certificate (needs o
     rmSync(directory, { recursive: true });
   });
 
-  it('fails object-store check immediately, with a hint about NODE_EXTRA_CA_CERTS', async () => {
+  it('makes object-store check fail without retries, with a hint about NODE_EXTRA_CA_CERTS', async () => {
     const address = server.address();
     const endpoint = `https://127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
     const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', stub.credentialsFile];

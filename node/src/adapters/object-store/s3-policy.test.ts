@@ -13,8 +13,8 @@ interface Statement {
 }
 
 /**
- * Returns the permission that S3 requires, according to "Actions, resources, and condition keys for Amazon S3" in the
- * AWS reference.
+ * Returns the permission that S3 requires for a request, according to "Actions, resources, and condition keys for
+ * Amazon S3" in the AWS reference.
  */
 function actionOf({ method, path, query }: StubRequest): string {
   if (/^\/chunks\/?$/.test(path)) {

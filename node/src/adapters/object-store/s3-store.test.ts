@@ -38,7 +38,7 @@ async function uploadOfOnePart(): Promise<ObjectUpload> {
   return upload;
 }
 
-describe('a request', () => {
+describe('an S3 request', () => {
   it('for a put carries the precondition and CRC-32, and is sent once', async () => {
     stub.script(reply(200));
     expect(await store.put('a/b', body, call)).toBe('created');
@@ -60,7 +60,7 @@ describe('a request', () => {
     expect(stub.requests[0]?.headers['x-amz-checksum-crc32']).toBe('AAAAAQ==');
   });
 
-  it('for a multipart upload carries the algorithm, part checksums and precondition', async () => {
+  it('for a multipart upload carries the checksum algorithm, the part checksums and the precondition', async () => {
     const upload = await uploadOfOnePart();
     stub.script(reply(200, '<CompleteMultipartUploadResult><ETag>"x"</ETag></CompleteMultipartUploadResult>'));
     expect(await upload.complete(call)).toBe('created');
@@ -85,7 +85,7 @@ describe('a request', () => {
   });
 });
 
-describe('a response to a create', () => {
+describe('handling of responses to writes', () => {
   const put = async (): Promise<unknown> => store.put('a/b', body, call);
 
   it('412 means that the object exists', async () => {
@@ -104,7 +104,7 @@ describe('a response to a create', () => {
     await expect(upload.writePart(1, body, call)).rejects.toMatchObject({ kind: 'invalid' });
   });
 
-  it('409 ConditionalRequestConflict is final for a multipart upload, but retryable for a put', async () => {
+  it('409 ConditionalRequestConflict marks a multipart upload as gone, but is retryable for a put', async () => {
     const upload = await uploadOfOnePart();
     stub.script(errorResponse(409, 'ConditionalRequestConflict'));
     expect(await upload.complete(call)).toBe('gone');
@@ -140,7 +140,7 @@ describe('a response to a create', () => {
     [400, 'AuthorizationHeaderMalformed', 'invalid'],
     [501, 'NotImplemented', 'invalid'],
     [400, 'SomethingNew', 'invalid'],
-  ])("%d %s maps to %s and includes the store's message", async (status, code, kind) => {
+  ])("%d %s maps to the error kind %s, and the error includes the store's message", async (status, code, kind) => {
     stub.script(errorResponse(status, code));
     const failure = { kind, message: expect.stringContaining('the words of the store') };
     await expect(put()).rejects.toMatchObject(failure);
@@ -149,19 +149,19 @@ describe('a response to a create', () => {
     expect(stub.requests).toHaveLength(3);
   });
 
-  it('that never arrives times out with an unknown outcome', async () => {
+  it('a put that gets no response times out, and reports that its outcome is unknown', async () => {
     stub.script(hangingResponse(0));
     const late = { kind: 'timeout', message: expect.stringContaining('unknown') };
     await expect(store.put('a', body, { timeoutMs: 50 })).rejects.toMatchObject(late);
   });
 
-  it('that is interrupted fails as unavailable', async () => {
+  it('a put whose connection breaks fails as unavailable', async () => {
     stub.script(cutResponse(0));
     await expect(put()).rejects.toMatchObject({ kind: 'unavailable' });
   });
 });
 
-describe('a response to a read', () => {
+describe('handling of responses to reads', () => {
   const headers = { 'content-length': '9' };
 
   it('NoSuchKey means that the object does not exist', async () => {
@@ -180,12 +180,12 @@ describe('a response to a read', () => {
       reply(200, '12345678X', { ...headers, 'x-amz-checksum-crc32': checksum }),
       'corrupt',
     ],
-  ])('is an error if it is a %s', async (_, response, kind) => {
+  ])('a get fails if the response is a %s', async (_, response, kind) => {
     stub.script(response);
     await expect(store.get('a', get)).rejects.toMatchObject({ kind });
   });
 
-  it('is accepted with or without a checksum', async () => {
+  it('a get accepts a response with or without a checksum', async () => {
     const checked = reply(200, '123456789', { ...headers, 'x-amz-checksum-crc32': checksum });
     stub.script(checked, reply(200, '123456789', headers));
     expect(await store.get('a', get)).toEqual(body);
@@ -193,12 +193,12 @@ describe('a response to a read', () => {
     expect(await store.get('a', get)).toEqual(body);
   });
 
-  it('that stalls mid-body times out', async () => {
+  it('a get times out if the response stalls in the middle of the body', async () => {
     stub.script(hangingResponse(500));
     await expect(store.get('a', { ...get, timeoutMs: 200 })).rejects.toMatchObject({ kind: 'timeout' });
   });
 
-  it('is corrupt if its length differs from the requested range', async () => {
+  it('a range read fails as corrupt if the response length differs from the requested length', async () => {
     const range = { offset: 0, length: 4 };
     stub.script(reply(200, '123456789', headers), reply(206, '123', { 'content-length': '3' }));
     await expect(store.getRange('a', range, call)).rejects.toMatchObject({ kind: 'corrupt' });
@@ -218,7 +218,7 @@ describe('a response to a read', () => {
     await expect(store.head('a', call)).rejects.toMatchObject({ kind: 'unavailable' });
   });
 
-  it('404 to a HEAD request is confirmed with a list call that stays within the prefix', async () => {
+  it('after a 404 to a HEAD request, the store checks that the bucket exists by listing only its own prefix', async () => {
     stub.script((response, request) => {
       const isList = request.query.get('list-type') === '2' && request.query.get('prefix') === 'p/';
       if (request.path === '/chunks/p/a') reply(404)(response, request);
@@ -229,7 +229,7 @@ describe('a response to a read', () => {
     expect(stub.requests.at(-1)?.query.get('max-keys')).toBe('1');
   });
 
-  it('may be an empty list page with a cursor to the next page', async () => {
+  it('a list returns an empty page with its cursor, and continues from that cursor', async () => {
     const page = (inside: string): string => `<ListBucketResult>${inside}</ListBucketResult>`;
     const key = (name: string): string => `<Contents><Key>${name}</Key><Size>3</Size></Contents>`;
     const next = '<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>';
@@ -243,7 +243,7 @@ describe('a response to a read', () => {
   });
 });
 
-it('aborts only stale uploads, across pages', async () => {
+it('abortUploads pages through the unfinished uploads, and aborts only the stale ones', async () => {
   const upload = (name: string, began: string): string =>
     `<Upload><Key>p/${name}</Key><UploadId>id-${name}</UploadId><Initiated>${began}</Initiated></Upload>`;
   const page = (inside: string): StubResponder =>
@@ -332,7 +332,7 @@ describe('a credentials directory, as mounted from a Secret', () => {
     expect(stub.requests.at(-1)?.headers['x-amz-security-token']).toBe('token-2');
   });
 
-  it('that is incomplete is reported with the required file names', async () => {
+  it('produces an error that names the required files if one is missing', async () => {
     write('', { AWS_ACCESS_KEY_ID: 'hidden-id' });
     const problem = await store.put('a', body, call).catch(String);
     expect(problem).toContain('must contain the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');

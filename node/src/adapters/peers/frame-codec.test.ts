@@ -53,7 +53,7 @@ it('round-trips every frame, preserving message order across groups', () => {
   );
 });
 
-it('splits a frame within the size limit without loss, duplication or reordering', () => {
+it('splits a frame into parts that fit the size limit, without losing, duplicating or reordering messages', () => {
   fc.assert(
     fc.property(arbitraryFrame, fc.integer({ min: 2000, max: 6000 }), (frame, maxBytes) => {
       const { parts, bytes, tooLarge } = new FrameEncoder(maxBytes).encode(frame);
@@ -67,7 +67,7 @@ it('splits a frame within the size limit without loss, duplication or reordering
   );
 });
 
-it('drops only the message that exceeds the part size', () => {
+it('drops a message that exceeds the maximum part size, and keeps the other messages', () => {
   const sizes = [10, 3000, 20, 900, 900, 30];
   const raft = sizes.map((size, i) => ({ shard: i, message: appendOf(1, new Uint8Array(size)) }));
   const { parts, tooLarge } = new FrameEncoder(1000).encode(frameOf({ raft, clockMs: 5 }));
@@ -76,7 +76,7 @@ it('drops only the message that exceeds the part size', () => {
   expect(new FrameEncoder(1000).encode(frameOf({ raft: raft.slice(1, 2) }))).toMatchObject({ parts: [], tooLarge: 1 });
 });
 
-it('limits the items per part to what a receiver accepts', () => {
+it('splits a frame so that no part has more items than a receiver accepts', () => {
   const raft = Array.from({ length: partMaxItems + 1 }, (_, shard) => {
     const message = newMessage('MsgHeartbeat', 2);
     message.from = 1;
@@ -93,7 +93,10 @@ function nameOf(schema: DescEnum, prefix: string, number: number | undefined): s
   return name.replaceAll('_', '').toLowerCase();
 }
 
-/** Returns the protobuf JSON that the generated code must decode for a message that is not in compact form. */
+/**
+ * Returns the protobuf JSON that the generated code is expected to decode from a Raft message. Does not apply to
+ * heartbeats in compact form.
+ */
 function expectedMessage({ shard, message }: GroupMessage): JsonValue {
   const { snapshot, type, entries, context, to, from, vote, reject } = message;
   const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64');
@@ -152,7 +155,7 @@ it('is wire-compatible with the generated protobuf code in both directions', () 
   );
 });
 
-it('distinguishes a full disk from unknown free space, and truncates long error messages in heartbeats', () => {
+it('a node heartbeat distinguishes a full disk from unknown free space, and truncates long error messages', () => {
   const rest = {
     chunksHeld: 3,
     chunkBytes: 0,
@@ -291,7 +294,7 @@ it('rejects a part with too many replica IDs in total, in packed or unpacked enc
   expect(outcomes([withIds(4096), withIds(1)])).toEqual([fault, fault]);
 });
 
-it('does not count entries as items, since senders limit them by bytes only', () => {
+it('does not count log entries toward the item limit, because senders limit entries only by size', () => {
   const data = new Uint8Array(0);
   const entries = Array.from({ length: partMaxItems + 1 }, (_, i) => ({
     term: 1,
@@ -318,7 +321,7 @@ it('rejects a part with too many entries in total across its messages', () => {
   expect(outcome([2 ** 19, 1])).toBe('the message has more than 524288 entries');
 });
 
-it('skips fields from a later version', () => {
+it('skips unknown fields that a later version added', () => {
   const known = new FrameEncoder(generous).encode(frameOf({ clockMs: 12, mapEpoch: 3 })).parts[0] ?? new Uint8Array(0);
   // Fields 100 to 103: varint of ten bytes, bytes, fixed64, fixed32.
   const later = [
@@ -344,7 +347,7 @@ it('skips fields from a later version', () => {
   expect(decodeFrame(new Uint8Array([...later, ...known]))).toEqual(frameOf({ clockMs: 12, mapEpoch: 3 }));
 });
 
-it('copies entry data, so that a retained entry does not pin its frame', () => {
+it("copies entry data out of the frame, so that a retained entry does not keep the frame's buffer in memory", () => {
   const [part] = new FrameEncoder(generous).encode(
     frameOf({ raft: [{ shard: 1, message: appendOf(1, new Uint8Array(100)) }] }),
   ).parts;
