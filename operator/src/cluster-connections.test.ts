@@ -33,7 +33,7 @@ function opening() {
   return { connections, closed, living, tokens };
 }
 
-it('opens one connection per cluster, and gives it access to the latest version of the cluster object', () => {
+it('opens one connection per cluster, and the connection always sees the latest version of the cluster object', () => {
   const { connections, tokens } = opening();
   const connection = connections.of(cluster('a'));
   expect(tokens[0]?.()).toBeUndefined();
@@ -41,7 +41,7 @@ it('opens one connection per cluster, and gives it access to the latest version 
   expect(tokens.map((token) => token())).toEqual(['mine']);
 });
 
-it('closes the connection of a deleted cluster, even if its name is reused', () => {
+it('closes the connection of a deleted cluster, even if a new cluster has the same name', () => {
   const { connections, closed, living } = opening();
   living.push(cluster('a'), cluster('b'));
   for (const one of living) connections.of(one);

@@ -45,7 +45,7 @@ it('requests an upload from all shards again after a minute', async () => {
   expect(rig.requests).toEqual(['all', 2, 'all']);
 });
 
-it('names the first few failed shards', async () => {
+it('names only the first three failed shards in the error', async () => {
   const rig = newRig([1, 2, 3, 4, 5]);
   await expect(rig.give()).rejects.toThrow(/shard 1: no leader; shard 2: no leader; shard 3: no leader; and 2 more$/);
 });

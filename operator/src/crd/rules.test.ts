@@ -31,7 +31,7 @@ function everySchema({ path, schema }: At): At[] {
 }
 
 const schemas = everySchema({ path: '', schema: crd });
-/** Fields that exist only so that a rule can reject them. */
+/** Fields that exist in the schema only so that a validation rule can reject any use of them. */
 const rejected = schemas
   .filter(({ schema }) => schema.description?.startsWith('Not allowed') === true)
   .map(({ path }) => path);
@@ -40,7 +40,7 @@ const rules = schemas.flatMap(({ path, schema }) =>
 );
 
 describe('the rules of the CustomResourceDefinition', () => {
-  test('each have accepted and rejected cases, and every case names an existing rule', () => {
+  test('each have at least one accepted and one rejected test case, and no test case names an unknown rule', () => {
     const withCase = (isAccepted: boolean): string[] =>
       [
         ...new Set(
@@ -97,7 +97,7 @@ describe('the schema', () => {
 
   // The API server validates a default before it applies nested defaults, so a rule sees only the fields in the default
   // itself.
-  test('has object defaults that match their nested defaults', () => {
+  test("gives each object a default that agrees with the defaults of the object's fields", () => {
     for (const { path, schema } of schemas) {
       if (!isFields(schema.default) || path === 'spec.resources') continue;
       expect(withDefaults(schema, schema.default), path).toEqual(withDefaults(schema, {}));
@@ -117,8 +117,8 @@ describe('the fixtures', () => {
     const absent = schemas.filter(
       ({ path }) => path.startsWith('spec.') && !rejected.some((one) => path.startsWith(one)) && !isSet(full, path),
     );
-    // The rules allow only one source of certificates and one source of data. Only additional regions use
-    // `region.join`.
+    // These fields cannot be set in the fixture: the rules allow only one source of certificates and one source of
+    // data, and only additional regions use `region.join`.
     const exclusive = /^spec\.(tls\.secretRef|region\.join|bootstrap\.fromObjectStore\.backup)/;
     expect(absent.map(({ path }) => path).filter((path) => !exclusive.test(path))).toEqual([]);
   });

@@ -36,8 +36,8 @@ afterEach(() => void vi.unstubAllEnvs());
 
 // The expectations match the output of `kubectl config view --raw` and `kubectl config current-context` for the same
 // files.
-describe('several files', () => {
-  test('the first file that defines an entry supplies all of its fields', async () => {
+describe('with several kubeconfig files', () => {
+  test('the first file that defines an entry supplies all fields of that entry', async () => {
     write('staging', configOf('staging'));
     write('prod', configOf('prod', { cluster: { 'tls-server-name': 'other' } }));
     listed('staging', 'prod');
@@ -66,7 +66,7 @@ describe('several files', () => {
     expect(loadKubeconfig().getCurrentContext()).toBe('prod');
   });
 
-  test('paths are relative to the directory of their file', () => {
+  test('relative paths are resolved against the directory of the file that contains them', () => {
     mkdirSync(at('sub'), { recursive: true });
     const user = { 'client-certificate': 'me.crt', 'client-key': '/me.key', exec: { command: './login' } };
     write('sub/config', configOf('here', { cluster: { 'certificate-authority': 'ca.crt' }, user }));
@@ -110,7 +110,7 @@ test('ignores an invalid cluster entry that the current context does not use', (
   expect(loadKubeconfig({ file: write('partly', config) }).getCurrentCluster()?.server).toBe('https://a');
 });
 
-describe('rejects with an actionable message', () => {
+describe('loadKubeconfig gives an actionable error for', () => {
   const rejected: readonly (readonly [string, () => unknown, string])[] = [
     ['a chosen file that is missing', () => loadKubeconfig({ file: at('missing') }), 'missing cannot be read: ENOENT'],
     ['broken YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
@@ -146,7 +146,7 @@ describe('rejects with an actionable message', () => {
     expect(load).toThrow(why);
   });
 
-  test('invalid YAML, without quoting the file, which may contain credentials', () => {
+  test('invalid YAML, and does not quote the file because it may contain credentials', () => {
     const file = write('broken', 'users: [{name: u, user: {token: secret-token');
     expect(() => loadKubeconfig({ file })).toThrow(
       expect.objectContaining({ message: expect.not.stringMatching(/secret|\n/) }),
@@ -159,7 +159,7 @@ describe('rejects with an actionable message', () => {
   });
 });
 
-describe('a user', () => {
+describe('a kubeconfig user', () => {
   test('may have a tokenFile, which takes precedence over token', async () => {
     write('token', 'from-file\n');
     const file = write('with-file', configOf('here', { user: { tokenFile: 'token' } }));

@@ -63,7 +63,7 @@ describe('a forwarded port', () => {
     expect(tunnels.map(({ closed }) => closed).toSorted()).toEqual([0, 1]);
   });
 
-  it('closes a connection when its tunnel closes or the pod refuses it', async () => {
+  it('closes a connection when its tunnel closes or when the pod refuses the connection', async () => {
     const tunnels: FakeTunnel[] = [];
     const { connect } = await listen(echo(tunnels));
     const rejected = connect();

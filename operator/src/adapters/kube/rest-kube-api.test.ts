@@ -147,7 +147,7 @@ describe('lists', () => {
 });
 
 describe('failures', () => {
-  test('carry the fields of the Status', async () => {
+  test('are reported with the code, reason and message of the Status object', async () => {
     const api = await serve((_request, response) => json(response, 409, status(409, 'Conflict')));
     const error = await errorOf(api.replace(maps, object, never));
     expect(error).toMatchObject({
@@ -189,7 +189,7 @@ describe('failures', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('a 429 with a long delay in its header or Status details is not retried, and the error has retryAfterMs', async () => {
+  test('a 429 with a long retry delay in the header or Status details is not retried, and the error reports the delay', async () => {
     const details = { retryAfterSeconds: 70 };
     const headers = [{ 'retry-after': '30' }, {}];
     const api = await serve((_request, response) => {
@@ -207,7 +207,7 @@ describe('failures', () => {
     expect(await errorOf(api.get(maps, key, never))).toMatchObject({ status: 503, message: 'upstream connect error' });
   });
 
-  test('a missing object is not an error, but an unknown resource is', async () => {
+  test('a 404 is an error for an unknown resource type, but not for a missing object', async () => {
     const responses: [number, object][] = [
       [404, status(404, 'NotFound', { details: { name: 'a', kind: 'configmaps' } })],
       [404, status(404, 'NotFound', { details: { name: 'a', kind: 'configmaps' } })],
@@ -329,7 +329,7 @@ contexts: [{name: here, context: {cluster: c, user: u, namespace: mine}}]
 describe('discovery', () => {
   const listing = (name: string, kind: string) => ({ kind: 'APIResourceList', resources: [{ name, kind }] });
 
-  test('finds a kind in the list of its group', async () => {
+  test('checks whether a resource is in the resource list of its API group', async () => {
     const api = await serve((_request, response) => json(response, 200, listing('slcs', 'ShortLinkCluster')));
     expect(await api.serves(clusters, never)).toBe(true);
     expect(lastRequest().line).toBe('GET /apis/shortlink.dev/v1alpha1');

@@ -64,7 +64,7 @@ test('throws when the API server rejects the request', async () => {
   await expect(read()).rejects.toMatchObject({ name: 'KubeError', status: 400, message });
 });
 
-test('forbidden port forwarding closes connections and reports the reason', async () => {
+test('if port forwarding is forbidden, closes the connection and reports the missing permissions', async () => {
   const pods = await serve((_request, response) => json(response, 403, {}));
   const stopping = new AbortController();
   const { address, denial } = await pods.forward(pod, 8082, stopping.signal);

@@ -64,7 +64,7 @@ describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certifica
     return kube;
   }
 
-  test('rejects a server until the CA file contains its CA', async () => {
+  test("rejects a server's certificate until the issuing CA is added to the CA file", async () => {
     const { api } = connect(await serve('server'), { token: 'secret' });
     writeFileSync(file('ca.pem'), readFileSync(file('stranger.pem')));
     await expect(api.get(maps, key, never)).rejects.toMatchObject({ name: 'KubeError', status: 0 });

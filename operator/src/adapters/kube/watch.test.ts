@@ -80,7 +80,7 @@ test('parses events across arbitrary chunk boundaries', async () => {
   );
 });
 
-test('a rejected watch throws its Status', async () => {
+test('a watch request that the server rejects throws an error with the returned Status', async () => {
   server = await startServer((_request, response) => {
     json(response, 410, { kind: 'Status', code: 410, reason: 'Expired', message: 'too old resource version' });
   });
@@ -190,7 +190,7 @@ test('client-node #3020: the request timeout does not close an idle watch', asyn
   expect(clock.timers).toBe(0);
 });
 
-test('an aborted watch throws the reason and closes its connection', async () => {
+test('an aborted watch throws the abort reason and closes its connection', async () => {
   const stopping = new AbortController();
   const closed = Promise.withResolvers<void>();
   const { error } = await watch({
@@ -218,7 +218,7 @@ test('client-node #494: a watch closes its connection when iteration stops', asy
   await closed.promise;
 });
 
-test('client-node #2385: an informer on a real connection survives a reset', async () => {
+test('client-node #2385: an informer resumes its watch after a TCP connection reset', async () => {
   const watches: ServerResponse[] = [];
   let opened = Promise.withResolvers<void>();
   server = await startServer(({ url }, response) => {

@@ -34,7 +34,7 @@ function withRace(kube: KubeApi, race: () => Promise<unknown>): KubeApi {
   });
 }
 
-describe('fence and drain', () => {
+describe('the fence and drain commands', () => {
   it('update the spec idempotently', async () => {
     expect(await rig.run('fence 1')).toMatchObject({ exitCode: 0, out: 'links-1 will be fenced' });
     expect((await rig.run('fence links-1')).out).toContain('nothing was changed');
@@ -95,7 +95,7 @@ describe('upload', () => {
     expect((await scene.cluster()).metadata.annotations?.[uploadAnnotation]).toMatch(/^\d{4}-.*Z$/);
     await scene.settle();
     expect(scene.nodes.model.uploads).toBe(ordered + 1);
-    // A second request within the same second causes a second upload.
+    // A second request causes another upload, even if it is made within the same second.
     await rig.run('upload');
     await scene.settle();
     expect(scene.nodes.model.uploads).toBe(ordered + 2);
@@ -145,7 +145,7 @@ describe('restart', { tags: ['slow'] }, () => {
   });
 
   it(
-    'with --wait, returns once all pods are replaced, and fails on a timeout or if the operator is paused',
+    'with --wait, returns once all pods are replaced, and fails on a timeout or if the cluster is paused',
     { tags: ['slow'] },
     async () => {
       let hasEnded = false;
@@ -167,7 +167,7 @@ describe('restart', { tags: ['slow'] }, () => {
   );
 });
 
-describe('transfer and promote', () => {
+describe('the transfer and promote commands', () => {
   const leaderOf = (shard: number): string | undefined => {
     const { nodes, shards } = scene.nodes.model;
     return nodes.find(({ id }) => id === shards[shard]?.leader)?.name;
@@ -302,7 +302,7 @@ describe('Kubernetes API errors', { tags: ['slow'] }, () => {
     [409, 4, 'Conflict'],
     [422, 2, 'Invalid'],
     [503, 5, 'Busy'],
-  ])('with status %d exit with code %d and suggest a fix', async (status, exitCode, words) => {
+  ])('with HTTP status %d cause exit code %d and a message that suggests a fix', async (status, exitCode, words) => {
     failing(status, status === 409 ? 'Conflict' : status === 422 ? 'Invalid' : 'Busy');
     expect(await rig.run('status links')).toMatchObject({ exitCode, err: expect.stringContaining(words) });
   });

@@ -5,7 +5,7 @@ import type { PodAccess } from '../../ports/pod-access.ts';
 import { Scene } from '../../reconcile/testing/scene.ts';
 import { PluginRig } from '../testing/plugin-rig.ts';
 
-/** Runs the command until the API server rejects the first connection. */
+/** Runs the command line until port forwarding fails with 403. The local port `takenPort` is reported as in use. */
 async function run(line: string, spec: Parameters<Scene['want']>[0], takenPort?: number) {
   const scene = new Scene();
   await scene.want(spec);
@@ -30,7 +30,7 @@ it('prints the URL and the token command, and reports a missing permission', asy
   expect(result).toMatchObject({ forwarded: [8081], exitCode: 1, err: expect.stringContaining('pods/portforward') });
 });
 
-it('uses the TLS port if TLS is required, and forwards redirects if there is no public URL', async () => {
+it('forwards the TLS port if TLS is required, and also forwards the redirect port if there is no public URL', async () => {
   const result = await run('console --port 9000', { tls: { api: 'Required' } });
   expect(result).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
 });

@@ -89,7 +89,7 @@ describe('a file with a ShortLinkCluster', () => {
     ['{name: my.links}', 'metadata.name: "my.links" is invalid'],
     [`{name: ${'a'.repeat(41)}}`, 'at most 40 characters'],
     ['{name: links, namespace: Team A}', 'metadata.namespace: "Team A" is invalid'],
-  ])('is rejected if its name is invalid in Kubernetes: %s', async (metadata, message) => {
+  ])('is rejected if its name or namespace is invalid in Kubernetes: %s', async (metadata, message) => {
     const path = join(directory, 'named.yaml');
     writeFileSync(path, written(metadata));
     expect(await offline(['-f', path])).toMatchObject({ exitCode: 2, out: '', err: expect.stringContaining(message) });
@@ -158,7 +158,7 @@ describe('kubectl shortlink plan', () => {
     expect(await rig.run(`plan links -f ${path}`)).toMatchObject({ exitCode: 2 });
   });
 
-  it('reports what the user has no permission to read', async () => {
+  it('reports the resources that the user has no permission to read', async () => {
     const eve = new PluginRig(scene);
     const forbid = (plural: string) => new KubeError(`${plural} is forbidden`, { status: 403, reason: 'Forbidden' });
     eve.kube = withoutPermissions(scene.kubectl, ['nodes', 'storageclasses', 'secrets'], forbid);

@@ -106,7 +106,7 @@ describe('kubectl shortlink salvage', () => {
     });
   });
 
-  it('prints Helm steps for a cluster installed with Helm, and omits the cluster ID if the bucket does not need it', async () => {
+  it('prints Helm commands for a Helm release, and omits the cluster ID if the restore does not need it', async () => {
     const { scene, rig } = await afterLoss(withBackups, true);
     await scene.want({}, { 'meta.helm.sh/release-name': 'prod' });
     const { out } = await rig.run('salvage --lost links-0,links-1');

@@ -143,7 +143,7 @@ describe('report', () => {
     expect(await rig.run(`report -f ${path}`)).toMatchObject({ exitCode: 4, err: expect.stringContaining('EEXIST') });
   });
 
-  it('lists the resources that the user cannot read, and redacts by pattern if Secrets are not readable', async () => {
+  it('lists the resources that the user cannot read, and falls back to pattern-based redaction without Secret access', async () => {
     const eve = new PluginRig(scene);
     eve.pods.lines.set('links-0', [`password=${seeds.flag} Bearer ${seeds.bearer}`]);
     eve.kube = withoutPermissions(scene.kubectl, ['secrets', 'nodes'], (plural) => {

@@ -62,7 +62,7 @@ describe('status', () => {
   });
 
   describe('without a running operator', () => {
-    it('shows when the operator last reported, if the pods have changed since then', async () => {
+    it('shows when the operator last reported, if pod readiness has changed since that report', async () => {
       const left = new Scene();
       await left.want({});
       await left.settle();
@@ -75,7 +75,7 @@ describe('status', () => {
       expect(out).toMatch(/^phase +unknown; it was Ready when the operator last reported$/m);
     });
 
-    // The chart names the Lease after its release.
+    // The chart names the Lease after the Helm release.
     it.each(['shortlink-operator', 'prod'])("shows when the operator's Lease %s was last renewed", async (name) => {
       const left = new Scene();
       await left.want({});

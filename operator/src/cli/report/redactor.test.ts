@@ -33,7 +33,7 @@ describe('a known secret', () => {
     expect(new Redactor(['half and half']).text('password=half and half')).toBe(`password=${removed}`);
   });
 
-  it('is redacted completely even if another known secret is a prefix of it', () => {
+  it('is redacted completely even if it starts with another known secret', () => {
     expect(new Redactor(['abcd', 'abcd-efgh']).text('x abcd-efgh y')).toBe(`x ${removed} y`);
   });
 });
@@ -93,7 +93,7 @@ describe('diagnostic information', () => {
     expect(none.text(text)).toBe(text);
   });
 
-  it('about a Secret includes its key names but no values', () => {
+  it('about a Secret object includes the key names but no values', () => {
     const secret = {
       apiVersion: 'v1',
       kind: 'Secret',

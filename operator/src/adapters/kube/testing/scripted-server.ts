@@ -15,7 +15,7 @@ export interface Received {
   readonly method: string;
   readonly url: URL;
   readonly headers: IncomingMessage['headers'];
-  /** The headers, with one value for each occurrence of a name. */
+  /** The headers, with a separate value for each time that a header name occurs. */
   readonly headersDistinct: IncomingMessage['headersDistinct'];
   readonly body: string;
 }
