@@ -81,7 +81,7 @@ function put(key: string): Command {
 
 describe('automatic splits and merges', () => {
   it(
-    'spread a range with 80 % of the writes until each of five nodes leads under 40 % of them, then stop',
+    'split a hot key range until each of five nodes is the leader for under 40 % of all writes, and then stop',
     slow,
     async () => {
       const balanced = await Balanced.start(5, {});
@@ -133,7 +133,7 @@ describe('automatic splits and merges', () => {
     expect(balanced.map.shards.map(({ id }) => id)).toEqual([2, 3]);
   });
 
-  it('merge the split shards after the load has stopped, but not while a node is held', async () => {
+  it('merge the split shards after the load has stopped, but not while any node is on hold', async () => {
     const balanced = await Balanced.start(1, { mergeAfterMs: 5000 });
     await balanced.load(80, 15, () => create(balanced.code(), url));
     expect(balanced.map.shards).toHaveLength(2);

@@ -83,7 +83,7 @@ it('distinguishes requests that were not sent from those with an unknown outcome
   expect(a.events).toEqual(['up']);
 });
 
-it('limits bytes in flight to one window, rejects sends when the queue is full, and reports when it drains', async () => {
+it('limits the bytes in flight, rejects sends while the queue is full, and calls onDrain when it has emptied', async () => {
   const { network, a, b } = await pair();
   const payload = new Uint8Array(64 * 1024);
   let sentBytes = 0;

@@ -64,7 +64,7 @@ it('rethrows a ServiceError with its details', async () => {
   expect(errors).toEqual([]);
 });
 
-it('reports an error that is not a ServiceError on the serving thread, and hides its details from the caller', async () => {
+it('reports an unexpected error on the serving thread, and returns only a generic error to the caller', async () => {
   const { caller, started, errors } = start();
   const result = caller.call('run', 'a');
   await expect.poll(() => started.size).toBe(1);
@@ -74,7 +74,7 @@ it('reports an error that is not a ServiceError on the serving thread, and hides
   expect(errors).toEqual([bug]);
 });
 
-it('rejects calls at the limit without posting them, until a pending call succeeds or fails', async () => {
+it('rejects new calls while the number of pending calls is at the limit', async () => {
   const { caller, started } = start(2);
   const [a] = [caller.call('run', 'a'), caller.call('run', 'b')];
   await expect(caller.call('run', 'c')).rejects.toMatchObject({ kind: 'overloaded' });

@@ -47,7 +47,7 @@ test('requests without a response time out on one shared timer', () => {
   expect([responses, due]).toEqual([['failed', false, 'timeout'], []]);
 });
 
-test('a stall of the calling thread counts as one timer interval, whatever its length, and fails no request', () => {
+test('a stall of the calling thread does not time out a request, because it counts as only one timer interval', () => {
   const { responses, due, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(1);
@@ -56,7 +56,7 @@ test('a stall of the calling thread counts as one timer interval, whatever its l
   expect([responses, due]).toEqual([['elsewhere'], []]);
 });
 
-test('a hung engine gets one request at a time until it responds', () => {
+test('only one request at a time is sent to a hung engine, until the engine responds', () => {
   const { posted, responses, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(100);

@@ -12,7 +12,7 @@ it.each([
   { homes: undefined, own: undefined, joining: 'us', isAdmitted: true },
   { homes: undefined, own: undefined, joining: undefined, isAdmitted: true },
 ])(
-  'a node cannot join in the region of the admitting member until the cluster map contains that region: %j',
+  'a member rejects a joining node from its own region if the cluster map does not contain that region yet: %j',
   async ({ homes, own, joining, isAdmitted }) => {
     const founded = mapOf(formed({ nodes: 1, shards: 1 }));
     const map = { ...founded, level: regionLevel, ...(homes && { regions: { homes, readers: 2 } }) };

@@ -26,7 +26,7 @@ beforeEach(() => {
 const stateOf = (id: string, term = 1) => detector.assess(map, term).nodes.find((node) => node.id === id);
 
 describe('the failure detector', () => {
-  it('measures silence from the last heartbeat', () => {
+  it("measures a node's silence from its last heartbeat", () => {
     detector.assess(map, 1);
     for (let i = 0; i < 10; i++) {
       nowMs += 200;
@@ -60,7 +60,7 @@ describe('the failure detector', () => {
     expect(stateOf('n2', 7)?.hasHeartbeat).toBe(true);
   });
 
-  it('reports no node as steady without a heartbeat in the current term', () => {
+  it('reports a steady time of 0 for a node that has sent no heartbeat in the current term', () => {
     for (let i = 0; i < 10; i++) {
       detector.onHeartbeat('n1', facts);
       nowMs += 200;
@@ -69,7 +69,7 @@ describe('the failure detector', () => {
     expect(stateOf('n1', 7)).toMatchObject({ steadyMs: 0, hasHeartbeat: false });
   });
 
-  it('does not count a stall of its own thread as silence', () => {
+  it('does not count a stall of its own thread as silence of other nodes', () => {
     detector.onHeartbeat('n1', facts);
     stateOf('n1');
     nowMs += 60_000;

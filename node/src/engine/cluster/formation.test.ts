@@ -25,7 +25,7 @@ describe("when the bucket holds another cluster's manifests", () => {
       expect(engine.health().waitingFor).toMatch('confirmation that the object store');
   });
 
-  it('a cluster forms once the bucket no longer holds them', async () => {
+  it('a cluster forms once those manifests have been removed from the bucket', async () => {
     const cluster = new TestCluster(3);
     cluster.rejection = reason;
     await cluster.run(30);

@@ -11,7 +11,7 @@ const appends = fc.array(
 const limit = (max: number) => fc.option(fc.integer({ min: 1, max }), { nil: undefined });
 const limits: fc.Arbitrary<Retention> = fc.record({ messages: limit(50), seconds: limit(60), bytes: limit(1000) });
 
-it('retention keeps every message within the limits, and drops the others by 17/16 of a time or byte limit', () => {
+it('retention never drops a message too early, and exceeds a time or byte limit by at most 1/16', () => {
   fc.assert(
     fc.property(appends, limits, fc.nat(100_000), (all, retention, waitMs) => {
       const messages: { readonly number: number; readonly timeMs: number; readonly endBytes: number }[] = [];
@@ -58,7 +58,7 @@ it('heldBytes is exact for an untrimmed stream and never underestimates', () => 
         const next = sizes.push(bytes) + 1;
         const retention = { messages: undefined, seconds: undefined, bytes: undefined };
         marks = samplesAfter({ first, next, rewinds: [], retention, marks }, { number: next, timeMs: 0, bytes });
-        // Some streams are never trimmed, and others often.
+        // Some streams are never trimmed, and the others are trimmed often.
         if (cut !== null && all.length % 3 > 0) first += Math.floor(((next - first) * cut) / 100);
         const held = sizes.slice(first - 1).reduce((sum, size) => sum + size, 0);
         const known = heldBytes({ first, marks });
@@ -77,6 +77,6 @@ it('message numbers skipped by a restore do not count towards the message limit'
   expect(firstKept({ first: 1, next, rewinds: [{ next: 100 }], retention, marks: [] }, 0)).toBe(94);
 });
 
-it('deleting a message that no retention sample has counted does not make a byte count negative', () => {
+it('deleting a message that is not included in any retention sample does not make a byte count negative', () => {
   expect(samplesWithout([{ number: 3, timeMs: 0, bytes: 1 }], 1, 1000)).toMatchObject([{ bytes: 0 }]);
 });

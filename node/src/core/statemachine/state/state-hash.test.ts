@@ -29,7 +29,7 @@ describe('the state hash', () => {
     expect(hashOf([[keyOf('a'), undefined]])).toBe('0b1f0cb63caa9723');
   });
 
-  it('can be resumed from its formatted text with the same result', () => {
+  it('gives the same result when hashing is resumed from the formatted hash string', () => {
     fc.assert(
       fc.property(effects, effects, (first, second) => {
         expect(hashOf(second, hashOf(first))).toBe(hashOf([...first, ...second]));

@@ -23,7 +23,7 @@ describe('a transaction', () => {
     expect(tx.get(key)).toBeUndefined();
   });
 
-  it('lists its writes in order, without reads and overwritten writes', () => {
+  it('lists its writes in order, and omits reads and overwritten writes', () => {
     const { memory, tx } = open();
     tx.get(key);
     tx.put(other, utf8('1'));

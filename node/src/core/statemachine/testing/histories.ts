@@ -24,7 +24,7 @@ export type HistoryCommand = Extract<
   }
 >;
 
-/** Which runs of chunks are merged, and how the merge ends. */
+/** Specifies which runs of chunks are merged, and how the merge ends. */
 export interface MergeChoice {
   /** The number of newest runs to leave unmerged. */
   readonly skip: number;
@@ -38,9 +38,9 @@ export interface MergeChoice {
 
 export interface Step {
   readonly elapsedMs: number;
-  /** The generation is sealed before the entry. */
+  /** Whether the active generation is sealed before the entry. */
   readonly seal: boolean;
-  /** The oldest sealed generation, if there is one, is retired before the entry. */
+  /** Whether the oldest sealed generation, if there is one, is retired before the entry. */
   readonly retire: boolean;
   /** A merge to start before the entry, unless one is in progress. */
   readonly merge: MergeChoice | undefined;

@@ -55,7 +55,7 @@ export function rowsOfGeneration(shard: TestShard, generation: number): StateRow
   );
 }
 
-/** Returns the steps between SEAL and RETIRE as healthy nodes propose them. */
+/** Returns the commands that healthy nodes propose between SEAL and RETIRE. */
 export function exportSteps(
   generation: number,
   object: ChunkObject,

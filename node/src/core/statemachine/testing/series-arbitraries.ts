@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates the commands of series.
+// Generates the state machine commands that operate on series.
 import { bucketMs, resolutions } from '@shortlink/common/series.ts';
 import fc from 'fast-check';
 import type { Command } from '../commands/table.ts';

@@ -94,7 +94,8 @@ export class TestShard {
   coldChecked<Checked extends Command>(command: Checked): Checked {
     const { chunkSetVersion, generations } = this.state;
     if (chunkSetVersion === 0) return command;
-    // The check generates no replacement codes, so a generated code that exists in a chunk is applied as taken.
+    // This cold check does not generate replacement codes. If a generated code already exists in a chunk, the state
+    // machine treats the code as taken.
     const check = planColdCheck([command], { reader: this.memory, scope: this.scope, generations }, false);
     const found = check.needs.map((need) => this.cold.response(this.runs(), need));
     return defined(check.complete(found, chunkSetVersion)[0], 'checked command') as Checked;
@@ -116,7 +117,7 @@ export class TestShard {
     return findExpired({ reader: this.memory, ...this.scope, state: this.state, nowMs, limit });
   }
 
-  /** Seals the active generation unless it is empty, as a leader does when it is large enough. */
+  /** Seals the active generation unless it is empty. A leader does this when the generation is large enough. */
   seal(): void {
     const { id } = defined(this.state.generations[0], 'active generation');
     this.apply({ type: 'seal', generation: id, format: chunkFormat });
