@@ -35,7 +35,7 @@ test('reports an npm that is too old to read the lock file', () => {
   expect(install('6.14.18', 0)).toEqual({ status: 1, stderr });
 });
 
-test('names the proxy variable after a failure, without revealing the password', () => {
+test('mentions the proxy variable if npm fails, but does not print the proxy password', () => {
   expect(install('10.9.0', 1).stderr).toMatch(/^make: npm could not install the packages: see .*\n$/);
   const { stderr } = install('10.9.0', 1, { https_proxy: 'http://me:geheim@proxy' });
   expect(stderr).toMatch(/^make: npm could not .* the proxy in https_proxy: .*\n$/);

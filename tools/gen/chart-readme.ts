@@ -38,7 +38,7 @@ function valuesOf(map: YAMLMap, prefix: string): Value[] {
     const { key, value } = pair;
     if (!isScalar(key)) return [];
     const path = `${prefix}${String(key.value)}`;
-    // The parser attaches the comment before the first key to the map.
+    // The YAML parser attaches a comment that precedes the first key to the map, not to the key.
     const comment = key.commentBefore ?? (i === 0 && prefix !== '' ? map.commentBefore : undefined);
     // Use only the last paragraph. Any text before a blank line describes the whole file.
     const [own = ''] = (comment ?? '').split(/\n\s*\n/).slice(-1);

@@ -58,7 +58,10 @@ function flagsOf(command: Command): Flag[] {
     .map(([usage, help]) => ({ usage, help }));
 }
 
-/** Returns the widely shared flags. If a flag has several definitions, only the most frequent one qualifies. */
+/**
+ * Returns the flags that many commands share. If commands define a flag differently, only its most frequent definition
+ * can be listed as common.
+ */
 function commonFlags(program: Program): Flag[] {
   const byUsage = Map.groupBy(program.commands.flatMap(flagsOf), ({ usage }) => usage);
   return [...byUsage.values()].flatMap((flags) => {

@@ -79,7 +79,10 @@ function objectType(path: string, schema: DescribedSchema): string {
     : `map of ${typeOf(path, schema.additionalProperties)}`;
 }
 
-/** Returns whether the object gets its own section. References, whose only field is `name`, are documented inline. */
+/**
+ * Returns whether the object gets its own section. An object whose only field is `name` is a reference, and is
+ * documented inline.
+ */
 function hasSection({ properties }: DescribedSchema): boolean {
   return properties !== undefined && Object.keys(properties).join() !== 'name';
 }

@@ -14,8 +14,8 @@ const crd = readCrd(dirname(dirname(import.meta.dirname)));
 const specs: Readonly<Record<string, OptionSpec>> = options;
 
 /**
- * Options that have no CRD field, either because the pod or its mounted files determine them, or because users have no
- * reason to change them.
+ * Options that have no CRD field. Either the pod or its mounted files determine the value, or users have no reason to
+ * change it.
  */
 const optionsWithoutField = [
   /^node\./,
@@ -31,9 +31,9 @@ const optionsWithoutField = [
   /^stateHash\./,
   // Only `shortlink dev` simulates regions.
   /^peer\.simulatedRoundTripMs$/,
-  // These matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
+  // These options matter only with spec.redirect.serveWithoutQuorum, and can be set through the pod template.
   /^redirect\.stale/,
-  // These tune the buffering of counts, and can be set through the pod template.
+  // These options tune the buffering of counts, and can be set through the pod template.
   /^counters\./,
   // Any origin is allowed, because watches require a token anyway.
   /^live\.origins$/,

@@ -36,8 +36,8 @@ export async function bundleProgram(root: string, entry: string, dir: string): P
       input,
       platform: 'node',
       plugins: [relocate(root, entries)],
-      // Without this option, shared code moves into the entry chunk. A chunk that the entry awaits would then import
-      // the entry, and deadlock.
+      // Without this option, shared code moves into the entry chunk. A chunk that the entry chunk awaits would then
+      // import the entry chunk, which causes a deadlock.
       preserveEntrySignatures: 'strict',
       onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
       output: outputOptions(root, dir, basename(input, '.ts')),
@@ -54,7 +54,8 @@ function outputOptions(root: string, dir: string, name: string): OutputOptions {
     entryFileNames: `${name}.mjs`,
     chunkFileNames: `${name}.[name].mjs`,
     comments: false,
-    // V8 keeps each script's source in memory, at two bytes per character unless all of them are Latin-1.
+    // V8 keeps each script's source in memory. It uses two bytes per character unless the whole source is Latin-1, so
+    // the output is restricted to ASCII.
     minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     // Node.js reads source maps only with --enable-source-maps.
     sourcemap: true,
@@ -63,7 +64,10 @@ function outputOptions(root: string, dir: string, name: string): OutputOptions {
   };
 }
 
-/** Rewrites the paths that a module derives from its own location. No line moves, so the source map stays valid. */
+/**
+ * Rewrites the paths that a module derives from its own location. Line numbers do not change, so the source map stays
+ * valid.
+ */
 function relocate(root: string, entries: Set<string>): Plugin {
   const rewrite = (code: string, id: string): string =>
     code
@@ -94,7 +98,10 @@ function bundleConsole(root: string, out: string): readonly string[] {
   return modules;
 }
 
-/** The loader selects a build from the `prebuilds` directory beside it. */
+/**
+ * Bundles the loader of the RocksDB binding. At run time, the loader selects a build from the `prebuilds` directory
+ * next to it.
+ */
 async function bundleBindingLoader(from: string, out: string): Promise<readonly string[]> {
   const { output } = await build({
     input: join(from, 'binding.js'),

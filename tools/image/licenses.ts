@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Identifies the npm packages in a bundle from the paths of its modules. A bundle has no node_modules, so these lists
-// are the only record of the third-party code in it.
+// Identifies the npm packages in a bundle from the paths of its modules. A bundle has no node_modules directory, so the
+// licence list and SBOM generated here are the only record of its third-party code.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -31,7 +31,7 @@ export function packClient(root: string): string {
     };
     writeFileSync(join(directory, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     cpSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
-    // The manual is not part of the package, so links into it become plain references.
+    // The manual is not part of the package, so the README's links to the manual are replaced with plain text.
     const readme = readFileSync(join(root, 'client', 'README.md'), 'utf8');
     writeFileSync(
       join(directory, 'README.md'),

@@ -12,8 +12,8 @@ interface Packed {
 }
 
 /**
- * The package.json fields that npm needs to install the archive. Scripts are omitted, because the installed package
- * needs none, and running them would require the user's approval.
+ * The package.json fields that npm needs to install the archive. `scripts` is omitted, because the installed package
+ * needs no scripts, and running a script would require the user's approval.
  */
 const kept = ['name', 'version', 'description', 'license', 'bin', 'type', 'engines'];
 
@@ -44,7 +44,7 @@ export async function pack(root: string, parts: NativeParts): Promise<string> {
   }
 }
 
-/** npm 12 prints a JSON object, whereas earlier versions print an array. */
+/** Summarizes the output of `npm pack --json`, which is an object in npm 12 and an array in earlier versions. */
 function summaryOf(output: string): string {
   const [packed] = Object.values(JSON.parse(output) as Record<string, Packed>);
   if (packed === undefined) throw new Error('npm pack made no archive');

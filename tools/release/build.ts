@@ -26,8 +26,8 @@ export interface Sources extends BaseImages {
 const bindingDirectory = '.binding';
 
 /**
- * Empties `dist` and builds all release artifacts into it. Returns the reasons why the result counts only as a local
- * build, or an empty list for a proper release.
+ * Empties `dist` and builds all release artifacts into it. Returns the reasons why the build does not qualify as a
+ * release, or an empty list if it qualifies.
  * @throws Error if a step fails
  */
 export async function buildRelease(root: string, { bindings, ...bases }: Sources): Promise<string[]> {
@@ -66,8 +66,8 @@ export async function buildRelease(root: string, { bindings, ...bases }: Sources
 }
 
 /**
- * Compiles in a Debian container, because other distributions, such as Ubuntu, have no arm64 libraries in their default
- * package sources.
+ * Compiles the RocksDB bindings in a Debian container, because other distributions, such as Ubuntu, have no arm64
+ * libraries in their default package sources.
  */
 function compileBindings(root: string, flags: string): void {
   const build = ['build', ...flags.split(' '), '--build-arg=BINDING_BUILD=always', '--target=binding'];

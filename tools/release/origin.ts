@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { versionOf } from './set-version.ts';
 
 /**
- * The base images for the build. If one is undefined, the Dockerfile's default tag is used, which may resolve to any
- * local image.
+ * The base images for the build. If an image is undefined, the Dockerfile's default tag is used, and that tag may refer
+ * to any local image.
  */
 export interface BaseImages {
   readonly buildImage: string | undefined;

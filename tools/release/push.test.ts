@@ -23,7 +23,7 @@ test.each(['', 'example/shortlink', 'ghcr.io/example:1.0', 'ghcr.io//a', 'http:/
   },
 );
 
-test('both charts default to the pushed images', () => {
+test('setDefaultImages makes both charts use the images in the given registry by default', () => {
   const copy = mkdtempSync(join(tmpdir(), 'charts-'));
   onTestFinished(() => rmSync(copy, { recursive: true }));
   cpSync(join(import.meta.dirname, '../../charts'), copy, { recursive: true });

@@ -35,7 +35,10 @@ export function parseRegistry(text: string): string {
   throw new Error(`'${text}' is not a registry location: use HOST[:PORT][/PATH], such as ghcr.io/example/shortlink`);
 }
 
-/** Makes the images in `registry` the defaults of the charts in `directory`. @throws Error if a default is not found */
+/**
+ * Changes the charts in `directory` so that they use the images in `registry` by default.
+ * @throws Error if a chart file contains no default image
+ */
 export function setDefaultImages(directory: string, registry: string): void {
   for (const [file, pattern] of Object.entries(defaultImages)) {
     const text = readFileSync(join(directory, file), 'utf8');
@@ -44,7 +47,10 @@ export function setDefaultImages(directory: string, registry: string): void {
   }
 }
 
-/** Pushes the charts last, so that a published chart never refers to a missing image. @throws Error if a step fails */
+/**
+ * Pushes the images and then the charts, so that a published chart never refers to a missing image.
+ * @throws Error if a step fails
+ */
 export function pushRelease(dist: string, version: string, registry: string): void {
   const work = mkdtempSync(join(tmpdir(), 'shortlink-charts-'));
   try {

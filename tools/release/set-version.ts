@@ -19,7 +19,10 @@ const versionPatterns: Readonly<Record<string, RegExp>> = {
 };
 
 const lockFile = 'package-lock.json';
-/** The rendered charts. They also contain versions of other programs and releases, which must not change. */
+/**
+ * The rendered charts. These files also contain the versions of other programs and of earlier releases, and those
+ * versions must not change.
+ */
 const rendered = 'e2e/charts/testdata/*.yaml';
 const renderedVersionPattern =
   /(?<=app\.kubernetes\.io\/version: |helm\.sh\/chart: shortlink-(?:cluster|operator)-|shortlink\/(?:node|operator):)\d\S+/g;

@@ -42,8 +42,8 @@ test('links between pages point to existing files and anchors', () => {
 });
 
 /**
- * Patterns that indicate historical narrative. Docs describe the present state, while history belongs in Git and test
- * results in CI.
+ * Patterns that indicate text about the project's history. The docs describe only the present state; history belongs in
+ * Git, and test results belong in CI.
  */
 const historyPatterns = [
   /\b20\d\d-[01]\d-[0-3]\d\b/,
@@ -98,7 +98,7 @@ function invariantsOf(page: string): Invariant[] {
 }
 
 describe('invariants', () => {
-  test('use the format that these tests parse', () => {
+  test('are all written in the format that this test file parses', () => {
     const mentions = pages.flatMap((page) => withoutCode(readSource(page)).match(/\*\*Invariant\b/g) ?? []);
     expect(invariants.length).toBeGreaterThan(0);
     expect(invariants).toHaveLength(mentions.length);
@@ -116,7 +116,7 @@ describe('invariants', () => {
     expect(invariants.flatMap(({ id, names }) => names.filter(isMissing).map((name) => `${id}: ${name}`))).toEqual([]);
   });
 
-  test('are documented if code or tests cite them', () => {
+  test('are documented if their ID is cited in code or tests', () => {
     const known = new Set(invariants.map(({ id }) => id));
     const cited = sourceFiles()
       .filter((path) => path.endsWith('.ts') && path !== 'tools/tidy/docs.test.ts')

@@ -27,8 +27,8 @@ function namesIn(path: string, pattern: RegExp): ReadonlySet<string> {
 }
 
 /**
- * Returns the mentions of unknown names. Also asserts that there are several mentions, to catch a pattern that has
- * stopped matching.
+ * Returns the mentions whose name is not in `known`. It also asserts that `found` has more than two mentions, to detect
+ * a pattern that no longer matches anything.
  */
 function unknown(found: readonly Mention[], known: ReadonlySet<string>): string[] {
   expect(found.length).toBeGreaterThan(2);

@@ -26,13 +26,13 @@ describe('the project', () => {
 });
 
 describe('directories', () => {
-  test('have no mutual imports', () => {
+  test('never import each other in both directions', () => {
     // Tests and their helpers are exempt, because they may import anything that they test.
     const code = sources.filter((path) => !/\.(?:test|e2e|k8s)\.ts$|\/testing\//.test(path));
     expect(directoryCycles(new Map(code.map((path) => [path, readSource(path)])))).toEqual([]);
   });
 
-  test('with mutual imports are reported, even if one is a subdirectory or the import is type-only', () => {
+  test('that import each other are reported, including a subdirectory and its parent, and type-only imports', () => {
     const files = new Map([
       ['a/x.ts', `import { y } from './b/y.ts';\nimport { z } from '../c/z.ts';`],
       ['a/b/y.ts', `import type { X } from '../x.ts';`],
@@ -59,7 +59,7 @@ describe('the layering check', () => {
     ['common/src/a.ts', `import '../../node/src/config/load.ts';`],
     ['node/src/main.ts', `import { fake } from './ports/testing/fake.ts';`],
     ['e2e/scenarios/a.ts', `import { run } from '../../node/src/main.ts';`],
-  ])('rejects in %s: %s', (file, text) => {
+  ])('rejects this import in %s: %s', (file, text) => {
     expect(problemsOf(file, text)).toHaveLength(1);
   });
 
@@ -69,7 +69,7 @@ describe('the layering check', () => {
     ['node/src/servers/http/api.ts', `import { Links } from '../../services/links.ts';\nimport 'node:http';`],
     ['node/sim/world.ts', `import { Host } from '../src/engine/host.ts';`],
     ['vitest.config.ts', `import { x } from './node/src/main.ts';`],
-  ])('allows in %s: %s', (file, text) => {
+  ])('allows this import in %s: %s', (file, text) => {
     expect(problemsOf(file, text)).toEqual([]);
   });
 });

@@ -39,7 +39,7 @@ test.each([
   ['servers', `import { x } from '../adapters/x.ts';\nexport const y = x;`],
   ['telemetry', 'export const level = () => process.env.LEVEL;'],
   ['config', 'export default 1;'],
-])('the linter rejects in the %s layer: %s', (layer, text) => {
+])('the linter rejects this code in the %s layer of the node: %s', (layer, text) => {
   expect(lint(`node/src/${layer}/sample.ts`, text)).toMatch(/\[Error\/(?:eslint|node|import)\(/);
 });
 
@@ -47,7 +47,7 @@ test.each([
   ['runtime', 'export const wait = (run: () => void) => setTimeout(run, 1);'],
   ['reconcile', 'export const now = () => Date.now();'],
   ['plan', `import { KubeConfig } from '@kubernetes/client-node';\nexport const x = KubeConfig;`],
-])('the linter rejects in the %s layer of the operator: %s', (layer, text) => {
+])('the linter rejects this code in the %s layer of the operator: %s', (layer, text) => {
   expect(lint(`operator/src/${layer}/sample.ts`, text)).toMatch(/\[Error\/(?:eslint|node|import)\(/);
 });
 

@@ -63,9 +63,9 @@ describe('each alert', () => {
     }
   });
 
-  test('with a "for" duration has a rate window of at most half that duration, so a brief burst cannot trigger it', () => {
+  test('has a rate window of at most half its "for" duration, so that a brief burst cannot trigger it', () => {
     const tooWide = alerts.filter(({ expr, for: pending }) => {
-      // Burn-rate alerts are meant to fire for a burst that has used much of the error budget.
+      // Burn-rate alerts are exempt, because they are meant to fire for a burst that has used much of the error budget.
       if (pending === undefined || expr.includes(':ratio_rate')) return false;
       const windows = [...expr.matchAll(/(?:rate|increase|changes)\([^[]*\[(\w+)\]/g)];
       return windows.length > 0 && windows.every(([, window = '']) => minutes(window) > minutes(pending) / 2);
@@ -87,9 +87,14 @@ describe('each alert', () => {
 const ours = new Map<string, MetricDefinition>(
   [nodeMetrics, ...Object.values(operatorMetricTables)].flatMap((table) => Object.entries(table)),
 );
-/** Metrics of every Node.js process (prom-client), and of Prometheus itself. */
+/**
+ * Matches the metrics that every Node.js process exports (prom-client), and the `up` metric that Prometheus generates.
+ */
 const others = /^(?:process_|nodejs_|up$)/;
-/** Labels that Prometheus adds. Our monitors add shortlink_cluster, and histograms have `le`. */
+/**
+ * Labels that are not declared in the metric tables. Prometheus adds `namespace` and `pod`, the project's monitors add
+ * `shortlink_cluster`, and histograms have `le`.
+ */
 const targetLabels = ['namespace', 'pod', 'shortlink_cluster', 'le'];
 const recorded = new Set(rules.flatMap(({ record }) => record ?? []));
 
@@ -161,7 +166,9 @@ interface Panel {
   readonly targets?: readonly { readonly expr: string }[];
 }
 
-/** Returns an upper bound on the series that a query yields at one instant, in a cluster of any size. */
+/**
+ * Returns an upper bound on the number of series that a query returns at one instant, regardless of the cluster's size.
+ */
 function maxSeries(expression: string): number {
   const limit = /^(?:topk|bottomk)\((\d+),/.exec(expression)?.[1];
   if (limit !== undefined) return Number(limit);
@@ -185,7 +192,7 @@ test.each([
   expect(maxSeries(expression)).toBe(bound);
 });
 
-describe.each(dashboards)('%s', (path) => {
+describe.each(dashboards)('the dashboard %s', (path) => {
   const [, ...panels] = (JSON.parse(readSource(path)) as { readonly panels: readonly Panel[] }).panels;
 
   test('starts with a row of tiles that have instant queries and thresholds', () => {

@@ -17,7 +17,7 @@ function linesMatching(paths: readonly string[], pattern: RegExp): string[] {
 }
 
 describe('project files', () => {
-  test('start with the SPDX line, after any shebang, if they contain code', () => {
+  test('start with the SPDX licence line if they contain code (a shebang may precede it)', () => {
     const scripts = ours.filter(
       (path) => path.endsWith('.proto') || /^(?:node\/bin|operator\/bin|tools\/bin|\.ci)\//.test(path),
     );
@@ -46,7 +46,7 @@ describe('project files', () => {
     expect(linesMatching(ours, absent)).toEqual([]);
   });
 
-  test('in node/src and common/src use `copyBytes` instead of `slice()`, which does not copy a Buffer', () => {
+  test('in node/src and common/src never call `slice()` without arguments, because it does not copy a Buffer', () => {
     const product = code.filter(
       (path) => /^(?:common|node)\/src\//.test(path) && !/\.test\.ts$|\/testing\//.test(path),
     );

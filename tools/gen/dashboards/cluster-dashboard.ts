@@ -19,8 +19,9 @@ const overview: Row = {
       `${ready} / (max(shortlink_operator_cluster_pods{${byOperator}, pods="wanted"}) or count(up{${c}}))`,
       { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
     ),
-    // The one-day range keeps counting a shard after all of its replicas have stopped reporting. That fallback is
-    // ignored if any node is writable, because the missing shard must then have been split or moved to another region.
+    // The query looks back one day, so that a shard is still counted after all of its replicas have stopped reporting.
+    // It does not look back if any node is writable, because a missing shard must then have been split or moved to
+    // another region.
     health(
       'Shards without a leader',
       'short',

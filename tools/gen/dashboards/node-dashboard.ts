@@ -3,7 +3,7 @@ import type { Dashboard, Row } from './dashboard.ts';
 import { health, highest, lines, lowest } from './panels.ts';
 import { ofCluster, ofPods as p, quantile, rate, share } from './queries.ts';
 
-/** A pod that cannot be scraped counts as 0. */
+/** Yields 0 for each pod that Prometheus cannot scrape. */
 const unreachable = `up{${p}} == 0`;
 
 const overview: Row = {

@@ -23,14 +23,14 @@ Architecture: all
 Version: 1:2.0
 `;
 
-// Computed once, because npm takes seconds.
+// Computed once, because `npm sbom` takes several seconds.
 const npm = npmBill(root);
 
 function namesOf({ components }: Pick<Bill, 'components'>): string[] {
   return components.map(({ name, version }) => `${name} ${version}`);
 }
 
-test('lists runtime npm packages, even if another workspace uses them only in tests, and omits dev dependencies', () => {
+test('lists every npm package that some workspace needs at run time, and omits dev dependencies', () => {
   const names = npm.components.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['rocksdb', 'yaml', 'zod', 'preact', '@kubernetes/client-node']));
   expect(names).not.toContain('@marcbachmann/cel-js');
