@@ -143,7 +143,7 @@ describe('links', () => {
     expect(errors).toHaveLength(1);
   });
 
-  test("the client's deadline reaches the shards, and an expired call does nothing", async () => {
+  test("the client's deadline is passed to the shards, and a call whose deadline has expired is not executed", async () => {
     const request = create(linksProto.GetLinkRequestSchema, { code: 'a' });
     await failureOf(links().getLink(request, { ...asApp, deadline: Date.now() + 2000 }));
     const [call] = services.shards.calls;
@@ -172,7 +172,7 @@ describe('streams', () => {
   }
 
   test(
-    '2,000 pipelined puts and gets keep their request IDs; failures do not end the stream',
+    'each of 2,000 pipelined puts and gets is matched by its request ID, and a failure does not close the stream',
     { tags: ['slow'] },
     async () => {
       const puts = Array.from({ length: 2000 }, (_, i) => {
@@ -226,7 +226,7 @@ describe('streams', () => {
     expect(order).toEqual([2n, 1n]);
   });
 
-  test('links can be written and read over streams, and a message without a mutation does not affect the others', async () => {
+  test('links can be written and read over pipelined streams, and an empty request does not affect other requests', async () => {
     const mutations: MessageInitShape<typeof linksProto.MutateRequestSchema>['mutation'][] = [
       { case: 'create', value: { link: { url, code: 'a' } } },
       { case: 'batchCreate', value: { links: [{ url, code: 'b' }] } },
@@ -260,7 +260,7 @@ describe('streams', () => {
     expect(read.filter(({ outcome }) => outcome.case === 'get' && outcome.value.age !== undefined)).toHaveLength(1);
   });
 
-  test('a drain completes pending requests and ends the stream as unavailable', async () => {
+  test('a drain completes pending requests and closes the stream with UNAVAILABLE', async () => {
     const gate = Promise.withResolvers<void>();
     services.shards.gate = gate.promise;
     const call = kv().mutate(asApp);

@@ -39,7 +39,7 @@ async function failureOf(promise: Promise<unknown>): Promise<GrpcError> {
 }
 
 describe('health and reflection', () => {
-  test('health follows readiness, for the server and each service', async () => {
+  test("the health status of the server and of each service reflects the node's readiness", async () => {
     const health = serviceClient(Health, client);
     const check = async (service: string) => (await health.check(create(HealthCheckRequestSchema, { service }))).status;
     expect(await check('')).toBe(ServingStatus.SERVING);
@@ -61,7 +61,7 @@ describe('health and reflection', () => {
     await ended;
   });
 
-  test('a watch reports an unknown service, and watchers over the limit are rejected', async () => {
+  test('a health watch reports an unknown service, and watches over the limit are rejected', async () => {
     const other = await startGrpc({ limits: { maxWatchers: 1 } });
     const watch = (service: string) => {
       return serviceClient(Health, other.client).watch(create(HealthCheckRequestSchema, { service }));

@@ -77,7 +77,7 @@ it('a message of any size is written and read in pieces', async () => {
   await expect(valueOf(3n)).rejects.toThrow('message not found');
 });
 
-it('rejects an oversized message, and a stream that starts with a piece', async () => {
+it('rejects an oversized message, and a call that sends a piece before the append request', async () => {
   await expect(appendAll(Buffer.alloc(9 * mib))).rejects.toThrow('message must be at most');
   const { call, response } = client.appendLarge(asApp);
   call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: new Uint8Array(1) } }));

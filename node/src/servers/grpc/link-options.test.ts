@@ -22,7 +22,7 @@ let grpc: GrpcFixture;
 beforeEach(async () => void (grpc = await startGrpc()));
 afterEach(async () => grpc.close());
 
-it('sets, returns and clears options', async () => {
+it('link options can be set, read and cleared over gRPC', async () => {
   const client = serviceClient(LinksService, grpc.client);
   const shown = {
     validFrom: { seconds: 2_000_000_000n },

@@ -37,7 +37,7 @@ function createLink(requestId: number, code: string, idempotencyKey = '') {
   return create(linksProto.MutateRequestSchema, { requestId: BigInt(requestId), mutation: { case: 'create', value } });
 }
 
-/** Makes enough round trips to let the server process every message that back-pressure allows it to read. */
+/** Makes enough round trips for the server to process every message that back-pressure does not hold back. */
 async function roundTrips({ client }: GrpcFixture): Promise<void> {
   const health = serviceClient(Health, client);
   for (let i = 0; i < 20; i++) await health.check(create(HealthCheckRequestSchema));
@@ -60,7 +60,7 @@ function holdWrites({ shards }: GrpcFixture) {
 }
 
 describe('back-pressure', () => {
-  test('messages beyond the limit stay unread until earlier ones complete', async () => {
+  test('requests beyond the message limit are not read until earlier requests complete', async () => {
     const server = await start({ limits: { streamMaxMessages: 8 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
@@ -75,7 +75,7 @@ describe('back-pressure', () => {
     expect(new Set(replies.map(({ requestId }) => requestId)).size).toBe(100);
   });
 
-  test('bytes beyond the limit stay unread until earlier messages complete', async () => {
+  test('requests beyond the byte limit are not read until earlier requests complete', async () => {
     const server = await start({ limits: { streamMaxBytes: 1024 * 1024 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
@@ -155,7 +155,7 @@ describe('the outcome of a message', () => {
     expect(Math.max(...server.shards.calls.map(({ count }) => count))).toBeGreaterThan(1);
   });
 
-  test('an unknown outcome is a retryable timeout, and other failures keep their kind', async () => {
+  test('a write with an unknown outcome fails with a retryable timeout, and other failures keep their error kind', async () => {
     const server = await start();
     server.shards.failures.set(1, new ServiceError('timeout', 'no quorum'));
     server.shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
@@ -225,20 +225,24 @@ describe('the end of a stream', () => {
     expect(writesOf(server)).toBe(1);
   });
 
-  test('the stream deadline bounds each message and ends the stream', { tags: ['slow'] }, async () => {
-    const server = await start();
-    const gate = holdWrites(server);
-    const call = server.kvCalls.mutate({ ...asApp, deadline: Date.now() + 2000 });
-    const { ended } = collectResponses(call);
-    call.write(put(1, 'a'));
-    expect((await ended)?.code).toBe(status.DEADLINE_EXCEEDED);
-    gate.resolve();
-    const timeouts = server.shards.calls.map(({ options }) => options.timeoutMs);
-    expect(timeouts).toHaveLength(1);
-    expect(timeouts[0]).toBeLessThanOrEqual(2000);
-  });
+  test(
+    "the stream's deadline limits the timeout of each message, and closes the stream when it expires",
+    { tags: ['slow'] },
+    async () => {
+      const server = await start();
+      const gate = holdWrites(server);
+      const call = server.kvCalls.mutate({ ...asApp, deadline: Date.now() + 2000 });
+      const { ended } = collectResponses(call);
+      call.write(put(1, 'a'));
+      expect((await ended)?.code).toBe(status.DEADLINE_EXCEEDED);
+      gate.resolve();
+      const timeouts = server.shards.calls.map(({ options }) => options.timeoutMs);
+      expect(timeouts).toHaveLength(1);
+      expect(timeouts[0]).toBeLessThanOrEqual(2000);
+    },
+  );
 
-  test('a malformed message ends the stream, with the reason', async () => {
+  test('a malformed message closes the stream with INVALID_ARGUMENT', async () => {
     const server = await start();
     const path = `/${kvProto.KvService.typeName}/Mutate`;
     const asIs = (bytes: Buffer): Buffer => bytes;
@@ -250,7 +254,7 @@ describe('the end of a stream', () => {
     expect(error?.metadata.get(kindTrailer)).toEqual(['malformed']);
   });
 
-  test('an oversized message ends the stream before it is read', async () => {
+  test('an oversized message closes the stream, and is not executed', async () => {
     const server = await start({ limits: { messageMaxBytes: 1000 } });
     const call = server.kvCalls.mutate(asApp);
     const { ended } = collectResponses(call);

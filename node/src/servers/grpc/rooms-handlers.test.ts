@@ -65,7 +65,7 @@ it('removes a member from the room when its token loses the grant for that room'
   await expect.poll(async () => (await fixture.rooms.members('chat.a', 1000)).members).toEqual([]);
 });
 
-it('ends subscriptions as unavailable when the node shuts down', async () => {
+it('closes subscriptions with UNAVAILABLE when the node shuts down', async () => {
   const { fixture, subscribe } = await start();
   const { events, ended } = subscribe({ patterns: ['chat.a*'] });
   await expect.poll(() => events).toHaveLength(1);

@@ -49,7 +49,7 @@ test('a stale notFound error on a read stream includes its age', async () => {
   expect(age && durationMs(age)).toBe(grpc.shards.staleAgeMs);
 });
 
-test('each part of a stale streamed range includes its age, even if the range is empty', async () => {
+test('each response of a stale streamRange call includes its age, even if the range is empty', async () => {
   const kv = serviceClient(KvService, grpc.client);
   await kv.put(create(PutRequestSchema, { key: bytes('a'), value: bytes('a') }), asApp);
   const agesOf = async (gte: string, consistency: Consistency): Promise<(number | undefined)[]> => {

@@ -95,7 +95,7 @@ describe('a stream that several clients follow', () => {
     await expect(read()).rejects.toMatchObject({ details: 'stream not found' });
   });
 
-  it('reports trimmed messages to a returning client', async () => {
+  it('reports trimmed messages to a client that follows from a trimmed message number', async () => {
     const { client, append, follow } = await start();
     for (const text of ['a', 'b', 'c']) await append(text);
     await client.trim(create(TrimRequestSchema, { stream, firstNumber: 3n }), asApp);
@@ -116,7 +116,7 @@ describe('a stream that several clients follow', () => {
 describe('a client that resumes from its position', () => {
   const all = create(ReadRequestSchema, { stream });
 
-  it('is notified of earlier messages that were deleted, and that the stream is closed', async () => {
+  it('is notified of deleted messages that it has already read, and of the closing of the stream', async () => {
     const { client, append, follow } = await start();
     for (const text of ['a', 'b', 'c']) await append(text);
     const { position } = await client.read(all, asApp);
@@ -128,7 +128,7 @@ describe('a client that resumes from its position', () => {
     expect([await ended, got.at(-1)]).toEqual(['ended', 'closed']);
   });
 
-  it('does not mistake a recreated stream for the original', async () => {
+  it('gets an error if the stream was deleted and recreated in the meantime', async () => {
     const { client, append, follow } = await start();
     await append('a');
     const { position } = await client.read(all, asApp);
@@ -138,7 +138,7 @@ describe('a client that resumes from its position', () => {
     expect(await follow({ position: 'there' }).ended).toBe('invalid position; use one from an earlier response');
   });
 
-  it('is rewound when the stream was lost and recreated', async () => {
+  it('is rewound if a cluster restore lost the stream and the stream was recreated', async () => {
     const lost = await start();
     await lost.append('lost');
     const { position } = await lost.client.read(all, asApp);
@@ -152,7 +152,7 @@ describe('a client that resumes from its position', () => {
   });
 });
 
-it('pipelined appends apply once each, and none applies after another writer takes over', async () => {
+it('pipelined appends are applied exactly once, and an append with an outdated fence is rejected', async () => {
   const { client, append, read } = await start();
   await append('first');
   const call = client.produce(asApp);
@@ -190,7 +190,7 @@ it('pipelined appends apply once each, and none applies after another writer tak
   expect(await read()).toEqual(['1 first', '2 m0', '3 m1']);
 });
 
-it('a retried batch whose message numbers are no longer stored is reported as repeated, with both numbers 0', async () => {
+it('a retried append is reported as repeated, with message numbers of 0 if the originals are no longer stored', async () => {
   const { append } = await start();
   const send = async (sequence: bigint) => append('a', { producer: { id: 'p', sequence } });
   for (let sequence = 0n; sequence < 9n; sequence++) await send(sequence);

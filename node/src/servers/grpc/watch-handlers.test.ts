@@ -97,7 +97,7 @@ describe('a stream of watches', () => {
     call.cancel();
   });
 
-  test('resumes from a token, and starts with a reset if the token was issued for different keys', async () => {
+  test('resumes from a resume token, or sends a reset if the token was issued for different keys', async () => {
     const { open, put } = await start();
     await put('a', '1');
     await put('b', '1');
@@ -117,7 +117,7 @@ describe('a stream of watches', () => {
     second.cancel();
   });
 
-  test('continues after the client has sent its last request, until no watch is left', async () => {
+  test('keeps delivering events for its remaining watches after the client has half-closed the call', async () => {
     const { open, put, watches } = await start();
     const call = open();
     const { replies, ended } = collectResponses(call);
@@ -203,7 +203,7 @@ describe('an error', () => {
     ['per stream', { watchesPerStreamMax: 1 }, 'error tooLarge: a call can have at most 1 watches; open another call'],
     ['per node', { maxWatches: 1 }, 'error overloaded: this node has too many watches'],
     ['in bytes', { watchedMaxBytes: 20 }, expect.stringContaining('error tooLarge: the codes and keys')],
-  ])('rejects a watch beyond the limit %s', async (_name, limits, error) => {
+  ])('rejects a watch that exceeds the limit %s', async (_name, limits, error) => {
     const { open } = await start({ limits });
     const call = open();
     const { replies } = collectResponses(call);
@@ -218,7 +218,7 @@ describe('an error', () => {
   });
 });
 
-describe('the stream ends as unavailable', () => {
+describe('a stream of watches closes with UNAVAILABLE', () => {
   test('when the node shuts down', async () => {
     const { open, server, watches } = await start();
     const call = open();
@@ -231,7 +231,7 @@ describe('the stream ends as unavailable', () => {
   });
 });
 
-test('a watch that cannot be confirmed for 15 s fails as unavailable, and others continue', async () => {
+test('a watch fails as unavailable if its shard is unreachable for 15 s, and other watches continue', async () => {
   const shards = new FakeShards(['m']);
   const time = new FakeTime();
   const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
@@ -294,7 +294,7 @@ describe('a client that stops reading', () => {
     },
   );
 
-  test('is disconnected, unlike an idle client', async () => {
+  test('is disconnected, while an idle client stays connected', async () => {
     const { open, put, watches } = await start();
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
@@ -337,7 +337,7 @@ describe('a client that stops reading', () => {
   });
 });
 
-test('large values are split into messages within the default client limit, and the last one has the resume token', async () => {
+test('large values are split into messages that fit the default client limit, and the last message has the token', async () => {
   const { open, put } = await start();
   for (let i = 0; i < 6; i++) await put(`k${i}`, new Uint8Array(1024 * 1024));
   const call = open();

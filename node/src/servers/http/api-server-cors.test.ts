@@ -28,7 +28,7 @@ async function start(options: Partial<ApiServerOptions>) {
   };
 }
 
-it('a listed origin passes preflight and can read results and errors, without cookies', async () => {
+it('a listed origin passes the preflight check and can read results and errors, but may not send cookies', async () => {
   const request = await start({ origins: ['*', named] });
   const allowed = {
     'access-control-allow-origin': named,
@@ -46,13 +46,16 @@ it('a listed origin passes preflight and can read results and errors, without co
   expect(await request('DELETE', { origin: named })).toEqual({ status: 401, ...allowed });
 });
 
-it.each([[['*']], [['*', named]]])('with the origins %j, other origins are not allowed', async (origins) => {
-  const request = await start({ origins });
-  for (const origin of ['https://b.example', 'https://a.example:8443', 'http://localhost:3000', 'null', '*']) {
-    expect(await request('OPTIONS', { origin, ...preflight })).toEqual({ status: 405 });
-    expect(await request('GET', { origin, authorization })).toEqual({ status: 404 });
-  }
-});
+it.each([[['*']], [['*', named]]])(
+  'with the configured origins %j, unlisted origins are not allowed',
+  async (origins) => {
+    const request = await start({ origins });
+    for (const origin of ['https://b.example', 'https://a.example:8443', 'http://localhost:3000', 'null', '*']) {
+      expect(await request('OPTIONS', { origin, ...preflight })).toEqual({ status: 405 });
+      expect(await request('GET', { origin, authorization })).toEqual({ status: 404 });
+    }
+  },
+);
 
 it('without authentication, no origin is allowed', async () => {
   const request = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });

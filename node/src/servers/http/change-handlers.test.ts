@@ -108,7 +108,7 @@ it.each<[string, number, string, unknown]>([
   ],
   ['two requests in one part', 422, 'parts[1]', { deleteLink: { code: 'old' }, deleteKey: { key: 'old' } }],
   ['a part of an unknown type', 422, 'parts[1]', { toString: {} }],
-])('names the rejected part: %s', async (_what, status, field, part) => {
+])('the error identifies the rejected operation: %s', async (_what, status, field, part) => {
   const producer = { id: 'p', epoch: 0, sequence: 0 };
   await api.request('POST', '/api/v1/links', { body: { code: 'old', url } });
   await change([{ appendStream: { stream: '{old}', messages: [1], create: true, producer } }]);
