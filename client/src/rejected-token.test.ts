@@ -56,7 +56,7 @@ async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 for (const [name, call] of Object.entries(calls)) {
-  it(`${name}: calls whose token is rejected share one renewal`, async () => {
+  it(`${name}: concurrent calls whose token is rejected share one token renewal`, async () => {
     const { shortlink, getToken } = start((token) => (token === '1' ? 401 : 200));
     expect(await outcomeOf(Promise.all([call(shortlink), call(shortlink)]))).toBe('done');
     expect(getToken).toHaveBeenCalledTimes(2);

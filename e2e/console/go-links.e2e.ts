@@ -42,7 +42,7 @@ test('an unknown go link leads to a prefilled form, whose path preview matches t
   expect(await site.api.getLink({ code: 'jira' })).toMatchObject({ forwardPath: true });
 });
 
-test('the form takes its domain from the URL, and preserves the case of the code on a domain without go links', async () => {
+test("the form takes its domain from the URL, and keeps the code's letter case on a domain without go links", async () => {
   await site.api.putDomain({ domain: 'brand.example', body: {} });
   const page = await site.open('/?code=Sale&domain=brand.example&url=https://example.com/');
   await signIn(page, adminToken);

@@ -30,7 +30,7 @@ async function downloaded(page: Page, item: string): Promise<string> {
   return readFileSync(await download.path(), 'utf8');
 }
 
-test('an expired link in the cold tier is still listed and exported with its clicks, and can be restored with a new expiry', async () => {
+test('an expired link in the cold tier can be listed, exported with its clicks and restored with a new expiry', async () => {
   const expiresAt = new Date(Date.now() + 8000).toISOString();
   await create('sale', { title: 'Spring sale', tags: ['spring'], expiresAt });
   const visits = [{ at: new Date().toISOString(), count: 37, userAgent: userAgents.chrome }];
@@ -57,7 +57,7 @@ test('an expired link in the cold tier is still listed and exported with its cli
   expect((await site.api.getLink({ code: 'sale' })).expiresAt).toMatch(/^2090-01-0/);
 });
 
-test('ranks an exact code match first, and restores the filter, page and scroll position on return from a link', async () => {
+test("ranks an exact code match first, and restores the list position when the user returns from a link's page", async () => {
   await createMany('c', 130);
   const page = await site.open('/?q=c1');
   await expectText(page, '1–41 of 41');
@@ -81,7 +81,7 @@ test('ranks an exact code match first, and restores the filter, page and scroll 
   await expectText(page, '1–50 of 130');
 });
 
-test('rows show used visits, removed domains and right-to-left text', async () => {
+test('list rows show the number of visits used, a badge for a removed domain, and right-to-left text', async () => {
   await site.api.putDomain({ domain: 'old.example', body: {} });
   await create('orphan', { domain: 'old.example', tags: ['rows'] });
   await site.api.deleteDomain({ domain: 'old.example' });
@@ -103,7 +103,7 @@ test('rows show used visits, removed domains and right-to-left text', async () =
   await expectCodes(page, ['orphan']);
 });
 
-test('a bulk delete of all matches can be stopped and undone, and a trash search can be restored in bulk', async () => {
+test('a bulk delete can be stopped and undone, and the results of a trash search can be restored in bulk', async () => {
   await createMany('mass', 60);
   await create('bystander');
   const page = await site.open('/?tag=mass');

@@ -45,7 +45,7 @@ test('asks for confirmation before restoring a version that has no password', as
   await expect.poll(async () => site.visit('versions')).toBe(url);
 });
 
-test('previews a link that has a visit limit without consuming a visit, and shows the number of visits used', async () => {
+test('previews a link with a visit limit without consuming a visit, and shows the number of visits used', async () => {
   await create('twice', { maxVisits: 2 });
   const page = await site.open('/links/twice');
   await expectText(page, '0 of 2 visits');

@@ -40,7 +40,7 @@ test('creates a link with options, and keeps rejected input for correction', asy
   expect(await field(page, 'Expires at').inputValue()).toBe('12:00');
 });
 
-test('supports pasting, searching, deleting and undoing with the keyboard, even without the Clipboard API', async () => {
+test('a link can be created, found, deleted and restored with the keyboard, even without the Clipboard API', async () => {
   const page = await site.open();
   await field(page, 'Long URL').waitFor();
   await page.evaluate(`navigator.clipboard.writeText('${url}pasted').then(() => delete Navigator.prototype.clipboard)`);
@@ -183,7 +183,7 @@ test('the console returns 403 for an unknown Host header when authentication is 
   request.destroy();
 });
 
-test('marks a link that a Kubernetes resource manages', async () => {
+test('marks a link that is managed by a Kubernetes resource', async () => {
   await create('from-git', { creatorId: 'k8s:web/docs' });
   await create('from-git-not', { creatorId: 'k8s' });
   const list = await site.open('/?q=from-git');

@@ -24,7 +24,7 @@ test('creates a link for each pasted URL, and leaves rejected URLs in the input 
   await expectAccessible(page);
 });
 
-test('suggests tags and expiry dates, keeps the draft across navigation, and collapses the options after creation', async () => {
+test('the form suggests tags and expiry dates, and keeps its draft when the user navigates away and back', async () => {
   await site.api.createLink({ body: { url, tags: ['marketing', 'docs'] } });
   const page = await site.open('/', { timezoneId: 'Asia/Kolkata' });
   await page.clock.setFixedTime('2080-01-01T00:00:00Z');
@@ -69,7 +69,7 @@ test('reveals and focuses a collapsed field to show its validation error', async
   expect(await page.getByRole('alert').count()).toBe(0);
 });
 
-test('warns that a short URL has a loopback address wherever the URL can be copied or downloaded', async () => {
+test('warns about a short URL with a loopback address wherever the URL can be copied or downloaded', async () => {
   const page = await site.open();
   const warning = 'This address works only on the server itself';
   await field(page, 'Custom code').fill('local');
@@ -83,7 +83,7 @@ test('warns that a short URL has a loopback address wherever the URL can be copi
   await expectText(await site.open('/links/local'), warning);
 });
 
-test('offers to restore a deleted code with the new destination', async () => {
+test('offers to restore a deleted link with the new destination when its code is entered in the form', async () => {
   await site.api.createLink({ body: { url: `${url}old`, code: 'offer', title: 'Kept', maxVisits: 9 } });
   await site.api.deleteLink({ code: 'offer' });
   const page = await site.open();

@@ -20,8 +20,8 @@ interface Scan {
 }
 
 /**
- * A script that decodes the QR code in the page. It reads the error correction level from the first two format bits,
- * which are in row 8 and must be unmasked (ISO/IEC 18004).
+ * A script that runs in a page and decodes the QR code. It reads the error correction level from the first two format
+ * bits, which are in row 8 and must be unmasked (ISO/IEC 18004).
  */
 const scanScript = `{
   const image = document.images[0];
@@ -95,7 +95,7 @@ test('the downloads have the chosen colors, size and error correction', async ()
 });
 
 test.each([1, 60, 255])(
-  'the QR code for a link code of %i characters is readable with a logo, and the logo persists across a reload',
+  "a QR code with a saved logo is still readable when the link's code has %i characters",
   async (length) => {
     const code = 'q'.repeat(length);
     const page = await openDesigner(code);

@@ -59,7 +59,7 @@ test('a comparison still shows the remaining links after one of its links is del
   await page.waitForURL(/\?compare=kept$/);
 });
 
-test('asks for confirmation before signing out during an import, and reports an import interrupted by session expiry', async () => {
+test('signing out during an import requires confirmation, and an import interrupted by session expiry is reported', async () => {
   const page = await open('/transfer');
   const buffer = Buffer.from(`code,url\nimported,${url}`);
   await page.locator('input[type=file]').setInputFiles({ name: 'links.csv', mimeType: 'text/csv', buffer });

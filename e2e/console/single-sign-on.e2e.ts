@@ -67,7 +67,7 @@ async function createKey(page: Page): Promise<readonly string[]> {
 }
 
 test(
-  'a sign-in behind nginx with a path prefix completes on another node, and disabling the user revokes all access',
+  'sign-in behind nginx completes even if the first node stops, and disabling the user revokes all access',
   { timeout },
   async ({ skip }) => {
     if ('why' in nginxProgram) return skip(nginxProgram.why);

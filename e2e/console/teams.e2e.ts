@@ -32,7 +32,7 @@ async function transferTo(page: Page, label: string): Promise<void> {
 }
 
 test(
-  'users share, transfer and block links, and are displayed by name instead of by ID',
+  'users can share, transfer and block links, and the console shows user names instead of IDs',
   { timeout: 300_000 },
   async ({ skip }) => {
     await using browser = await startBrowser(skip);

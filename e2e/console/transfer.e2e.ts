@@ -92,7 +92,7 @@ test('rejected rows can be downloaded with their original cells, corrected and i
   expect((await site.api.getLink({ code: 'stand' })).title).toBe('=B; "C"');
 });
 
-test('a stopped import reports its remaining rows, can be resumed, and keeps running while the user is on other screens', async () => {
+test('an import can be stopped and resumed, and keeps running while the user is on another screen', async () => {
   const page = await site.open('/transfer');
   const rows = Array.from({ length: 2100 }, (_, i) => `long${i},https://example.com/,long`);
   await choose(page, 'long.csv', `code,url,tags\n${rows.join('\n')}\n`);

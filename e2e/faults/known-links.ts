@@ -9,8 +9,8 @@ const visitsAtOnce = 8;
 const sampleLinks = 500;
 
 /**
- * Records the final state of the links from earlier trials. No client modifies them afterwards, so their responses must
- * not change.
+ * Records the final state of the links from earlier trials. No client modifies these links afterwards, so the responses
+ * for them must not change.
  */
 export class KnownLinks {
   readonly #answers = new Map<string, string>();

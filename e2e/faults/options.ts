@@ -40,8 +40,8 @@ export function usage(): string {
   return [
     'usage: npm run -s faults -- [flags]',
     '',
-    'Starts real nodes, injects one fault after the other while clients write, change and read, and checks after each that the history is',
-    'linearizable, that every acknowledged write is there, and that the cluster accepts writes again.',
+    'Starts real nodes, injects faults one at a time while clients create, update and read data. After each fault, checks that the history is',
+    'linearizable, that no acknowledged write is lost, and that the cluster accepts writes again.',
     '',
     flagsHelp(flags),
   ].join('\n');

@@ -34,7 +34,7 @@ export function violations({ securityContext = {}, containers, volumes = [], ...
     };
     return [
       ...(allowPrivilegeEscalation === false ? [] : [`${name} may gain privileges`]),
-      ...(readOnlyRootFilesystem === true ? [] : [`${name} may write its root`]),
+      ...(readOnlyRootFilesystem === true ? [] : [`${name} has a writable root file system`]),
       ...(capabilities?.drop?.includes('ALL') === true && capabilities.add === undefined
         ? []
         : [`${name} keeps capabilities`]),

@@ -18,7 +18,7 @@ const settings = [
   'ring.outAfterMs=8000',
 ];
 
-/** Generous, because the machine may be busy. */
+/** The timeout is generous, because the machine may be busy. */
 const readyTimeoutMs = 180_000;
 
 /**
@@ -92,8 +92,8 @@ export class FaultyCluster implements AsyncDisposable {
 }
 
 /**
- * Starts a cluster and waits for the newest feature level. If the cluster were stopped before it raised its level, it
- * might not be treated as a new cluster after the restart, and would then run without read leases.
+ * Starts a cluster and waits for the newest feature level. A cluster that is stopped before it raises its level might
+ * not be recognized as new after the restart. It would then stay at the lower level and run without read leases.
  */
 async function startAtNewestLevel(count: number): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: count, shards: 2, set: settings });

@@ -9,7 +9,7 @@ import { between, pickRandom, victimOf } from './fault.ts';
 /** RocksDB's write-ahead log, SST files and manifest. */
 const files = { log: '*.log', tables: '*.sst', manifest: 'MANIFEST-*' } as const;
 
-/** Generous, because a restarted node may take a while to hit the fault on a busy machine. */
+/** The timeout is generous, because a restarted node may take a while to hit the fault on a busy machine. */
 const hitTimeoutMs = 180_000;
 
 function failing(error: 'EIO' | 'ENOSPC', name: keyof typeof files): Fault {
@@ -26,7 +26,7 @@ function failing(error: 'EIO' | 'ENOSPC', name: keyof typeof files): Fault {
       await sleep(stage.lastsMs / 2);
       await eventually('a call that fails', () => control.hits > 0, hitTimeoutMs);
       control.healFiles();
-      return `${victim.name}, ${control.hits} times in ${operation}`;
+      return `${victim.name}, ${control.hits} failed ${operation} calls`;
     },
   };
 }
@@ -40,7 +40,7 @@ const slowDisk: Fault = {
     victim.control.failFiles(fault);
     await sleep(stage.lastsMs);
     victim.control.healFiles();
-    return `${victim.name}, ${delayMs} ms more for each of ${victim.control.hits} fsyncs`;
+    return `${victim.name}, ${victim.control.hits} fsyncs delayed by ${delayMs} ms each`;
   },
 };
 
@@ -54,8 +54,8 @@ export const lyingDisks: Fault = {
   inflict: async ({ cluster: { nodes } }, load) => {
     // Affect all files, because a flush would otherwise make the writes durable in an SST file.
     for (const { control } of nodes) control.failFiles({ files: '*', operations: ['sync'], error: 'none' });
-    // A few writes may have been synced just before the fault and acknowledged after it. Wait for many more than that,
-    // so that some acknowledged writes are certainly unsynced.
+    // A few writes may have been synced just before the fault and acknowledged after it began. Wait for many more
+    // writes than that, so that some acknowledged writes are certainly unsynced.
     await load.awaitWrites(20);
     await Promise.all(nodes.map(async (node) => node.stop()));
     for (const { control, disk } of nodes) {

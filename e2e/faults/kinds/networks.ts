@@ -32,7 +32,7 @@ const slowNetwork: Fault = {
     for (const proxy of proxies) proxy.delay(delayMs);
     await sleep(stage.lastsMs);
     for (const proxy of proxies) proxy.delay(0);
-    return `${victim.name}, ${delayMs} ms more each way`;
+    return `${victim.name}, ${delayMs} ms of added latency in each direction`;
   },
 };
 

@@ -70,7 +70,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'kept'), 'utf8')).toBe('kept');
   });
 
-  it('keeps a synced rename across a power cut, and treats the renamed file as durable in the next power cut', () => {
+  it('keeps a file that was renamed and synced, and loses only later unsynced appends in a second power cut', () => {
     run(`fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); sync('.');`);
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 0 });
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('newer');
@@ -79,7 +79,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 4 });
   });
 
-  it('does not get back the files of a removed directory after a power cut', () => {
+  it('does not recover the files of a removed directory after a power cut', () => {
     run(`fs.mkdirSync('folder'); fs.writeFileSync('folder/a', 'a'); sync('folder'); sync('.');
       fs.unlinkSync('folder/a'); fs.rmdirSync('folder');`);
     disk.cutPower(all);
