@@ -54,7 +54,7 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
     expect(await shell(script)).toEqual({ stdout: 'appended 1\nhello\n', stderr: '' });
   });
 
-  it('a command explains a TLS mismatch, and warns if it sends a token unencrypted after discovery over HTTPS', async () => {
+  it('commands explain a TLS mismatch, and warn before they send a token to a discovered plaintext port', async () => {
     const list = `"$SL" stream list --grpc 127.0.0.1:${grpcPort}`;
     await expect(shell(list)).rejects.toThrow('check that --grpc-tls');
     await expect(shell(`${list} --grpc-tls`)).rejects.toThrow('self-signed certificate');
@@ -64,7 +64,7 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
   });
 
   it.runIf(process.platform === 'linux').each(['watch --stream log', 'stream follow log --from 1'])(
-    'an idle %s exits when piped to head -1',
+    '%s exits when its output is piped to head -1, even if no new messages arrive',
     async (command) => {
       expect((await shell(`timeout 60 "$SL" ${command} ${tls} | head -1`)).stdout).toMatch(/log|first/);
     },

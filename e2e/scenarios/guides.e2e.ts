@@ -71,7 +71,7 @@ it('two competing workers skip the completed orders and never process an order t
   ).toEqual(expected.sort());
 });
 
-it('the shared document rejects a change based on a stale revision', { timeout }, async () => {
+it('the shared document example rejects a change that is based on a stale revision', { timeout }, async () => {
   using reader = start('shared-document', 'follow', 'plan');
   await eventually('an empty document', () => reader.lines.length > 0);
   await run('shared-document', 'write', 'plan', '0', 'buy tea');
@@ -86,26 +86,30 @@ it('the shared document rejects a change based on a stale revision', { timeout }
   expect(reader.lines).toEqual(['0: (empty)', `${revision}: buy tea`, expect.stringMatching(/^\d+: buy milk$/)]);
 });
 
-it('the links page hides expired and deleted links, and survives a node crash', { timeout }, async ({ skip }) => {
-  await using browser = await startBrowser(skip);
-  const { links } = connect({ nodes: cluster.nodes.map(({ api }) => api), timeoutMs: 60_000 });
-  const [url, newUrl] = ['https://example.com/', 'https://example.com/new'];
-  const expiresAt = new Date(Date.now() + 86_400_000).toISOString();
-  await links.create({ code: 'sale', url, expiresAt });
-  await links.create({ code: 'spring', url });
-  using server = start('links-page', 'sale', 'spring');
-  await eventually('the server', () => server.lines.length === 1);
-  const page = await open(browser, server.lines[0]);
-  await page.shows(`sale → ${url}`, `spring → ${url}`);
-  // Advance only the page's clock, so that the page must detect the expiry without an event from a node.
-  await page.clock.setFixedTime(expiresAt);
-  await page.shows(`spring → ${url}`);
+it(
+  'the links page example hides expired and deleted links, and keeps updating after a node crashes',
+  { timeout },
+  async ({ skip }) => {
+    await using browser = await startBrowser(skip);
+    const { links } = connect({ nodes: cluster.nodes.map(({ api }) => api), timeoutMs: 60_000 });
+    const [url, newUrl] = ['https://example.com/', 'https://example.com/new'];
+    const expiresAt = new Date(Date.now() + 86_400_000).toISOString();
+    await links.create({ code: 'sale', url, expiresAt });
+    await links.create({ code: 'spring', url });
+    using server = start('links-page', 'sale', 'spring');
+    await eventually('the server', () => server.lines.length === 1);
+    const page = await open(browser, server.lines[0]);
+    await page.shows(`sale → ${url}`, `spring → ${url}`);
+    // Advance only the page's clock, so that the page must detect the expiry without an event from a node.
+    await page.clock.setFixedTime(expiresAt);
+    await page.shows(`spring → ${url}`);
 
-  await cluster.node(0).kill();
-  await links.update('spring', { url: newUrl });
-  await page.shows(`spring → ${newUrl}`);
-  const later = await open(browser, server.lines[0]);
-  await later.shows(`sale → ${url}`, `spring → ${newUrl}`);
-  await links.delete('spring');
-  await page.shows();
-});
+    await cluster.node(0).kill();
+    await links.update('spring', { url: newUrl });
+    await page.shows(`spring → ${newUrl}`);
+    const later = await open(browser, server.lines[0]);
+    await later.shows(`sale → ${url}`, `spring → ${newUrl}`);
+    await links.delete('spring');
+    await page.shows();
+  },
+);

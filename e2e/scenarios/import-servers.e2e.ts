@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates redirect configurations whose rules compete for a few paths, and serves them with nginx and Apache. Each
-// imported link must match the server's redirect for every visitor. Each rule must either be imported or appear in the
-// import's report.
+// Generates redirect configurations whose rules overlap on a few paths, and serves them with nginx and Apache. Each
+// imported link must redirect to the same URL as the server does, for every visitor. Each rule must either be imported
+// or be listed in the import report.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
@@ -128,8 +128,8 @@ test('imported links match the redirects of nginx', async ({ skip }) => {
 });
 
 /**
- * In these templates, `^` marks the start of a RewriteRule's pattern. In a virtual host, the test replaces it with
- * `^/`, because paths have a leading slash only there.
+ * In these templates, `^` marks the start of a RewriteRule's pattern. For a virtual host, the test replaces `^` with
+ * `^/`, because Apache matches paths with a leading slash in a virtual host but not in .htaccess.
  */
 const apacheRules: readonly Template[] = [
   (path, url) => `Redirect 301 /${path} ${url}`,

@@ -5,8 +5,8 @@ import { eventually } from '../harness/wait.ts';
 import { Workload } from '../harness/workload.ts';
 
 /**
- * This limit exceeds the timeouts within a test, even on a busy machine, so that a failure names the specific wait that
- * timed out.
+ * This limit is longer than the timeouts inside a test, even on a busy machine. A failure therefore reports which
+ * condition timed out.
  */
 const limit = { timeout: 600_000 };
 

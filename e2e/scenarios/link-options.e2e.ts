@@ -154,7 +154,7 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
 }, 240_000);
 
 it(
-  'enforces visit limits across a leader crash, and still enforces limits and passwords without a quorum',
+  'visit limits hold across a leader crash, and limits and passwords are still enforced without a quorum',
   { tags: ['smoke'] },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 1 });

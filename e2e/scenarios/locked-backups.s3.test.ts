@@ -69,7 +69,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
   });
   afterAll(async () => server?.stop());
 
-  it('a backup extends the lock of shared objects to match its manifest, and warns if it lacks the permission', async () => {
+  it('a backup extends the locks on objects that it shares with older backups, or warns if permission is missing', async () => {
     await using live = directoryStore();
     const store = [`backup.url=${url}`, `backup.endpoint=${server.place('').endpoint}`];
     const credentials = `backup.credentialsFile=${await credentialsWith('GetObjectRetention')}`;
@@ -98,7 +98,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
     expect(await backup('status')).toMatchObject({ exitCode: 0, out: expect.stringMatching(/locked until:? +2/) });
   });
 
-  it('a restore names the option to correct if the backup bucket does not exist', async () => {
+  it('a restore from a nonexistent bucket fails with an error that names the backup.url option', async () => {
     const { endpoint, credentialsFile } = server.place('');
     const source = ['--from', 's3://missing', '--backup', 'latest', '--data', join(dirname(server.folder), 'missing')];
     const set = ['--set', `backup.endpoint=${endpoint}`, '--set', `backup.credentialsFile=${credentialsFile}`];

@@ -87,7 +87,7 @@ it('a node with a corrupt write-ahead log exits with an error, and rejoins after
   expect(response.headers.get('location')).toBe('https://example.com/299');
 });
 
-it('a node that had data fails to start if its database is missing', async () => {
+it('a node fails to start if its database directory has been deleted', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   const victim = cluster.node(1);
   await victim.kill();

@@ -43,7 +43,7 @@ async function expectHealthy(cluster: TestCluster, code: string): Promise<void> 
   }
 }
 
-it('a cluster serves its links after all three nodes, or two of them, restart with new ports', async () => {
+it('a cluster serves its links after a restart in which two or all three nodes have new ports', async () => {
   await using cluster = await clusterWithLink();
   const all = [0, 1, 2];
   for (const [round, moved] of [all, [0, 1]].entries()) {
@@ -57,7 +57,8 @@ it('a cluster serves its links after all three nodes, or two of them, restart wi
 it('a node rejoins with new ports while the others keep running', async () => {
   await using cluster = await clusterWithLink();
   const status = await clusterStatus(cluster.node(0));
-  // The node with the largest ID opens no peer streams itself, so the others must learn its new address.
+  // Move the node with the largest ID. It never opens peer streams itself, so the other nodes must learn its new
+  // address.
   const last = status?.nodes.toSorted((a, b) => (a.id < b.id ? 1 : -1))[0];
   const mover = cluster.nodes.findIndex((node) => `node${node.index}` === last?.name);
   await cluster.node(mover).terminate();

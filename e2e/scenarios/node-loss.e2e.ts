@@ -43,7 +43,8 @@ it(
       const survivors = cluster.nodes.filter((node) => !lost.includes(node));
       await eventually('three living voters in every group', async () => isFullyReplicated(survivors), waitTimeoutMs);
       await workload.awaitWrites(20);
-      // Rebalancing may have moved the node's replicas before it became OUT.
+      // Wait for the OUT state separately, because rebalancing may have moved the node's replicas before it was marked
+      // OUT.
       await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
     }
     const survivors = cluster.nodes.filter((node) => !lost.includes(node));
@@ -68,36 +69,32 @@ it(
   },
 );
 
-it(
-  'changes the ring when one of three nodes is lost, but not if the node returns before it is marked OUT',
-  limit,
-  async () => {
-    await using cluster = await TestCluster.start({
-      nodes: 3,
-      set: ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=20000'],
-    });
-    const [through, paused, victim] = cluster.nodes;
-    if (through === undefined || paused === undefined || victim === undefined) return;
-    paused.signal('SIGSTOP');
-    await eventually('the node to be DOWN', async () => (await stateOf(cluster, paused)) === 'DOWN', waitTimeoutMs);
-    paused.signal('SIGCONT');
-    await eventually('the node to be ALIVE', async () => (await stateOf(cluster, paused)) === 'ALIVE', waitTimeoutMs);
-    const before = await ringStatus(cluster);
-    expect(before).toMatchObject({ epoch: 1, brake: null });
-    // A new cluster also raises its feature level at some point in its first minute.
-    const kinds = before?.events.map(({ kind }) => kind).filter((kind) => kind !== 'levelRaised');
-    expect(kinds).toEqual(['formed']);
-    await victim.kill();
-    await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
-    expect(await ringStatus(cluster)).toMatchObject({ epoch: 2, brake: null });
-    const response = await createLink(through, { url: 'https://example.com/', code: 'two-of-three' });
-    expect(response.status).toBe(201);
-    await response.arrayBuffer();
-  },
-);
+it('changes the ring when a lost node is marked OUT, but not when a DOWN node returns in time', limit, async () => {
+  await using cluster = await TestCluster.start({
+    nodes: 3,
+    set: ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=20000'],
+  });
+  const [through, paused, victim] = cluster.nodes;
+  if (through === undefined || paused === undefined || victim === undefined) return;
+  paused.signal('SIGSTOP');
+  await eventually('the node to be DOWN', async () => (await stateOf(cluster, paused)) === 'DOWN', waitTimeoutMs);
+  paused.signal('SIGCONT');
+  await eventually('the node to be ALIVE', async () => (await stateOf(cluster, paused)) === 'ALIVE', waitTimeoutMs);
+  const before = await ringStatus(cluster);
+  expect(before).toMatchObject({ epoch: 1, brake: null });
+  // A new cluster also raises its feature level at some point in its first minute.
+  const kinds = before?.events.map(({ kind }) => kind).filter((kind) => kind !== 'levelRaised');
+  expect(kinds).toEqual(['formed']);
+  await victim.kill();
+  await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
+  expect(await ringStatus(cluster)).toMatchObject({ epoch: 2, brake: null });
+  const response = await createLink(through, { url: 'https://example.com/', code: 'two-of-three' });
+  expect(response.status).toBe(201);
+  await response.arrayBuffer();
+});
 
 it(
-  'stops ring changes and reports why while two of five nodes are DOWN, until ring hasten marks one OUT',
+  'suspends ring changes while two of five nodes are DOWN, and resumes them after the ring hasten command',
   limit,
   async () => {
     // With one shard, two nodes have no replicas, so every group keeps its quorum when they are killed.

@@ -19,8 +19,8 @@ const settings = [
 const linksMax = 20_000;
 
 /**
- * Creates a link, retrying while there is no leader or the outcome is unknown. Returns a 503 only if it is an
- * `overloaded` error.
+ * Creates a link, and retries while there is no leader or the outcome is unknown. An `overloaded` error is the only 503
+ * response that is returned to the caller.
  */
 async function create(cluster: TestCluster, i: number): Promise<{ readonly status: number; readonly body: unknown }> {
   const headers = { 'idempotency-key': `key-${i}` };
@@ -49,11 +49,12 @@ async function expectAllThere(cluster: TestCluster, count: number): Promise<void
   }
 }
 
-it('during a long object store outage, the cluster rejects writes but serves reads, and it recovers afterwards', async () => {
+it('a long object store outage blocks writes but not reads, and writes resume when the outage ends', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
   const directory = join(cluster.data, 'objects');
   renameSync(directory, `${directory}.away`);
-  // Some nodes may never have reached the store. Digests, metrics and the hot data limit must work without it.
+  // Some nodes may never have connected to the object store. Digests, metrics and the hot data limit must still work on
+  // those nodes.
   const { created, refusal: rejection } = await fill(cluster);
   expect(rejection).toMatchObject({
     type: 'https://shortlink.dev/problems/overloaded',

@@ -16,7 +16,7 @@ it('exactly one of 1,000 concurrent clients on three nodes succeeds in creating 
   expect(statuses.filter((status) => status === 409)).toHaveLength(999);
 });
 
-it('replays the response when a create with a generated code is retried on any node', async () => {
+it('retrying a create with the same idempotency key returns the same generated code on every node', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const responses = [];
   for (const node of cluster.nodes) {

@@ -96,7 +96,7 @@ it('a node loads a changed zone and changed tokens without a restart', async () 
   expect(node.pid()).toBe(pid);
 });
 
-it('a fenced node becomes unready and exits after a notice period, and on restart waits until it is unfenced', async () => {
+it('a fenced node exits after a notice period, and does not start again until the fence is removed', async () => {
   replace('zone', 'east');
   node.start();
   await eventually('readiness', async () => node.isWritable());

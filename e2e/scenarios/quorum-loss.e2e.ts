@@ -8,7 +8,10 @@ import { eventually, staysTrueFor } from '../harness/wait.ts';
 
 const url = 'https://example.com/';
 
-/** Returns the readiness statuses without and with `allow=stale`. The result is a single pair if all ports agree. */
+/**
+ * Probes readiness on every port, first without and then with `allow=stale`. Returns the distinct pairs of status
+ * codes, such as `503,200`.
+ */
 async function readiness({ ops, redirect, api, live }: TestNode): Promise<string> {
   const statuses = new Set<string>();
   for (const probe of [...[redirect, api, live].map((port) => `${port}/~ready`), `${ops}/readyz`]) {
@@ -43,7 +46,7 @@ it('every redirect of a known link succeeds when two of three nodes are frozen o
       statuses.add(response.status);
       return response.isStale;
     };
-    // The lookup of an unknown code, which no read lease covers, must not block the lookups of known codes.
+    // No read lease covers an unknown code, so this lookup has to wait. It must not block the lookups of known codes.
     const [unknown] = await Promise.all([visit('unknown'), eventually('a stale redirect', isStale)]);
     await staysTrueFor(2000, 'redirects are stale', isStale);
     expect([unknown.status, ...statuses]).toEqual([503, 302]);

@@ -16,7 +16,7 @@ async function followEverywhere(nodes: readonly TestNode[], code: string): Promi
   return Promise.all(nodes.map(async (node) => (await visit(node, code)).status));
 }
 
-it('redirects from memory under a read lease, and serves stale responses with an Age header after quorum loss', async () => {
+it('redirects are served from memory under a read lease, and are marked with an Age header after quorum loss', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: ['expiry.collectIntervalMs=1000'] });
   const [first, second, last] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   for (const code of ['known', 'deleted']) expect((await createLink(first, { url, code })).status).toBe(201);

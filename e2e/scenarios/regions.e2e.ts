@@ -22,7 +22,7 @@ import { eventually } from '../harness/wait.ts';
 const url = 'https://example.com/';
 const token = 'admin-test-token';
 const partitionMs = 1000 * Number(process.env['REGION_PARTITION_S'] ?? 300);
-/** How long a node keeps accepting an API key that it cannot confirm, plus a margin. */
+/** How long a node keeps accepting an API key that it cannot revalidate, plus a margin. */
 const keyGraceMs = 65_000;
 const pollOptions = { timeout: 60_000, interval: 500 };
 const regionOf = ({ index }: TestNode): string => (index < 3 ? 'eu' : 'us');
@@ -60,7 +60,7 @@ async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promi
 }
 
 it(
-  'a read-only region serves reads, and the cluster is salvaged from it after the home region is lost',
+  'a read-only region serves reads, and its replicas can salvage the cluster after the home region is lost',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 4, regions: 'eu:3,us:1', regionDelayMs: 80 });
@@ -128,7 +128,7 @@ it(
 );
 
 it(
-  'adds and removes a home region while serving, and creates each link in the caller’s region',
+  'a home region can be added and removed under load, and each link is created in the caller’s region',
   { timeout: 400_000 },
   async () => {
     await using cluster = await TestCluster.start({
@@ -178,7 +178,7 @@ it(
 );
 
 it(
-  'two home regions with authentication enabled each keep serving during a partition between them',
+  'two home regions both keep serving authenticated requests during a network partition between them',
   { timeout: partitionMs + 400_000 },
   async () => {
     const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));

@@ -86,7 +86,7 @@ afterAll(async () => {
   for (const cleanup of cleanups.toReversed()) await cleanup();
 });
 
-test('an invalid split, merge or cancellation is rejected with the reason', async () => {
+test('an invalid split, merge or cancellation is rejected with an error that explains why', async () => {
   expect((await shard('split', 7)).err).toContain('shard 7 not found');
   expect((await shard('split', 1, '--at', 'm')).err).toContain('--force');
   expect((await shard('merge', 1, 1)).err).toContain('two different shards');
@@ -101,7 +101,7 @@ test('split --streams moves the streams to their own shard', { tags: ['smoke'] }
   await expectEverything();
 });
 
-test('a cancelled split leaves the shard in place', async () => {
+test('cancelling a split leaves the original shard unchanged', async () => {
   const { id } = await client.api.splitShard({ id: 3, body: { atHex: '6d', force: true } });
   await client.api.cancelResharding();
   const { events } = await client.api.listShards();
@@ -109,7 +109,7 @@ test('a cancelled split leaves the shard in place', async () => {
   expect(await lastShard()).toBe(3);
 });
 
-test('a split at the median completes although the meta group leader is killed', async () => {
+test('a split at the median key completes even if the meta group leader is killed', async () => {
   const { id } = await client.api.splitShard({ id: 3, body: { force: true } });
   const { metaLeaderNodeId, nodes } = await client.api.getCluster();
   const name = nodes.find((node) => node.id === metaLeaderNodeId)?.name;
@@ -131,7 +131,7 @@ test('the two halves of a split shard merge without losing data', async () => {
   await expectEverything();
 });
 
-test('every request got a response, and the history is linearizable', async () => {
+test('no request failed during the splits and merges, and the history is linearizable', async () => {
   await workload.stop();
   await data.stop();
   expect(workload.unanswered).toEqual([]);
