@@ -62,7 +62,7 @@ it.each([
 it.each([
   ['does not support the cluster level', {}, 'the cluster is at feature level 2, but this node supports only level 1'],
   ['supports it', { supportedLevel: 2 }, undefined],
-])('checks the feature level of a caller that %s', async (_what, more, words) => {
+])("checks the cluster's feature level against a caller that %s", async (_what, more, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
   const caller = stream(b.address).hello({ ...valid, ...more });
   await fixture.until(() => (words === undefined ? b.peers.isConnected('node-a') : caller.ended !== undefined));
@@ -174,7 +174,7 @@ it('drops an invalid frame and keeps the stream open', async () => {
   expect(b.observer.lines.join()).toContain('dropped invalid data from a peer');
 });
 
-it('starts dialing when it joins a cluster', async () => {
+it('starts dialing its peers only after the node has joined a cluster', async () => {
   const identity: { clusterId: string | undefined } = { clusterId: undefined };
   const a = await fixture.addNode({ nodeId: 'node-a', clusterId: () => identity.clusterId, handler: handlers.a });
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
@@ -194,7 +194,7 @@ it('disconnects from a node that is no longer a peer', async () => {
   expect(b.peers.isConnected('node-a')).toBe(false);
 });
 
-it('delivers a frame larger than the message size limit, in order', async () => {
+it('splits a frame that exceeds the message size limit, and delivers its messages in order', async () => {
   const { a } = await pair();
   const raft = Array.from({ length: 7 }, (_, i) => ({
     shard: i,
@@ -207,7 +207,7 @@ it('delivers a frame larger than the message size limit, in order', async () => 
   expect(a.observer.dropped).toBe(0);
 });
 
-it('drops, counts and logs a message that exceeds the maximum frame size, and sends the other messages', async () => {
+it('drops a message that exceeds the maximum frame size, and still sends the other messages', async () => {
   const { a } = await pair();
   const huge = { shard: 1, message: appendOf(1, new Uint8Array(limits.peerFrameMaxBytes)) };
   a.peers.send('node-b', frameOf({ raft: [huge, { shard: 2, message: appendOf(2) }] }));
@@ -217,7 +217,7 @@ it('drops, counts and logs a message that exceeds the maximum frame size, and se
   expect(a.observer.lines.join()).toContain('exceed the maximum frame size');
 });
 
-it('drops Raft messages for a slow peer at the queue limit, and drops replies only at twice that limit', async () => {
+it("drops Raft messages when a slow peer's queue is full, but queues replies up to twice the queue limit", async () => {
   const { a } = await pair({ queueMaxBytes: 250_000 });
   const count = 20;
   // Send everything synchronously, so that the queue cannot drain in between.

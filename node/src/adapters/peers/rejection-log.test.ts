@@ -13,7 +13,7 @@ function startLog() {
   };
 }
 
-it('logs each caller and reason once, and again after an hour', () => {
+it('logs a rejection at most once per hour for each caller and reason', () => {
   const { log, wait } = startLog();
   expect([log.isDue('a', 'old'), log.isDue('a', 'old'), log.isDue('b', 'old')]).toEqual([true, false, true]);
   expect([log.isDue('a', 'lost'), log.isDue('a', 'lost')]).toEqual([true, false]);

@@ -26,7 +26,10 @@ afterEach(async () => {
   await fixture.dispose();
 });
 
-/** Creates a receiver, and a sender with a manual clock that is limited to `bytesPerSecond`. */
+/**
+ * Creates a receiver and a sender. The sender uses a manual clock, and its snapshot rate is limited to
+ * `bytesPerSecond`.
+ */
 async function senderAndReceiver(bytesPerSecond: number) {
   const time = new ManualTime();
   const a = await fixture.addNode({
@@ -91,7 +94,7 @@ it('limits the combined rate of all snapshots', async () => {
   expect(sources.map((source) => source.outcomes)).toEqual([['finished'], ['finished']]);
 });
 
-it("the sender never pauses for as long as the receiver's timeout, even at a very low rate limit", async () => {
+it("the sender's pauses stay below the receiver's timeout, even at a very low rate limit", async () => {
   const { a, time } = await senderAndReceiver(1);
   const source = new TextSource('slow', ['1'.repeat(500), '2'.repeat(500)]);
   a.peers.sendSnapshot('node-b', source);
@@ -120,7 +123,7 @@ it('sends two snapshots at a time, queues sixteen more, and fails the rest', asy
   expect(handler.snapshotEvents).not.toContain('end');
 });
 
-it('respects backpressure, and times out on a receiver that never reads', async () => {
+it('the sender respects backpressure, and times out if the receiver never reads', async () => {
   const server = new Server();
   addService(server, Peer, {
     exchange: () => {},

@@ -6,7 +6,7 @@ import { systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadBinding } from './native-binding.ts';
 
-/** A virtual CPU of QEMU's type Nehalem, which is x86-64-v2. */
+/** The /proc/cpuinfo of QEMU's Nehalem CPU model, which is x86-64-v2. */
 const oldCpu = 'processor\t: 0\nflags\t\t: fpu sse sse2 ssse3 cx16 sse4_1 sse4_2 popcnt lahf_lm\nbugs\t\t:\n';
 const newCpu = oldCpu.replace('popcnt', 'popcnt abm avx2 bmi1 bmi2 fma movbe');
 

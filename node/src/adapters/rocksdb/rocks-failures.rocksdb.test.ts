@@ -60,7 +60,7 @@ function putText(engine: KvEngine, key: string, value: string): void {
   engine.write(batch, { sync: true });
 }
 
-/** Reopens the store to write each key, so that all keys but the last end up in tables. */
+/** Reopens the store for each key, so that all keys except the last are flushed to table files. */
 async function writeInRuns(...keys: readonly string[]): Promise<void> {
   for (const key of keys) {
     const engine = await RocksKvEngine.open({ path });
@@ -105,10 +105,10 @@ describe('a store whose disk is full', () => {
   });
 });
 
-describe('the thread that owns the store, while other threads read', () => {
+describe('the thread that owns the store', () => {
   const deaths = ['throws', 'exits', 'runs out of heap'];
   it.each(deaths)(
-    'lets the process write its last log line and exit with code 1 when the thread %s',
+    'lets the process write its last log line and exit with code 1 if the owner %s while other threads read',
     { tags: ['slow'] },
     async (death) => {
       const owner = join(import.meta.dirname, 'testing', 'dying-owner-worker.ts');
@@ -121,7 +121,7 @@ describe('the thread that owns the store, while other threads read', () => {
 });
 
 describe('a store in use', () => {
-  it('rejects a second process with a lock error, and is not modified by that process', async () => {
+  it('cannot be opened by a second process, which gets a lock error and modifies no files', async () => {
     await runWriter(process.execPath, [writerScript, path, '5'], /reads/);
     await expect(RocksKvEngine.open({ path })).rejects.toThrow(/locked by another process/);
     expect(readdirSync(path)).not.toContain('torn-tails.json');
@@ -136,7 +136,7 @@ describe('a store in use', () => {
   });
 });
 
-describe('a store that lost files', () => {
+describe('a store with missing or truncated files', () => {
   it('is not reinitialized when CURRENT is missing', async () => {
     const engine = await RocksKvEngine.open({ path });
     putText(engine, 'a', '1');
@@ -154,11 +154,14 @@ describe('a store that lost files', () => {
     await again.close();
   });
 
-  it.each([[['a']], [['a', 'b']]])('is rejected without its write-ahead log, after writes of %j', async (keys) => {
-    await writeInRuns(...keys);
-    rmSync(fileOf(/\.log$/));
-    await expectRejection(/but no write-ahead log/);
-  });
+  it.each([[['a']], [['a', 'b']]])(
+    'is rejected if its write-ahead log is missing after the keys %j were written',
+    async (keys) => {
+      await writeInRuns(...keys);
+      rmSync(fileOf(/\.log$/));
+      await expectRejection(/but no write-ahead log/);
+    },
+  );
 
   it('opens without a write-ahead log when a crash interrupted its creation', async () => {
     await writeInRuns('a');
@@ -169,11 +172,14 @@ describe('a store that lost files', () => {
     await expectKeys('b');
   });
 
-  it.each([1, 60, 150])('is rejected, and keeps its tables, when its manifest lacks %i bytes', async (bytes) => {
-    await writeInRuns('a', 'b');
-    cutManifest(bytes);
-    await expectRejection(/MANIFEST-\d+ is truncated/);
-  });
+  it.each([1, 60, 150])(
+    'is rejected without losing its table files if its manifest is truncated by %i bytes',
+    async (bytes) => {
+      await writeInRuns('a', 'b');
+      cutManifest(bytes);
+      await expectRejection(/MANIFEST-\d+ is truncated/);
+    },
+  );
 
   it('is rejected after a crash if its manifest lacks the records written at startup', async () => {
     await writeInRuns('a');
@@ -229,13 +235,13 @@ describe('a store whose flush has failed', () => {
 });
 
 describe('a damaged table file', () => {
-  it('fails the affected read as corrupt, and then fails every call', async () => {
+  it('makes the affected read throw StoreCorruptError, and every later call throw StoreFailedError', async () => {
     const engine = await RocksKvEngine.open({ path });
     const batch = engine.batch();
     for (let i = 0; i < 2000; i++) batch.put('state', utf8(`k${i}`), new Uint8Array(100).fill(i));
     engine.write(batch, { sync: true });
     await engine.close();
-    // A recovery flushes its memtables into table files.
+    // Reopening the store replays the log and flushes the memtables to table files.
     await (await RocksKvEngine.open({ path })).close();
     const tables = readdirSync(path).filter((name) => name.endsWith('.sst'));
     expect(tables).toHaveLength(1);

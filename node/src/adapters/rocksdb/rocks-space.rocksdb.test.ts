@@ -85,7 +85,7 @@ describe('a RocksDB store', () => {
     expect(Math.max(...sizes.slice(-10))).toBeLessThan(4 * generationBytes);
   });
 
-  it('keeps its rows when it is reopened after being written with leveled compaction', { tags: ['slow'] }, async () => {
+  it('keeps all rows when it opens data that was written with leveled compaction', { tags: ['slow'] }, async () => {
     await writeLeveled();
     const engine = await RocksKvEngine.open({ path: join(path, 'store'), mustExist: true });
     for (let at = 0; at < 4 * rowsOfGeneration; at += 997) {

@@ -18,7 +18,7 @@ function scan(bytes: Uint8Array): WalFileVerdict {
   return scanner.finish();
 }
 
-/** Batches of one operation with bodies of these sizes. */
+/** Returns a log of single-operation batches whose bodies have the given sizes. */
 function logOf(bodySizes: readonly number[], recycledNumber?: number): WrittenLog {
   return writeLog(
     bodySizes.map((size, i) => logBatch(100 + i, 1, new Uint8Array(size).fill(i + 1))),
@@ -36,7 +36,7 @@ function recordOf(log: WrittenLog, index: number): { readonly start: number; rea
   return log.records.at(index) ?? { start: 0, end: 0 };
 }
 
-/** Sizes around every boundary of blocks and headers. */
+/** Record sizes close to the block and header boundaries. */
 const sizes = fc.oneof(
   { weight: 6, arbitrary: fc.integer({ min: 0, max: 300 }) },
   { weight: 2, arbitrary: fc.integer({ min: walBlockBytes - 60, max: walBlockBytes + 10 }) },
@@ -47,7 +47,7 @@ const logs = fc
   .map(({ bodies, recycled }) => logOf(bodies, recycled ? logNumber : undefined));
 
 describe('the scan of an intact log', () => {
-  it('is clean for records of any sizes in both layouts, and counts operations', () => {
+  it('is clean for records of any size in the legacy and recyclable layouts, and counts the operations', () => {
     fc.assert(
       fc.property(logs, (log) => {
         expect(scan(log.bytes)).toEqual({ kind: 'clean' });
@@ -59,7 +59,7 @@ describe('the scan of an intact log', () => {
     expect(scanner.operations).toBe(5);
   });
 
-  it('is clean when empty, and when a recycled file ends with stale records', () => {
+  it('is clean for an empty file, and for a recycled file that ends with stale records', () => {
     expect(scan(new Uint8Array(0))).toEqual({ kind: 'clean' });
     const old = logOf([500, 500, 500], logNumber - 1).bytes;
     const now = logOf([200], logNumber).bytes;
@@ -68,7 +68,7 @@ describe('the scan of an intact log', () => {
 });
 
 describe('the scan of a truncated log', () => {
-  it('is clean if the log ends at a record boundary, and otherwise reports a torn tail at the partial record', () => {
+  it('reports a torn tail at the partial record, unless the log ends at a record boundary', () => {
     fc.assert(
       fc.property(logs, fc.nat(), (log, cut) => {
         const length = cut % (log.bytes.length + 1);
@@ -83,7 +83,7 @@ describe('the scan of a truncated log', () => {
     );
   });
 
-  it('is a torn tail when the rest is zeros, as after a power failure', () => {
+  it('reports a torn tail if the rest of the file is zeros, as after a power failure', () => {
     const log = logOf([100, 200, 70_000, 100]);
     const cut = recordOf(log, 2).start + 40_000;
     const bytes = log.bytes.slice();
@@ -92,7 +92,7 @@ describe('the scan of a truncated log', () => {
     expect(scan(concatBytes(logOf([100]).bytes, new Uint8Array(100_000)))).toMatchObject({ kind: 'tornTail' });
   });
 
-  it('is a torn tail when the rest is stale disk content', () => {
+  it('reports a torn tail if the rest of the file is stale disk content', () => {
     const log = logOf([100, 50_000]);
     const junk = Uint8Array.from({ length: 60_000 }, (_, i) => (i * 2_654_435_761) >>> 24);
     const bytes = concatBytes(log.bytes.subarray(0, recordOf(log, 1).start + 1000), junk);
@@ -102,7 +102,7 @@ describe('the scan of a truncated log', () => {
 
 describe('the scan of a log with one flipped bit', () => {
   it(
-    'reports corruption before the last record, and a torn tail within a short last record',
+    'reports corruption if the bit is before the last record, and a torn tail if it is in a short last record',
     { tags: ['slow'] },
     () => {
       fc.assert(
@@ -157,7 +157,7 @@ describe('the scan of a log with damage in several places', () => {
     expect(scan(bytes)).toMatchObject({ kind: 'corrupt', offset: across.start });
   });
 
-  it('is corrupt whenever an intact record follows the first damaged one', { tags: ['slow'] }, () => {
+  it('reports corruption whenever an intact record follows the first damaged record', { tags: ['slow'] }, () => {
     const nearBlock = fc.tuple(fc.nat(3), fc.integer({ min: -200, max: 200 }));
     const place = fc.oneof(
       fc.nat(),
@@ -179,20 +179,20 @@ describe('the scan of a log with damage in several places', () => {
 });
 
 describe('the scan of a log with holes', () => {
-  it('is corrupt if a block between intact blocks contains only zeros', () => {
+  it('reports corruption if a block between intact blocks contains only zeros', () => {
     const log = logOf(Array.from({ length: 500 }, () => 300));
     const bytes = log.bytes.slice();
     bytes.fill(0, walBlockBytes, 2 * walBlockBytes);
     expect(scan(bytes)).toMatchObject({ kind: 'corrupt' });
   });
 
-  it('is corrupt if a record is missing, although all checksums are valid', () => {
+  it('reports corruption if a record is missing, even though all checksums are valid', () => {
     const batches = [1, 2, 4].map((sequence) => logBatch(sequence, 1, utf8('x')));
     const verdict = scan(writeLog(batches).bytes);
     expect(verdict).toMatchObject({ kind: 'corrupt', reason: expect.stringContaining('sequence number 4') });
   });
 
-  it('is corrupt if a record lacks its first or last fragment', () => {
+  it('reports corruption if a record lacks its first or last fragment', () => {
     const log = logOf([100, 50_000, 100]);
     const block2 = log.bytes.subarray(walBlockBytes);
     expect(scan(block2)).toMatchObject({ kind: 'corrupt', offset: 0 });

@@ -192,7 +192,7 @@ describe('checkWal', () => {
     return store;
   }
 
-  it('is clean if there are no logs, or if all logs are intact', () => {
+  it('reports a clean store if there are no logs, or if all logs are intact', () => {
     expect(checkWal(logs({}))).toEqual({ kind: 'clean', files: 0, operations: 0 });
     expect(checkWal(logs({ '000004.log': good, '000011.log': next, 'other.txt': torn }))).toEqual({
       kind: 'clean',
@@ -201,12 +201,12 @@ describe('checkWal', () => {
     });
   });
 
-  it('is corrupt when a torn log is followed by a non-empty one with a higher number', () => {
+  it('reports corruption if a log with a torn tail is followed by a newer, non-empty log', () => {
     const check = checkWal(logs({ '000009.log': torn, '000010.log': next }));
     expect(check).toMatchObject({ kind: 'corrupt', file: '000009.log', reason: expect.stringContaining('000010.log') });
   });
 
-  it('is a torn tail when the newer log is empty or only zeros', () => {
+  it('reports a torn tail if the log that follows the torn log is empty or contains only zeros', () => {
     const directory = logs({ '000009.log': torn, '000010.log': new Uint8Array(0) });
     expect(checkWal(directory)).toMatchObject({ kind: 'tornTail', tails: [{ file: '000009.log' }] });
     writeFileSync(join(directory, '000010.log'), new Uint8Array(5000));
@@ -216,7 +216,7 @@ describe('checkWal', () => {
     });
   });
 
-  it('allows a newer log after a torn tail only if an earlier start accepted exactly that tail', () => {
+  it('allows a newer log after a torn tail only if an earlier startup accepted exactly that torn tail', () => {
     const directory = logs({ '000009.log': torn });
     const first = checkWal(directory);
     const accepted = first.kind === 'tornTail' ? first.tails : [];
@@ -227,7 +227,7 @@ describe('checkWal', () => {
     expect(checkWal(directory, accepted).kind).toBe('corrupt');
   });
 
-  it('remembers a torn tail across a crash between recovery and removal of the old log', async () => {
+  it('remembers an accepted torn tail if the process crashes after recovery, before the old log is removed', async () => {
     const path = await crashedStore(10);
     const log = newestLog(path);
     truncateSync(log, statSync(log).size - 5);

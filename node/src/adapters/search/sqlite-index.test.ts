@@ -102,7 +102,7 @@ test("filters match exactly, and a link's text cannot imitate a filter token", (
   expect(codes(index, { disabled: false, text: 'org' })).toEqual(['c3', 'c1']);
 });
 
-test('a common prefix, which is checked row by row, returns the same results as an index lookup', () => {
+test('a query for a common prefix, which is matched row by row, returns the same results as an index lookup', () => {
   const titles = ['common', 'common', 'uncommon'];
   const links = Array.from({ length: 60 }, (_, n) => link(n, { title: titles[n % 3] ?? '' }));
   const sampled = indexOf(links.map((one) => ({ ...one, createRevision: one.createRevision * sampleStride })));
@@ -111,7 +111,7 @@ test('a common prefix, which is checked row by row, returns the same results as 
     expect(codes(sampled, { text })).toEqual(codes(indexOf(links), { text }));
 });
 
-test('a query that expands to thousands of common words succeeds, and keeps its filters', () => {
+test('a query that expands to thousands of common words succeeds, and its filters still apply', () => {
   const text = '㌖'.repeat(1024);
   const index = indexOf(
     Array.from({ length: 40 }, (_, n) => link(n * sampleStride, { title: '㌖㌖', creatorId: `${n}` })),
@@ -163,7 +163,7 @@ test.each(['c1', ' /C1 ', 'c%31'])(
   },
 );
 
-test('links and progress are committed together', () => {
+test('links and indexing progress are committed atomically', () => {
   const file = temporaryFile();
   const first = new SqliteIndex(file, 'test', 1);
   put(first, [link(1), link(2)], 7);

@@ -3,7 +3,7 @@ import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
 import { Slots } from './slots.ts';
 
-it('admits the next caller when a slot is released, and removes its abort listener', async () => {
+it("admits the next waiting caller when a slot is released, and removes that caller's abort listener", async () => {
   const slots = new Slots(1);
   const { signal } = new AbortController();
   expect(await slots.take(signal)).toBe(true);

@@ -18,7 +18,7 @@ test("a node's key is persistent and readable only by its owner", () => {
 });
 
 test.each(['', '-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n'])(
-  'a key that cannot be read is replaced: %j',
+  'an invalid key file is replaced with a new key: %j',
   (text) => {
     writeFileSync(join(directory, 'token-key'), text);
     const key = openTokenKey(directory);

@@ -58,7 +58,7 @@ test('the files of a mounted Secret are reloaded together when the Secret is upd
   expect(seen).toEqual(['b/b']);
 });
 
-test('invalid content keeps the old value, and is reported once per change', async () => {
+test('keeps the previous value if the new content is invalid, and reports one error per change', async () => {
   const path = join(directory, 'f');
   writeFileSync(path, 'one');
   const { files, seen, troubles } = follow(['f'], ([text]) => {
@@ -75,7 +75,7 @@ test('invalid content keeps the old value, and is reported once per change', asy
   expect([files.value, seen]).toEqual(['three', ['three']]);
 });
 
-test('a read error after a change is reported once, and the change is applied when the file becomes readable', async () => {
+test('reports a repeated read error once, and applies the change when the file becomes readable', async () => {
   const path = join(directory, 'f');
   writeFileSync(path, 'one');
   const { files, seen, troubles } = follow(['f'], ([text]) => text ?? '');
@@ -105,7 +105,7 @@ test('throws if the initial content is invalid', () => {
   ).toThrow('there is no file');
 });
 
-test('a path below a regular file causes an error instead of being treated as missing', () => {
+test('reading a path below a regular file throws ENOTDIR instead of treating the file as missing', () => {
   writeFileSync(join(directory, 'plain'), '');
   expect(readTogether([join(directory, 'absent')]).contents).toEqual([undefined]);
   expect(() => readTogether([join(directory, 'plain', 'below')])).toThrow('ENOTDIR');

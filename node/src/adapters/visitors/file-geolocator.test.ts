@@ -56,7 +56,7 @@ test.each([
   expect(warn).toHaveBeenCalledTimes(warnings);
 });
 
-test('reports a missing or damaged file, loads it when it appears, and keeps the last valid version', () => {
+test('loads the country file when it appears, and keeps the last valid version if the file is later damaged', () => {
   vi.useFakeTimers();
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-countries-'));
   const path = join(directory, 'countries.mmdb');

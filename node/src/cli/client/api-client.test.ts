@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { apiWith } from '../testing/test-api.ts';
 import { clientOf } from './api-client.ts';
 
-test("reports a node's reason, such as a full disk, even if another node is unreachable", async () => {
+test('reports the error that one node returned, such as a full disk, even if another node is unreachable', async () => {
   const stop = new AbortController();
   const full = { status: 503, body: { title: 'Node overloaded', detail: 'the disk is full' } };
   // The Age header makes the test abort the call in its second round, after both nodes have failed once.

@@ -37,7 +37,7 @@ it.skipIf(!hasOpenssl())('authenticates with a client certificate, and rejects u
   expect((await list('--grpc-plaintext')).err).toContain('cannot be combined');
 });
 
-it('uses plaintext for addresses discovered over HTTPS, and warns if that exposes a token', () => {
+it('uses plaintext gRPC for addresses discovered over HTTPS, and warns if a token would be sent unencrypted', () => {
   const files = { 'grpc-ca-file': undefined, 'grpc-cert-file': undefined, 'grpc-key-file': undefined };
   const flags = {
     ...files,

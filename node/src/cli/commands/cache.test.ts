@@ -5,7 +5,10 @@ import { startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
 import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-/** Starts a node with the cache `c`. The CLI gets its gRPC address twice, under two names, so that it could fail over. */
+/**
+ * Starts a node with the cache `c`. The CLI gets the node's gRPC address under two host names, so that a failover to a
+ * second address is possible.
+ */
 async function start() {
   const grpc = await startGrpc();
   const api = await startApi({ caches: grpc.caches });
@@ -18,7 +21,7 @@ async function start() {
   return { caches: grpc.caches, admin, keys };
 }
 
-it("cache create keeps an existing cache's settings unless they are specified", async () => {
+it('cache create changes only the specified settings of an existing cache', async () => {
   const { admin } = await start();
   await admin('create c --size 2MiB');
   expect((await admin('list')).out).toMatch(/^c +2MiB +3 +n0 /m);

@@ -66,7 +66,10 @@ const snapshot: fc.Arbitrary<Snapshot> = fc.record({
   data: bytes,
 });
 
-/** Any message that a receiver accepts. The entries of an append follow its index, and the type is never MsgSnap. */
+/**
+ * Generates any message that a receiver accepts. The entries of a MsgApp start right after the message's `index`, and
+ * the type is never MsgSnap.
+ */
 export const arbitraryMessage: fc.Arbitrary<Message> = fc
   .record({
     type: fc.constantFrom(...everyMessageType.filter((type) => type !== 'MsgSnap')),

@@ -12,7 +12,7 @@ export type HelloInit = NonNullable<MessageInitShape<typeof PeerFrameSchema>['he
 /** A raw stream to a node, for tests that violate the protocol. */
 export class RawStream {
   readonly received: Buffer[] = [];
-  /** The message with which the node ended the stream. */
+  /** The error message with which the node closed the stream. */
   ended: string | undefined;
   readonly #client: Client;
   readonly #call: ClientDuplexStream<Buffer, Buffer>;

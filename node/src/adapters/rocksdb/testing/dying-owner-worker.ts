@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A child process in which one thread opens the store and fails in the way that argv selects, while two other threads
-// read continuously.
+// A child process in which one thread opens the store and then dies, while two other threads read continuously. A
+// command-line argument selects how the thread dies.
 import { Worker, isMainThread, parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';

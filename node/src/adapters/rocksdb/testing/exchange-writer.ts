@@ -26,7 +26,10 @@ async function write(): Promise<void> {
   await compress();
 }
 
-/** Reopening flushes the log into a table. Use zstd here, which the engine can read but never requests. */
+/**
+ * Reopens the store, which flushes the log to a table file. The table is compressed with zstd, which the engine can
+ * read but never enables itself.
+ */
 async function compress(): Promise<void> {
   const options = openOptions(defaultRocksBudget);
   const compressed = { compression: true, compaction: undefined };

@@ -5,8 +5,9 @@ import { basename, join } from 'node:path';
 const copyAttempts = 100;
 
 /**
- * Takes a consistent copy of a store that may be open, retrying if a background compaction changes the files meanwhile.
- * Skips the lock file, because POSIX drops a process's lock on a file when the process closes any descriptor of it.
+ * Takes a consistent copy of a store that may be open, and retries if a background compaction changes the files
+ * meanwhile. Skips the lock file, because POSIX releases a process's lock on a file when the process closes any
+ * descriptor for that file.
  */
 export function copyStoreFiles(from: string, to: string): void {
   for (let attempt = 0; attempt < copyAttempts; attempt++) {
