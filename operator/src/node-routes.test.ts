@@ -19,7 +19,7 @@ import type { KeyedCertificate } from './ports/pki.ts';
 const { signal } = new AbortController();
 const hourMs = 3_600_000;
 const identity = { name: 'links', namespace: 'web' };
-/** Node addresses do not appear in any certificate. */
+/** An address with the TLS port. No certificate contains a node's IP address. */
 const overTls = '10.0.0.1:8086';
 const validity = { notBeforeMs: Date.now() - hourMs, notAfterMs: Date.now() + hourMs };
 const newAuthority = (): KeyedCertificate => nodePki.newAuthority('links CA', validity);
@@ -72,7 +72,7 @@ async function startEavesdropper() {
   return { received, target: `127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-/** Connects as the operator does. `cluster` is read before each connection. */
+/** Connects as the operator does. `cluster` returns the cluster's status, and is called before each connection. */
 function connect(target: string, cluster: () => Partial<ShortLinkCluster['status']>): GrpcClusterApi {
   const clusterApi = new GrpcClusterApi(
     async () => 'secret',
@@ -104,7 +104,7 @@ describe('a node whose pod has a TLS port', () => {
     }
   });
 
-  it('never receives plaintext, even if its CA is unknown or it responds in plaintext', async () => {
+  it("is never contacted in plaintext, even if the cluster's CA is unknown or the node responds in plaintext", async () => {
     const { received, target } = await startEavesdropper();
     await expect(connect(target, () => ({})).report(overTls, signal)).rejects.toThrow('status.caBundle');
     expect(received).toEqual([]);

@@ -9,8 +9,7 @@ import { MemoryKubeApi } from './runtime/testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 
 /**
- * Starts an operator that holds the lease. Its API server responds to list requests only for the resources that
- * `responses` selects.
+ * Starts an operator that holds the lease. List requests hang, except for resources for which `responses` returns true.
  */
 function rig(responses: (resource: string) => boolean) {
   const api = new MemoryKubeApi();

@@ -112,7 +112,7 @@ describe('the schema of the cluster', () => {
     ...(at.additionalProperties === undefined ? [] : patterns(at.additionalProperties)),
   ];
 
-  test('uses every pattern in patternWords, and all its patterns compile in JavaScript', () => {
+  test('has only patterns that compile in JavaScript, and uses every pattern listed in patternWords', () => {
     const all = patterns(shortLinkClusterSchema);
     expect(Object.keys(patternWords).filter((pattern) => !all.includes(pattern))).toEqual([]);
     for (const pattern of all) expect(() => new RegExp(pattern, 'u'), pattern).not.toThrow();

@@ -39,7 +39,7 @@ describe('TLS ports on pods', () => {
     [false, 'without a version tag, while the leader runs 0.1', digest, formed],
     [false, 'without a version tag, while a rollback to 0.1 is possible', digest, { ...formed, level: { current: 1 } }],
     [true, 'without a version tag, once the feature level excludes 0.1', digest, { ...formed, level: { current: 2 } }],
-  ])('are offered (%s) with an image %s', (expected, _kind, image, status) => {
+  ])('depend on the release: offersTls is %s for an image %s', (expected, _kind, image, status) => {
     expect(inputOf(image, {}, status).offersTls).toBe(expected);
   });
 
@@ -47,7 +47,7 @@ describe('TLS ports on pods', () => {
     expect(inputOf('shortlink/node:0.2.0', { mode: 'Disabled' }).offersTls).toBe(false);
   });
 
-  it('cause a restart only when TLS becomes required, because the pod hash ignores whether TLS is offered', () => {
+  it('restart the pods when TLS becomes required, but not when TLS is merely offered', () => {
     const hashOf = (...given: Parameters<typeof inputOf>): string => podHash(inputOf(...given).pod);
     const [before, after] = [formed, { ...formed, level: { current: 2 } }];
     expect(hashOf(digest, {}, before)).toBe(hashOf(digest, {}, after));
@@ -65,7 +65,7 @@ describe('TLS ports on pods', () => {
     [true, '0.2.0'],
     [true, undefined],
   ])(
-    'replace the plaintext ports (%s) if TLS is required, the image is unversioned and nodes run version %s',
+    'depend on the running version if the image has no version tag: requiresTls is %s for node version %s',
     (expected, version) => {
       const status = version === undefined ? formed : { ...formed, version };
       expect(inputOf(digest, { api: 'Required' }, status).pod.requiresTls).toBe(expected);
@@ -95,7 +95,7 @@ describe('spec.services.api.resp', () => {
     [true, {}, [6379, 6380]],
     [true, { mode: 'Disabled' }, [6379]],
     [true, { api: 'Required' }, [6380]],
-  ])('%s with the TLS settings %j opens the ports %j', (resp, tls, expected) => {
+  ])('set to %s, with the TLS settings %j, opens the ports %j', (resp, tls, expected) => {
     const input = inputOf(image, tls, undefined, { services: { api: { resp } } });
     for (const part of [containerPorts(input), portOptions(input), apiService(input), networkPolicy(input)])
       expect([6379, 6380].filter((port) => JSON.stringify(part).includes(String(port)))).toEqual(expected);

@@ -96,7 +96,7 @@ it('uses the Secrets named in the spec', () => {
   expect(inputOf(minimal({ tls: { mode: 'Disabled' } })).pod.tlsSecret).toBeUndefined();
 });
 
-it('an object with every field set populates every optional field of the pod input', () => {
+it('a cluster object with every field set populates every optional field of the pod input', () => {
   const input = inputOf(readFixture(root, 'full.yaml'));
   const wanted: readonly (keyof ClusterInput['pod'])[] = [
     'credentialsSecret',
@@ -112,7 +112,7 @@ it('an object with every field set populates every optional field of the pod inp
   expect(input.pod.options).not.toEqual({});
 });
 
-it("adopting a bucket uses the cluster's own object store", () => {
+it("restoring in Adopt mode uses the cluster's own object store", () => {
   const input = inputOf(minimal({ bootstrap: { fromObjectStore: { mode: 'Adopt', clusterID: 'ab-1' } } }));
   expect(input.rebuild).toEqual({ clusterId: 'ab-1', adopt: true, skipDamaged: false, again: false });
   expect(inputOf(minimal()).rebuild).toBeUndefined();
@@ -136,13 +136,13 @@ it('the init container restores a backup with the options and credentials of spe
   ]);
 });
 
-it('an explicit default value changes nothing', () => {
+it('setting a field to its default value does not change the input', () => {
   const written = { shutdown: { lameDuck: '2000ms' }, redirect: { status: 302 }, tls: { mode: 'Managed' } };
   expect(inputOf(minimal(written))).toEqual(inputOf(minimal()));
   expect(inputOf(minimal({ redirect: { status: 307 } }))).not.toEqual(inputOf(minimal()));
 });
 
-it('the pod template affects only the pod input', () => {
+it('spec.podTemplate affects only the pod section of the input', () => {
   const one = inputOf(minimal({ podTemplate: { metadata: { labels: { a: 'b' } } } }));
   expect(one.pod.podTemplate?.labels).toEqual({ a: 'b' });
   expect({ ...one, pod: undefined }).toEqual({ ...inputOf(minimal()), pod: undefined });

@@ -49,7 +49,7 @@ describe('the objects of a cluster', () => {
     }
   });
 
-  it('include a Service that publishes unready pods, so that proxies can fall back to it', () => {
+  it('include a Service that publishes unready pods, which proxies can use as a fallback', () => {
     const { publishNotReadyAddresses, ports } = nodesService(minimalCluster).spec;
     expect([publishNotReadyAddresses, ports]).toMatchObject([true, [{ targetPort: 'redirect' }, {}, {}, {}, {}, {}]]);
   });
@@ -62,7 +62,7 @@ describe('the objects of a cluster', () => {
     ]);
   });
 
-  it('have the kinds of their resources', () => {
+  it('each have the apiVersion and kind of the resource that they are listed under', () => {
     for (const { resource, object } of desiredObjects(minimalCluster, newFacts).present)
       expect([object.apiVersion, object.kind]).toEqual([resource.apiVersion, resource.kind]);
   });
@@ -112,7 +112,7 @@ describe('the objects of a cluster', () => {
 });
 
 describe('for compatibility with Kubernetes platforms, the desired objects', () => {
-  it('omit the user and group IDs if the spec leaves them to the namespace', () => {
+  it('omit the user and group IDs if the spec says that the namespace assigns them', () => {
     const context = (cluster: ClusterInput) => podTemplate(cluster, formedFacts).spec['securityContext'];
     expect(context(minimalCluster)).toMatchObject({ runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 });
     expect(context(withPod({ hasNamespaceIds: true }))).toEqual({
@@ -249,7 +249,7 @@ describe('for every cluster', () => {
 });
 
 describe('a cluster restored from an object store', () => {
-  it('is restored on one volume, and only until it has formed', () => {
+  it('restores the data onto a single initial node, and drops the init container once the cluster has formed', () => {
     const specOf = (facts: Facts) => statefulSet(rebuiltCluster, facts).spec.template.spec;
     expect(specOf(newFacts)['initContainers']).toMatchObject([{ name: 'rebuild' }]);
     expect(specOf(formedFacts)['initContainers']).toBeUndefined();
@@ -302,13 +302,13 @@ describe('node.yaml', () => {
     expect(optionsOf(minimalCluster, formedFacts)['cluster.initialNodes']).toEqual([]);
   });
 
-  it('keeps the initial nodes when scaled before formation, and lists join addresses', () => {
+  it('keeps the initial nodes if the cluster is scaled before it has formed, and lists all pods as join addresses', () => {
     const options = optionsOf(minimalCluster, { ...newFacts, replicas: 5 });
     expect(options['cluster.initialNodes']).toHaveLength(3);
     expect(options['cluster.join']).toHaveLength(5);
   });
 
-  it('stays within the limits of the node options', () => {
+  it('limits the lists of initial nodes and join addresses to the lengths that a node accepts', () => {
     const options = optionsOf(minimalCluster, {
       replicas: 64,
       initialReplicas: 64,

@@ -12,7 +12,7 @@ function policyOf(image: string, spec: Policy, status: Policy): Policy {
 
 describe('without a configured pull policy', () => {
   it.each(['shortlink/node', 'shortlink/node:dev', 'shortlink/node:0.2.0@sha256:0123', 'shortlink/node@sha256:0123'])(
-    '%s is never pulled, because anyone could own that name',
+    'the image %s is never pulled, because anyone could own that name in the public registry',
     (image) => {
       expect(policyOf(image, undefined, undefined)).toBe('Never');
     },
@@ -23,7 +23,7 @@ describe('without a configured pull policy', () => {
     'docker.io/shortlink/node:dev',
     'shortlink/node-debug:1',
     'node',
-  ])('%s is pulled if not present', (image) => {
+  ])('the image %s is pulled if it is not present', (image) => {
     expect(policyOf(image, undefined, undefined)).toBe('IfNotPresent');
   });
 });

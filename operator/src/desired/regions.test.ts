@@ -37,7 +37,7 @@ describe('the objects of a region', () => {
     expect(nodeConfig(inputWith({ region: { name: 'eu' } }), facts)).toContain('cluster.initialNodes: ["links-us-0=');
   });
 
-  it('advertise the peer host, which the certificate covers', () => {
+  it("advertise the peer host, and include it in the certificate's DNS names", () => {
     const input = inputWith({ region: us });
     const pod = JSON.stringify(podTemplate(input, facts));
     expect(pod).toContain('"--peer.advertise=$(POD_NAME).us.example.com:8083"');
@@ -63,7 +63,7 @@ describe('the objects of a region', () => {
     ]);
   });
 
-  it('restart pods only for fields that nodes read at startup', () => {
+  it('change the pod hash only for region fields that nodes read at startup', () => {
     const hash = (region: object, regions?: object): string =>
       podHash(inputWith({ region, ...(regions && { regions }) }).pod);
     expect(hash({ ...us, peerCIDRs: ['10.20.0.0/16'], leave: true })).toBe(hash(us));

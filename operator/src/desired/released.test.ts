@@ -53,13 +53,13 @@ describe('pods of release 0.1', () => {
     expect(options.filter((option) => !known.has(option))).toEqual([]);
   });
 
-  it('get only options that 0.1 knows, for every object that its CRD rules accepted', () => {
+  it('get only options that 0.1 knows, for every object that the CRD rules of 0.1 accept', () => {
     const accepted = readRuleCases(release).filter(({ isAccepted }) => isAccepted);
     const options = new Set(accepted.flatMap(({ after }) => optionsOf(after)));
     expect([...options].filter((option) => !known.has(option))).toEqual([]);
   });
 
-  it('get newer options as environment variables, which they ignore', () => {
+  it('get newer options only as environment variables, which 0.1 ignores', () => {
     const newer = [
       ...Object.values(nodeOptions),
       'redirect.countryFile',

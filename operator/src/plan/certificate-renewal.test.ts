@@ -145,7 +145,8 @@ describe('during CA rotation (K-I11), the new CA', () => {
 
   it('is added to the trusted CAs before it signs a certificate', () => {
     expect(plan({ authority: next })).toEqual(['trust']);
-    // This also applies when the certificate is due for renewal, because the old CA's key is gone.
+    // The same applies if the certificate is due for renewal, because the old CA's key no longer exists to sign a new
+    // certificate.
     expect(plan({ authority: next, nodes: whole({ ...leaf, notAfterMs: nowMs + dayMs }) })).toEqual(['trust']);
   });
 
@@ -164,7 +165,7 @@ describe('during CA rotation (K-I11), the new CA', () => {
     expect(plan({ authority: next, nodes: missing })).toEqual(['issue']);
   });
 
-  it('becomes the only trusted CA once all nodes present a certificate that it signed', () => {
+  it('becomes the only trusted CA once all nodes present a certificate signed by the new CA', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - propagationMs + 1 }) })).toEqual([
       'wait: all nodes to use a certificate signed by the new CA, which may take 10 minutes',
     ]);
@@ -174,7 +175,7 @@ describe('during CA rotation (K-I11), the new CA', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, trusted: ['B'] }) })).toEqual([]);
   });
 
-  it('follows the same steps if the certificate is not yet valid', () => {
+  it('is introduced in the same steps if the node certificate is not yet valid', () => {
     const early = { notBeforeMs: nowMs + hourMs };
     expect(plan({ authority: next, nodes: whole({ ...leaf, ...early }) })).toEqual(['trust']);
     expect(plan({ authority: next, nodes: whole({ ...trusting, ...early }) })).toEqual([
@@ -185,7 +186,7 @@ describe('during CA rotation (K-I11), the new CA', () => {
     ]);
   });
 
-  it('restarts the wait if the time of the previous step is unknown', () => {
+  it('restarts its propagation delay if the time of the previous rotation step is unknown', () => {
     expect(plan({ authority: next, nodes: whole({ ...trusting, trustedSinceMs: undefined }) })).toEqual(['trust']);
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: undefined }) })).toEqual(['trust']);
   });
@@ -195,7 +196,7 @@ describe('externally managed certificates', () => {
   it.each([
     ['CertManager', 'Secret links-nodes-tls, which cert-manager creates'],
     ['Secret', 'Secret links-nodes-tls, which spec.tls.secretRef refers to'],
-  ] as const)('mode %s: pods wait for them, and the operator does not write them', (mode, what) => {
+  ] as const)('in mode %s are not written by the operator, and must exist before pods are created', (mode, what) => {
     const wanted = { ...intent, tls: { ...tls, mode } };
     expect(certificatesProblem(seen({ nodes: whole(leaf) }), wanted)).toBeUndefined();
     expect(certificatesProblem(seen({ nodes: damaged }), wanted)).toContain(
@@ -212,7 +213,7 @@ describe('externally managed certificates', () => {
     expect(makePlan(observed, wanted)).toMatchObject({ steps: [], waitingFor: certManagerProblem });
   });
 
-  it('are not overwritten while cert-manager still issues them', () => {
+  it('are not overwritten by the operator while a cert-manager Certificate still requests them', () => {
     expect(plan({ authority: missing, isRequested: true })).toEqual([]);
   });
 

@@ -26,7 +26,7 @@ describe('a rolling update with several nodes down', () => {
     expect(made.waitingFor).toContain('pod links-4 to be ready');
   });
 
-  it('keeps a pod that a shard may need for its quorum', () => {
+  it('does not replace a pod that a shard may need for its quorum', () => {
     const replicas = ['n0', 'n3', 'n4'].map((nodeId) => ({ nodeId, isLearner: false, lagEntries: 0 }));
     const needsOne: ClusterShard = { id: 1, leaderNodeId: 'n0', replicas };
     const made = plan(twoLost('down', undefined, [shard(0, 'n0'), needsOne]));
@@ -34,7 +34,7 @@ describe('a rolling update with several nodes down', () => {
     expect(made.waitingFor).toContain('shard 1 to have a quorum without node links-4');
   });
 
-  it('replaces no healthy pod, and reports every lost node and the rebalancing brake', () => {
+  it('does not replace healthy pods, and reports every lost node and the rebalancing brake', () => {
     const made = plan(twoLost('down', [pod(3), pod(4)]));
     expect(made.steps).toEqual([]);
     expect(made.waitingFor).toMatch(/links-3.*links-4.*the rebalancing brake.*2 of 5 nodes are DOWN/);
@@ -50,7 +50,7 @@ describe('a rolling update with several nodes down', () => {
     expect(actions(plan(observed))).toEqual(['deletePod links-4']);
   });
 
-  it('replaces a broken pod while another cannot terminate on an unreachable machine', () => {
+  it('replaces a broken pod even while another pod is stuck terminating on an unreachable machine', () => {
     const pods = [old(3, { isReady: false, isStopped: true }), old(4, { isReady: false, isDeleting: true })];
     const observed = twoLost('down', pods);
     expect(plan(observed).steps).toEqual([]);

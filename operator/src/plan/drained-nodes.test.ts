@@ -38,14 +38,14 @@ describe('nodes in spec.drainedNodes', () => {
     expect(plan(unhealthy, four)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('links-0') });
   });
 
-  it('keep their data if undrained while still members, and otherwise rejoin with an empty volume', () => {
+  it('keep their data if the drain is cancelled in time, and rejoin with an empty volume if they were already removed', () => {
     const draining = observe(4, {}, { nodes: [node(0), node(1, { isDraining: true }), node(2), node(3)] });
     expect(actions(plan(draining, { replicas: 4 }))).toEqual(['cancelRemoveNode n1']);
     const left = observe(4, {}, { nodes: [node(0), node(2), node(3)] });
     expect(actions(plan(left, { replicas: 4 }))).toEqual(['deleteClaim data-links-1', 'deletePod links-1']);
   });
 
-  it('block neither a rolling update nor the next drain after they have left', () => {
+  it('do not block a rolling update or the next drain once they have left the cluster', () => {
     const nodes = [node(0), node(2), node(3)];
     const pods = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old', isReady: false }), pod(2), pod(3)];
     expect(actions(plan(observe(4, { pods }, { nodes }), four))).toContain('deletePod links-0');

@@ -26,7 +26,7 @@ describe('a plan', () => {
     expect(made.progress).toBe('Creating');
   });
 
-  it("explains why a cluster does not form on another cluster's bucket", () => {
+  it('explains that the cluster cannot form because its bucket belongs to another cluster', () => {
     const rejected = 'formation is refused: the object store s3://b holds cluster c';
     const pods = [pod(0, { isReady: false, waitsFor: rejected }), pod(1), pod(2)];
     const { waitingFor } = plan(observe(3, { pods, clusterState: undefined }));
@@ -59,7 +59,7 @@ describe('pod annotations', () => {
     ]);
   });
 
-  it('keep the zone when machines can no longer be read', () => {
+  it('keep the existing zone if the operator can no longer read Kubernetes Nodes', () => {
     const observed = observe(1, { pods: [pod(0)], kubeNodes: [] });
     const { steps } = plan(observed, { replicas: 1, fencedPods: ['links-0'] });
     expect(steps.map(({ action }) => action)).toMatchObject([{ kind: 'annotatePod', zone: 'z', isFenced: true }]);
@@ -75,7 +75,7 @@ describe('a fenced pod', () => {
   const fenced = { fencedPods: ['links-1'] };
   const standing = pod(1, { isFenced: true, isReady: false, problem: 'it is fenced' });
 
-  it('is in its desired state, so no step waits for it', () => {
+  it('counts as being in its desired state, so the plan does not wait for it', () => {
     expect(plan(observe(3, { pods: [pod(0), standing, pod(2)] }), fenced)).toMatchObject({
       steps: [],
       waitingFor: undefined,
@@ -95,7 +95,7 @@ describe('a fenced pod', () => {
 describe('a rolling update', () => {
   const outdated = [0, 1, 2].map((i) => pod(i, { templateHash: 'old' }));
 
-  it('picks the pod with the fewest leaderships (highest ordinal first), holds it, transfers them and deletes it', () => {
+  it('replaces the pod that leads the fewest shards, after holding its node and transferring its leaderships', () => {
     expect(actions(plan(observe(3, { pods: outdated })))).toEqual(['holdNode n2', 'deletePod links-2']);
     const onlyLeaders = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old' }), pod(2)];
     const handOver = ['holdNode n1', 'transferLeadership 1 n2', 'deletePod links-1'];
@@ -154,7 +154,7 @@ describe('a rolling update', () => {
     expect(actions(made)).toContainEqual(expect.stringContaining('links-0'));
   });
 
-  it('stops at a pod that does not start and quotes the kubelet', () => {
+  it("stops at a pod that does not start, and reports the kubelet's message", () => {
     const problem = 'ImagePullBackOff: shortlink/node:bad';
     const pods = [
       pod(0, { templateHash: 'old' }),
@@ -197,7 +197,7 @@ describe('a rolling update', () => {
     expect(actions(corrected)).toEqual(['deletePod links-2']);
   });
 
-  it('does not replace a failing pod if its node is alive or the new template also fails', () => {
+  it('does not replace a failing pod if its node is alive, or if pods with the new template also fail', () => {
     const beside = { templateHash: 'old', isReady: false, problem: 'CrashLoopBackOff' };
     const sidecars = observe(
       3,
@@ -221,7 +221,7 @@ describe('a rolling update', () => {
     expect(actions(plan(observe(3, { pods: starting, clusterState: undefined })))).toEqual([]);
   });
 
-  it('releases the hold on a pod that has returned', () => {
+  it('releases the hold on a node once its pod is ready again', () => {
     expect(actions(plan(observe(3, {}, { nodes: [node(0), node(1), node(2, { isHeld: true })] })))).toEqual([
       'releaseNode n2',
     ]);
@@ -270,12 +270,12 @@ describe('scaling down', () => {
     const claims = [0, 1, 2].map((i) => claim(i)).concat([3, 4].map((i) => claim(i, { nodeId: undefined })));
     expect(actions(plan(observe(5, { pods, claims }, three)))).toEqual(['setReplicas 4']);
     expect(actions(plan(observe(4, { pods: pods.slice(0, 4), claims }, three)))).toEqual(['setReplicas 3']);
-    // The remaining volumes were never used, so no pods are created for them.
+    // The leftover volumes were never used, so the recreated StatefulSet gets no pods for them.
     const recreated = observe(3, { claims, statefulSet: undefined, pods: pods.slice(0, 3) }, three);
     expect(actions(plan(recreated))).toEqual(['setReplicas 3']);
   });
 
-  it('is cancelled by restoring the replica count, but a node that was replaced continues to drain', () => {
+  it('is cancelled if the replica count is restored, although a node that was replaced keeps draining', () => {
     const draining = [node(0), node(1), node(2), node(3, { isDraining: true })];
     expect(actions(plan(observe(4, {}, { nodes: draining }), { replicas: 4 }))).toEqual(['cancelRemoveNode n3']);
     const replaced = [node(0), node(1), node(2), node(2, { id: 'old', isDraining: true })];
@@ -319,7 +319,7 @@ describe('when the first step fails', () => {
     expect(kinds(plan(observe(3, outdated)))).toEqual([]);
   });
 
-  it('no pod is created from outdated objects', () => {
+  it('no fallback step creates a pod from outdated objects', () => {
     const objects = ['ConfigMap links-config', 'Service links-api', 'StatefulSet links'];
     const made = plan(observe(3, { ...outdated, outdatedObjects: objects }), {
       uploadReason: 'asked',
@@ -331,7 +331,7 @@ describe('when the first step fails', () => {
 });
 
 describe('a lost node', () => {
-  it('is marked out only once its volume no longer exists', () => {
+  it('is marked OUT only if its volume no longer exists', () => {
     const nodes = [node(0), node(1), node(2, { liveness: 'down' })];
     const pods = [pod(0), pod(1), pod(2, { isReady: false })];
     expect(actions(plan(observe(3, { pods, claims: [claim(0), claim(1)] }, { nodes })))).toEqual(['markNodeOut n2']);
@@ -340,7 +340,7 @@ describe('a lost node', () => {
     expect(actions(plan(observe(3, { pods, claims: unseen }, { nodes })))).toEqual([]);
   });
 
-  it('on an unreachable machine is left alone, with advice for the user', () => {
+  it('on an unreachable machine causes no steps, and the plan names the machine', () => {
     const kubeNodes = [{ name: 'm2', isReady: false, zone: 'z' }];
     const pods = [pod(0), pod(1), pod(2, { isReady: false, isDeleting: true })];
     const made = plan(observe(3, { pods, kubeNodes }));
@@ -348,7 +348,7 @@ describe('a lost node', () => {
     expect(made.waitingFor).toContain('machine m2 of pod links-2 is unreachable');
   });
 
-  it('that was removed is replaced when its pod is needed again', () => {
+  it('that was removed gets a new volume and pod if a scale-up needs its ordinal again', () => {
     const observed = observe(4, {}, { nodes: [node(0), node(1), node(2)] });
     expect(actions(plan(observed, { replicas: 4 }))).toEqual(['deleteClaim data-links-3', 'deletePod links-3']);
   });

@@ -26,7 +26,7 @@ describe('the feature level', () => {
     expect(above).toMatchObject({ steps: [], later: 'spec.level is 1, but the feature level cannot be lowered.' });
   });
 
-  it('waits for nodes that do not support it, without marking the cluster as progressing', () => {
+  it('is not raised while some nodes lack support for the next level, which does not count as progressing', () => {
     const behind = [
       { nodeId: 'n0', level: 1 },
       { nodeId: 'n2', level: undefined },
@@ -39,7 +39,7 @@ describe('the feature level', () => {
     expect(plan(at({ current: 2 }), { level: 7 }).later).toBe('Level 7 needs a later release on all nodes.');
   });
 
-  it('is not raised while pods are replaced, because they may be rolled back', () => {
+  it('is not raised during a rolling update, because the update may be rolled back', () => {
     const pods = [pod(0, { templateHash: 'old' }), pod(1), pod(2)];
     const made = plan(observe(3, { pods }, { level: upgraded, nodes: [0, 1, 2].map((i) => node(i)) }));
     expect(actions(made)).not.toContain('raiseLevel 2');

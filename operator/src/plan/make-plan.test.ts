@@ -55,7 +55,7 @@ function nextStep({ steps, fallbacks }: Plan, chance: () => number): Step | unde
   return fallbacks.length > 0 && chance() < 0.2 ? fallbacks[Math.floor(chance() * fallbacks.length)] : first;
 }
 
-/** Randomly interleaves plan steps and changes in the world for some rounds. */
+/** For `rounds` rounds, randomly executes either a plan step or a change in the simulated world. */
 function wander(
   world: World,
   intent: Intent,
@@ -68,7 +68,7 @@ function wander(
   }
 }
 
-/** Randomly interleaves plan steps and changes in the world until nothing is left to do. */
+/** Randomly executes plan steps and changes in the simulated world until nothing is left to do. */
 function settle(world: World, intent: Intent, chance: () => number): Plan {
   world.template = intent.templateHash;
   for (let i = 0; i < 5000; i++) {
@@ -175,32 +175,38 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     expectConverged(world, intent);
   });
 
-  it.each(seeds.slice(0, 40))('remove all pods but no volumes on suspension, and resume: seed %i', (seed) => {
-    const chance = generator(seed);
-    const world = new World(base, chance);
-    settle(world, { ...base, replicas: 5 }, chance);
-    const before = world.cluster.nodes.map(({ id }) => id);
-    settle(world, { ...base, replicas: 5, isSuspended: true }, chance);
-    expect([world.pods.size, world.claims.size]).toEqual([0, 5]);
-    settle(world, { ...base, replicas: 4 }, chance);
-    expectConverged(world, { ...base, replicas: 4 });
-    expect(world.cluster.nodes.every(({ id }) => before.includes(id))).toBe(true);
-  });
+  it.each(seeds.slice(0, 40))(
+    'delete all pods but keep the volumes when suspended, and resume with the same nodes: seed %i',
+    (seed) => {
+      const chance = generator(seed);
+      const world = new World(base, chance);
+      settle(world, { ...base, replicas: 5 }, chance);
+      const before = world.cluster.nodes.map(({ id }) => id);
+      settle(world, { ...base, replicas: 5, isSuspended: true }, chance);
+      expect([world.pods.size, world.claims.size]).toEqual([0, 5]);
+      settle(world, { ...base, replicas: 4 }, chance);
+      expectConverged(world, { ...base, replicas: 4 });
+      expect(world.cluster.nodes.every(({ id }) => before.includes(id))).toBe(true);
+    },
+  );
 
-  it.each(seeds.slice(0, 40))('repair a cluster created with a bad template once it is fixed: seed %i', (seed) => {
-    const chance = generator(seed);
-    const world = new World(base, chance);
-    world.bad.add('bad');
-    world.template = 'bad';
-    for (let i = 0; i < 200; i++) {
-      const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
-      if (first !== undefined) checkAndAct(world, first);
-      world.step();
-    }
-    expect(world.pods.size).toBe(3);
-    settle(world, base, chance);
-    expectConverged(world, base);
-  });
+  it.each(seeds.slice(0, 40))(
+    'repair a cluster that was created with a bad template once the template is fixed: seed %i',
+    (seed) => {
+      const chance = generator(seed);
+      const world = new World(base, chance);
+      world.bad.add('bad');
+      world.template = 'bad';
+      for (let i = 0; i < 200; i++) {
+        const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
+        if (first !== undefined) checkAndAct(world, first);
+        world.step();
+      }
+      expect(world.pods.size).toBe(3);
+      settle(world, base, chance);
+      expectConverged(world, base);
+    },
+  );
 
   it.each(seeds.slice(0, 40))(
     'stop the rollout of a bad template at the first pod, and recover on rollback: seed %i',

@@ -14,7 +14,7 @@ it('rejects a spec field that some nodes are too old to support, and names the r
   expect(plan(observe(3, {}, { nodes })).rejections).toEqual([]);
 });
 
-it('accepts a newer field if the old pods are about to be replaced', () => {
+it('accepts a field that old nodes do not support if their pods are about to be replaced', () => {
   const pods = [pod(0, { templateHash: 'old' }), pod(1), pod(2)];
   expect(plan(observe(3, { pods }, { nodes }), { newerFields }).rejections).toEqual([]);
 });

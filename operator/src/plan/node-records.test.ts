@@ -8,7 +8,7 @@ describe('a claim whose volume was emptied', () => {
   const claims = [claim(0), claim(1, { nodeId: 'wiped' }), claim(2)];
   const old = node(1, { id: 'wiped', isDraining: true, liveness: 'down' });
 
-  it('records the new node once its pod is ready, whether or not the old node was removed', () => {
+  it("is annotated with the new node's ID once the pod is ready, whether or not the old node was removed", () => {
     const record = ['recordNode data-links-1 n1 c'];
     expect(actions(plan(observe(3, { claims })))).toEqual(record);
     expect(actions(plan(observe(3, { claims }, { nodes: [node(0), old, node(1), node(2)] })))).toEqual(record);
@@ -20,13 +20,13 @@ describe('a claim whose volume was emptied', () => {
     expect(actions(plan(observe(3, { claims }, { nodes })))).toEqual(['cancelRemoveNode n1']);
   });
 
-  it('does not cause the new node to be marked out while it restarts', () => {
+  it('does not cause the new node to be marked OUT during a restart', () => {
     const nodes = [node(0), node(1, { liveness: 'suspect', isHeld: true }), node(2)];
     for (const all of [nodes, [...nodes, old]])
       expect(actions(plan(observe(3, { claims, pods: restarting }, { nodes: all })))).toEqual([]);
   });
 
-  it("keeps the new node's record while the old node is marked out", () => {
+  it("keeps the new node's ID while the old node is marked OUT", () => {
     expect(actions(plan(observe(3, {}, { nodes: [node(0), old, node(1), node(2)] })))).toEqual(['markNodeOut wiped']);
   });
 });
@@ -48,17 +48,17 @@ describe('a claim whose node the cluster does not know', () => {
     expect(plan(leftover, { replicas: 1 })).toMatchObject({ steps: [], rejections: [expect.stringContaining(words)] });
   });
 
-  it('is kept if its pod reports membership of another cluster, whatever is recorded', () => {
+  it('is kept if its pod reports membership of another cluster, regardless of the recorded cluster ID', () => {
     const foreignPods = [{ name: 'links-1', clusterId: 'old' }];
     expect(actions(plan(observe(3, {}, { nodes, foreignPods })))).toEqual([]);
   });
 
-  it('keeps its recorded node ID while its pod is in another cluster, even if a member has the same name', () => {
+  it('keeps its recorded node ID while its pod is in another cluster, even if a member has the same name as the pod', () => {
     const claims = [claim(0), claim(1, { nodeId: 'b1', clusterId: 'b' }), claim(2)];
     expect(actions(plan(observe(3, { claims }, { foreignPods: [{ name: 'links-1', clusterId: 'b' }] })))).toEqual([]);
   });
 
-  it('gets its missing cluster ID if its pod is drained, and does not block a scale-down without that ID', () => {
+  it('and that has no cluster ID is annotated if its pod is drained, and does not block a scale-down', () => {
     const drained = observe(3, { claims: recorded(undefined), pods: restarting }, { nodes });
     expect(actions(plan(drained, { drainedPods: ['links-1'] }))).toEqual(['recordNode data-links-1 n1 c']);
     const other = observe(3, { claims: recorded('old'), pods: restarting }, { nodes });
@@ -69,7 +69,7 @@ describe('a claim whose node the cluster does not know', () => {
 });
 
 describe('a claim with a node ID but no cluster ID', () => {
-  it('gets the cluster ID while that node is a member, even if it is down or draining', () => {
+  it('is annotated with the cluster ID while its node is a member, even if the node is down or draining', () => {
     const claims = [claim(0), claim(1, { clusterId: undefined }), claim(2)];
     const nodes = [node(0), node(1, { isDraining: true, liveness: 'down' }), node(2)];
     expect(actions(plan(observe(3, { claims, pods: restarting }, { nodes })))).toEqual([

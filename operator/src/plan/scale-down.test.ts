@@ -26,12 +26,12 @@ describe('a broken pod during a scale-down', () => {
     expect(actions(plan(observe(4, { pods }, { nodes: down })))).toEqual(remedy);
   });
 
-  it('gets the corrected template while a previous node with its name is drained', () => {
+  it('gets the corrected template while an earlier node with the same name is draining', () => {
     const nodes = [...down, node(1, { id: 'lost', isDraining: true, liveness: 'out' })];
     expect(actions(plan(observe(3, { pods: pods.slice(0, 3) }, { nodes })))).toEqual(remedy);
   });
 
-  it('is kept while its node is alive or the new template also fails', () => {
+  it('is not replaced if its node is alive, or if pods with the new template also fail', () => {
     const draining = node(3, { isDraining: true });
     expect(actions(plan(observe(4, { pods }, { nodes: [...three, draining] })))).toEqual([]);
     const bad = pods.with(2, pod(2, { ...broken, templateHash: 'new' }));

@@ -42,7 +42,8 @@ describe('volumes', () => {
     const rejected = plan(unknown, { volumeBytes: 2000 });
     expect(rejected.rejections[0]).toContain('resize PersistentVolumeClaim data-links-0 manually');
     expect(actions(rejected)).toEqual(['growClaim data-links-1 2000', 'growClaim data-links-2 2000']);
-    // A replacement volume will have the desired size.
+    // The volume that cannot grow does not block recreating the StatefulSet, so a replacement volume will have the
+    // desired size.
     const requested = [
       claim(0, { canGrow: false }),
       ...[1, 2].map((i) => claim(i, { requestedBytes: 2000, capacityBytes: 2000 })),
@@ -56,7 +57,7 @@ describe('volumes', () => {
     expect(waiting).toBe('volume data-links-0 to grow from 1k to 2k (node is busy)');
   });
 
-  it('with a mistakenly large size request get a smaller request, as far as Kubernetes allows', () => {
+  it('have a mistakenly large size request lowered again, as far as Kubernetes allows', () => {
     const requested = { requestedBytes: 60_000, resizeProblem: 'no such disk' };
     const claims = [claim(0, requested), claim(1, requested), claim(2, { ...requested, isLost: true })];
     const set = { ...version, replicas: 3, isObserved: true, claimBytes: 1000, createdMs: 0 };
@@ -77,7 +78,7 @@ describe('volumes', () => {
     expect(plan(observe(3, { claims: [larger, done, claim(2)] }))).toMatchObject({ steps: [], rejections: [] });
   });
 
-  it('get a new claim after a storage class or size change only if they were never provisioned', () => {
+  it('get a new claim after a change of storage class or size, but only if they were never provisioned', () => {
     const wrong = { hadVolume: false, capacityBytes: undefined, nodeId: undefined, storageClass: 'wrong' };
     const statefulSet = { ...version, replicas: 1, isObserved: true, claimBytes: 1000, createdMs: 5 };
     const deleted = (change: Partial<ReturnType<typeof claim>>): string[] => {

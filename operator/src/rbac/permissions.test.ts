@@ -24,7 +24,7 @@ async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   const certManager = { issuerRef: { name: 'ca' } };
   await scene.want({ replicas: 4, tls: { mode: 'CertManager', certManager } });
   for (let round = 0; round < 5; round++) await scene.round();
-  // Create the Secret as cert-manager would, still without a certificate.
+  // Create the Secret with cert-manager's annotation, but without a certificate.
   const annotations = { 'cert-manager.io/certificate-name': 'links-nodes-tls' };
   const metadata = { name: 'links-nodes-tls', namespace: 'default', annotations };
   await scene.kubectl.create(resources.secret, { apiVersion: 'v1', kind: 'Secret', metadata }, never);
@@ -119,7 +119,7 @@ async function election(): Promise<ReadonlySet<string>> {
 }
 
 describe('the permissions of the operator', () => {
-  it('match exactly the requests that it makes', { tags: ['slow'] }, async () => {
+  it('are exactly the permissions that its requests need', { tags: ['slow'] }, async () => {
     const requested = [
       await runClusterLifecycle(),
       await tokens(),

@@ -70,7 +70,7 @@ function merge(target: unknown, patch: unknown): unknown {
 export async function caseProblem(one: RuleCase, validate: RuleValidator): Promise<string | undefined> {
   const verdicts = await validate(one.before, one.after);
   if (one.isAccepted) return verdicts.length === 0 ? undefined : `is rejected: ${verdicts.join('; ')}`;
-  if (verdicts.length === 0) return `is accepted, though ${one.message}`;
+  if (verdicts.length === 0) return `is accepted, but should be rejected with: ${one.message}`;
   const [verdict = '', ...others] = verdicts;
   return others.length === 0 && verdict.includes(one.message)
     ? undefined

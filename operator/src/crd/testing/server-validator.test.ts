@@ -58,7 +58,7 @@ describe('serverValidator', () => {
     expect(calls).toEqual(['dry run rules/links']);
   });
 
-  test('creates the old object before checking an update, and then deletes it', async () => {
+  test('checks an update by creating the old object, making a dry run and deleting the object', async () => {
     const { problem, calls } = await request(changed, invalid(changed.message));
     expect(problem).toBeUndefined();
     expect(calls).toEqual(['apply rules/links', 'dry run rules/links', 'delete rules/links']);
