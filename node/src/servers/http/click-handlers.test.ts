@@ -78,7 +78,7 @@ test('returns all-time totals, and the series and breakdowns of a period', async
   ]);
 });
 
-test('groups clicks by the days of a time zone, and adds a caveat if the UTC breakdowns cover more than the period', async () => {
+test('groups clicks by day in the requested time zone, and reports that breakdowns use UTC days', async () => {
   await add('hello', { at: '2030-03-09T07:59:00Z', count: 5, country: 'US' }, { at: '2030-03-09T08:00:00Z', count: 2 });
   const query = 'clicks?code=hello&timeZone=America/Los_Angeles&to=2030-03-09&includePrevious=true';
   expect(await get(`${query}&from=2030-03-09`)).toMatchObject({
@@ -109,7 +109,7 @@ test('sums the links of a tag, and ranks links by their clicks in the period', a
   ]);
 });
 
-test('a tag keeps the clicks of its expired links, but not of its deleted ones', async () => {
+test("a tag's statistics include the clicks of expired links, but not of deleted links", async () => {
   api.shards.level = 5;
   const body = { code: 'sale', tags: ['a'], url: 'https://example.com/', expiresAt: '2030-03-10T13:00:00Z' };
   await api.request('POST', '/api/v1/links', { body });
@@ -171,12 +171,12 @@ test.each([
   expect(await get(`clicks?${query}`)).toMatchObject({ status, detail: expect.stringContaining(detail) });
 });
 
-test('names the feature level that statistics need', async () => {
+test('below feature level 4, a statistics request fails with an error that names the required level', async () => {
   api.shards.level = 3;
   expect(await get('clicks?code=hello')).toMatchObject({ status: 412, detail: expect.stringContaining('level 4') });
 });
 
-test('callers see only the clicks of links that they may read, and only administrators import', async () => {
+test('callers see only the clicks of links that they may read, and only administrators can import clicks', async () => {
   await create('other', 'bob', ['b']);
   await add('hello', { count: 2 });
   await add('other', { count: 7 });
@@ -204,7 +204,7 @@ test('callers see only the clicks of links that they may read, and only administ
   );
 });
 
-test('search sorted by clicks pages through clicked links before unclicked links, and tags can be ranked by clicks', async () => {
+test('search results and tags can be sorted by clicks, with unclicked links last', async () => {
   for (const code of ['zero', 'top', 'tie', 'none', 'gone']) await create(code, 'bob', ['a', 'ab']);
   for (const [code, count] of Object.entries({ hello: 2, tie: 2, top: 9, gone: 50 })) await add(code, { count });
   await get('links:search?sort=clicks');

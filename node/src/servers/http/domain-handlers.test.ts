@@ -62,7 +62,7 @@ test.each([
   expect((await put(name, body)).body).toMatchObject({ detail: expect.stringContaining(detail) as string });
 });
 
-test('links and transactions need the name of a configured domain', async () => {
+test('link creates and transactions reject aliases and domains that are not configured', async () => {
   const { request, put, create } = await start();
   await put('a.example', { aliases: ['www.a.example'] });
   expect(JSON.stringify((await create({ code: 'x@www.a.example' })).body)).toContain('use the domain a.example');

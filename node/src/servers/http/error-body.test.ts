@@ -14,17 +14,20 @@ it('the error title for an unavailable shard is unchanged from released versions
 it.each([
   ['unavailable', 503, 'Backup store unavailable'],
   ['denied', 412, 'Precondition failed'],
-] as const)('reports a backup store error of kind %s from another thread', async (kind, status, title) => {
-  const openStore = async () => Promise.reject(new ObjectStoreError(kind, 'cannot list'));
-  const backups: Backups = new BackupRequests(
-    { clock: { nowMs: () => 0 } } as never,
-    { openStore, url: 's3://backups' } as never,
-  );
-  const caller: Caller<Backups> = new Caller(
-    (call) => void replyTo(backups, call, () => {}).then((reply) => caller.onReply(structuredClone(reply))),
-    { name: 'backup', maxPending: 1 },
-  );
-  expect(await caller.call('list', { timeoutMs: 1000 }).catch(problemResponse)).toMatchObject({
-    body: { status, title },
-  });
-});
+] as const)(
+  'a backup store error of kind %s from another thread is mapped to the right status and title',
+  async (kind, status, title) => {
+    const openStore = async () => Promise.reject(new ObjectStoreError(kind, 'cannot list'));
+    const backups: Backups = new BackupRequests(
+      { clock: { nowMs: () => 0 } } as never,
+      { openStore, url: 's3://backups' } as never,
+    );
+    const caller: Caller<Backups> = new Caller(
+      (call) => void replyTo(backups, call, () => {}).then((reply) => caller.onReply(structuredClone(reply))),
+      { name: 'backup', maxPending: 1 },
+    );
+    expect(await caller.call('list', { timeoutMs: 1000 }).catch(problemResponse)).toMatchObject({
+      body: { status, title },
+    });
+  },
+);

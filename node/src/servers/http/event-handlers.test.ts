@@ -33,7 +33,7 @@ async function allPages(query: string): Promise<string[]> {
   return all;
 }
 
-it('records who changed which fields of a link, without its password', async () => {
+it("records who changed which fields of a link, but never the link's password", async () => {
   await create('a');
   await api.request('PATCH', '/api/v1/links/a', { body: { url: `${url}2`, password: 'hunter22' }, token: adminToken });
   await api.request('DELETE', '/api/v1/links/a');
@@ -47,7 +47,7 @@ it('records who changed which fields of a link, without its password', async () 
   ]);
 });
 
-it('pages through all shards in either order, and filters', async () => {
+it('pages through the events of all shards in either order, and applies filters', async () => {
   const codes = Array.from({ length: 45 }, (_, i) => `${i % 3 === 0 ? 'a' : 'z'}${i}`);
   for (const code of codes) {
     api.shards.nowMs += 1000;
@@ -77,7 +77,7 @@ it('never skips an event of a shard whose clock is behind', async () => {
   expect(await list(`cursor=${second.cursor}`)).toEqual({ ...second, events: [] });
 });
 
-it('reports missed events once for a cursor older than the retention period, but never for a regularly polled one', async () => {
+it('reports missed events only for a cursor that was last used before the retention period', async () => {
   await create('a');
   const { cursor } = await list();
   let polled = cursor;
@@ -124,7 +124,7 @@ it('rejects callers without the admin scope, and invalid queries', async () => {
   for (const query of queries) expect(await list(query), query).toMatchObject({ field: expect.any(String) });
 });
 
-it('records sign-ins and administrative changes with their outcome, but no secret', async () => {
+it('records sign-ins and administrative changes with their outcome, and includes no secrets', async () => {
   const key = { name: 'ci', role: 'viewer' };
   const { token } = (await api.request('POST', '/api/v1/api-keys', { body: key, token: adminToken })).body as {
     token: string;
@@ -144,7 +144,7 @@ it('records sign-ins and administrative changes with their outcome, but no secre
   ]);
 });
 
-it('completes and logs an administrative request whose event cannot be stored', async () => {
+it('an administrative request succeeds and is logged even if its audit event cannot be stored', async () => {
   const logged = vi.fn<() => void>();
   api.events.onRecord(logged);
   vi.spyOn(api.shards, 'write').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));

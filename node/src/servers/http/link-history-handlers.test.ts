@@ -37,6 +37,6 @@ it.each([
   ['POST', 'links:restore', { code: 'a', revision: -1 }, 'revision'],
   ['POST', 'links', { url, tags: 'a' }, 'tags'],
   ['POST', 'links', { url, notes: 'n'.repeat(4097) }, 'notes'],
-])('%s %s names the invalid field', async (method, path, body, field) => {
+])('%s %s rejects invalid input, and the error names the field', async (method, path, body, field) => {
   expect(await api.request(method, `/api/v1/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
 });

@@ -50,7 +50,7 @@ it.each([
   ['PATCH', 'links/retried', (password: string) => ({ password })],
   ['POST', 'changes', (password: string) => [{ updateLink: { code: 'retried', password } }]],
 ])(
-  '%s %s with a password is idempotent, and rejects a retry with a different password',
+  '%s %s with a password is idempotent, and a retry with a different password is rejected',
   async (method, path, bodyOf) => {
     const request = async (password: string) =>
       api.request(method, `/api/v1/${path}`, { body: bodyOf(password), headers: { 'idempotency-key': path } });
@@ -96,7 +96,7 @@ it('limits the number of passwords in a batch, and uses a different salt for eac
   expect(new Set(page.links.map(({ passwordHash }) => passwordHash)).size).toBe(20);
 });
 
-it('only an admin export includes the password hash, imports without it disable the link, and both keep used visits', async () => {
+it('only an admin export includes the password hash, and importing the link without the hash disables it', async () => {
   const link = await api.links.create({ url, code: 'moved', password: 'p', maxVisits: 2 }, { timeoutMs: 1000 });
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   const exported = async (code: string, token?: string) => {

@@ -36,7 +36,7 @@ async function recordIds(kind: Parameters<typeof listRecords>[1]): Promise<strin
 }
 
 it.each(['live', 'deleted', 'expired'])(
-  'erases a %s link, its history and its clicks, and nothing else',
+  'a purge erases a %s link, its history and its clicks, and does not affect other links',
   async (state) => {
     const fields = { url, expiredUrl: url, maxVisits: 5, expiresAtMs: api.shards.nowMs + 1000, creatorId: 'a' };
     const link = await api.links.create({ ...fields, code: 'a' }, options);
@@ -75,7 +75,7 @@ it("a purge discards the link's clicks that are still buffered", async () => {
   expect(ids.filter((id) => id.startsWith(linkSeries(link)))).toEqual([]);
 });
 
-it('requires an administrator and an existing code', async () => {
+it('a purge requires an administrator and an existing code', async () => {
   await api.links.create({ url, code: 'a' }, options);
   expect([(await purge('a', 'api-token')).status, (await purge('b')).status]).toEqual([403, 404]);
   expect((await api.request('GET', '/api/v1/links/a')).status).toBe(200);
@@ -94,7 +94,7 @@ it('a purge that fails midway reports that it may be incomplete, and can be repe
   expect([(await purge('a')).status, (await api.request('GET', '/api/v1/links/a')).status]).toEqual([200, 410]);
 });
 
-it('needs no free disk space', async () => {
+it('a purge needs no free disk space', async () => {
   click(await api.links.create({ url, code: 'a' }, options), 1);
   await api.counts.close(1000);
   const write = vi.spyOn(api.shards, 'write');
@@ -102,7 +102,7 @@ it('needs no free disk space', async () => {
   expect(additionOf(write.mock.calls.flatMap(([, commands]) => commands))).toBeUndefined();
 });
 
-it('invalidates cached redirects', () => {
+it('a purge invalidates cached redirects', () => {
   const commands = [{ type: 'purgeLink', dedup: noDedup, code: 'a' } as const];
   expect(changedLinks(encodeEntry({ timeMs: 1, idempotencyWindowMs: 1000, commands }))).toEqual(['a']);
 });

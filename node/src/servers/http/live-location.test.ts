@@ -7,13 +7,13 @@ const plain = { port: 8084, isTls: false };
 const headers: Readonly<Record<string, string>> = { host: 'a.example:8443', 'x-forwarded-proto': 'https' };
 const proxied = { isTls: false, header: (name: string) => headers[name] };
 
-it('never sends an HTTPS client to plain HTTP', () => {
+it('an HTTPS client is never redirected to a plain HTTP live listener', () => {
   expect(() => liveLocation(plain, proxied)).toThrow('route /api/v1/watch and /streams/');
   expect(() => liveLocation({ ...plain, publicUrl: 'http://b.example' }, proxied)).toThrow('HTTPS URL');
   expect(liveLocation({ ...plain, isTls: true }, proxied)).toBe('https://a.example:8084');
 });
 
-it('prefers live.publicUrl', () => {
+it('the redirect to the live listener uses live.publicUrl if it is set', () => {
   expect(liveLocation({ ...plain, publicUrl: 'https://b.example/sl/' }, proxied)).toBe('https://b.example/sl');
 });
 

@@ -12,7 +12,7 @@ function components(): Readonly<Record<string, unknown>> {
   return asObject(asObject(document['components'])['schemas']);
 }
 
-describe('the document', () => {
+describe('the OpenAPI document', () => {
   test('is OpenAPI 3.1 with unique operations, known tags and no dangling reference', () => {
     expect(document['openapi']).toMatch(/^3\.1\./);
     expect(asObject(document['info'])).toMatchObject({ title: 'Shortlink', version: expect.any(String) });

@@ -33,7 +33,7 @@ afterAll(async () => {
   await storeless.server.close();
 });
 
-/** Operations added after release 0.2 have their cases beside their handlers. */
+/** Operations added after release 0.2 are tested in the test files of their handlers. */
 const operations = (): readonly Operation[] =>
   operationsIn(document).filter(({ operation }) => lenientOperations.has(String(operation['operationId'])));
 
@@ -382,7 +382,7 @@ describe('responses match the OpenAPI document', () => {
     await expectResponse('getDescription', 200, { token: undefined });
   });
 
-  test('every documented status can occur', () => {
+  test('every documented status code was returned by at least one test above', () => {
     const documented = operations().flatMap(({ operation }) =>
       Object.keys(asObject(operation['responses'])).map((status) => `${String(operation['operationId'])} ${status}`),
     );

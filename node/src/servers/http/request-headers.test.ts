@@ -10,7 +10,7 @@ import type { ApiFixture } from '../testing/api-fixture.ts';
 const url = 'https://example.com/';
 const json = { 'content-type': 'application/json' };
 
-/** Starts an API without authentication that has the link `a`. */
+/** Starts an API server without authentication, and creates the link `a`. */
 async function start(options: Parameters<typeof startApi>[0] = {}): Promise<ApiFixture> {
   const api = await startApi({ authenticator: newAuthenticator(undefined), ...options });
   onTestFinished(async () => api.server.close());

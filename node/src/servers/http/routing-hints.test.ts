@@ -70,7 +70,7 @@ it('a retry through another region returns the first result (RG-I4)', async () =
   expect(retry).toEqual(first);
 });
 
-it('a create with "X-Shortlink-Near: ask" returns a hint instead of a link if the node has a hint to offer', async () => {
+it('a create with "X-Shortlink-Near: ask" returns a routing hint and creates no link if the node has a hint', async () => {
   const response = await create('eu', { 'x-shortlink-near': 'ask' }, { code: 'asked' });
   expect([response.status, response.headers.get('x-shortlink-near')]).toEqual([
     412,
@@ -87,7 +87,7 @@ it('a malformed hint is rejected', async () => {
   });
 });
 
-it('gRPC offers and accepts the same hints', async () => {
+it('gRPC returns and accepts the same routing hints as HTTP', async () => {
   const grpc = await startGrpc(servicesIn('us'));
   onTestFinished(async () => grpc.close());
   const links = serviceClient(LinksService, grpc.client);

@@ -20,7 +20,7 @@ async function signIn(token = adminToken): Promise<{ readonly cookie: string }> 
   return { ...marker, cookie: headers.get('set-cookie')?.split(';')[0] ?? expect.fail('no cookie') };
 }
 
-test('a session works until sign-out, even if the token had surrounding whitespace or a proxy adds Basic credentials', async () => {
+test('a session is valid until sign-out, even if its token had surrounding spaces or a proxy adds Basic credentials', async () => {
   const session = { ...(await signIn(` ${adminToken}\r\n`)), authorization: 'Basic YTpi' };
   expect((await call('GET', session)).body).toMatchObject({ name: 'root', role: 'admin' });
   expect((await call('DELETE', session)).headers.get('set-cookie')).toContain('Max-Age=0');
@@ -68,7 +68,7 @@ test('a session expires', async () => {
   expect((await call('GET', session)).status).toBe(401);
 });
 
-test('a session has the role of its API key, and is revoked with it', async () => {
+test('a session has the role of its API key, and is revoked when the key is revoked', async () => {
   const options = { timeoutMs: 1000 };
   const { key, token } = await api.apiKeys.create({ name: 'Ann', role: 'member', creatorId: 'ann' }, options);
   const session = await signIn(token);
@@ -77,7 +77,7 @@ test('a session has the role of its API key, and is revoked with it', async () =
   expect((await call('GET', session)).status).toBe(401);
 });
 
-test('replacing a static token invalidates its sessions, even under the same name', async () => {
+test('replacing a static token invalidates its sessions, even if the new token has the same name', async () => {
   let tokens = testTokens;
   const authenticator = newAuthenticator(
     () => tokens,

@@ -86,7 +86,7 @@ async function expectFailure(
   expect(await browser.session()).toMatchObject({ status: 401 });
 }
 
-test('signs in with groups from UserInfo and a callback with extra parameters', async () => {
+test('sign-in reads groups from the UserInfo endpoint, and ignores extra callback parameters', async () => {
   const browser = (await start()).browser();
   const url = await browser.callbackUrl('ann', '#/links/a%20b?x=1');
   expect(url).toContain('iss=');
@@ -197,7 +197,7 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
     ['stranger', 'None of your groups has a role: &#60;b&#62;sales', 'oidc.roles'],
     ['unverified', 'has not verified your email address', 'Verify it'],
     ['unassigned', 'the provider denied it', 'assign you'],
-  ])('the rejected account "%s", for which no user record is created', async (account, ...texts) => {
+  ])('the rejected account "%s", and no user record is created', async (account, ...texts) => {
     const { users, browser } = await start();
     const one = browser();
     await expectFailure(one, await one.signIn(account), 403, ...texts);
@@ -214,7 +214,7 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
     await expectFailure(second, await second.signIn('ann'), 403, 'is disabled', 'enable it');
   });
 
-  test('a user who has lost all groups, whose earlier sessions are also revoked', async () => {
+  test("a user who has lost all groups, and the user's earlier sessions are revoked", async () => {
     const { accounts, browser } = await start();
     const [first, second] = [browser(), browser()];
     await first.signIn('ann');

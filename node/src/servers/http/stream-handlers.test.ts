@@ -6,7 +6,7 @@ import { apiToken, startApi } from '../testing/api-fixture.ts';
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const path = '/api/v1/streams/a/messages';
 
-/** Starts an API with a stream whose TTL is half over. */
+/** Starts an API server with a stream that has used half of its TTL. */
 async function start(clusterId?: string) {
   const api = await startApi();
   onTestFinished(async () => api.server.close());
@@ -24,7 +24,7 @@ it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (target) => {
   await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
 });
 
-it('a read from a position reports the messages that were deleted, or lost in a restore, since that position', async () => {
+it('a read from a position reports the messages that have since been deleted or lost in a restore', async () => {
   const { request } = await start();
   const { position } = (await request('GET', path)).body as { position: string };
   await request('DELETE', `${path}/1`);

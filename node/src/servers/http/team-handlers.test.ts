@@ -25,7 +25,7 @@ async function keyOf(name: string, role: 'member' | 'contributor' = 'member'): P
   return (await admin.createApiKey({ body: { name, role } })).token;
 }
 
-test('people join through a provider group or their ID, and create links for the team', async () => {
+test('users belong to a team through a provider group or their user ID, and can create links for the team', async () => {
   const ann = await signedIn(api, 'ann', ['members', 'ops-group']);
   const bob = await signedIn(api, 'bob', ['members']);
   const eve = await signedIn(api, 'eve', ['members']);
@@ -103,7 +103,7 @@ test('an API key can be a team member even if its creator ID looks like a user I
   expect(await as(await keyOf(objectId), 'ops').getSession()).toMatchObject({ creatorId: 'team:ops' });
 });
 
-test("a contributor who changes another owner's link gets an error that states this reason", async () => {
+test("a contributor cannot change another owner's link, and the error explains why", async () => {
   await admin.createLink({ body: { url, code: 'a', creatorId: 'bob' } });
   const ann = as(await keyOf('ann', 'contributor'));
   expect(await ann.getSession()).toMatchObject({ role: 'contributor' });
@@ -132,7 +132,7 @@ test.each<[string, () => Promise<unknown>]>([
       vi.spyOn(api.authenticator, 'staticGrants').mockReturnValue(grants);
     },
   ],
-])('creating a team whose ID is already used by %s requires adopt, but later updates do not', async (use, prepare) => {
+])("if a new team's ID is already used by %s, creating the team requires adopt", async (use, prepare) => {
   await prepare();
   await expect(admin.setTeam({ name: 'ops', body: {} })).rejects.toThrow(`already used by ${use},`);
   expect((await admin.listTeams()).teams).toEqual([]);
@@ -145,7 +145,7 @@ test('rejects invalid names and nested teams', async () => {
   await expect(admin.setTeam({ name: 'ops', body: { members: ['team:hr'] } })).rejects.toThrow('cannot be a member');
 });
 
-test('an export records that a link is blocked, and an import does not unblock it', async () => {
+test('an export records that a link is blocked, and an import does not unblock the link', async () => {
   await admin.createLink({ body: { url, code: 'a' } });
   await admin.blockLink({ body: { code: 'a' } });
   const { links } = await admin.exportLinks({});

@@ -61,7 +61,7 @@ test.each([
   ['grants', Array.from({ length: 101 }, () => 'watch code=a')],
   ['ttlSeconds', 0],
   ['ttlSeconds', 86_401],
-])('rejects %s beyond its limits', async (field, value) => {
+])('rejects a token request whose %s field is out of range', async (field, value) => {
   const response = await api.request('POST', '/api/v1/tokens', { body: { grants: ['watch code=a'], [field]: value } });
   expect(response).toMatchObject({ status: 422, body: { field } });
 });

@@ -23,7 +23,7 @@ async function start(partitions = 2, options: Parameters<typeof startApi>[0] = {
   return { ...fixture, api, heartbeat, commit, append };
 }
 
-test('a key selects the partition by its SHA-256, and a retry without a key reaches the same partition', async () => {
+test('the SHA-256 of the key selects the partition, and a retried append without a key uses the same partition', async () => {
   const { api, append } = await start(7);
   // SHA-256("abc") begins with ba7816bf.
   expect(await append([1, 2], 'abc')).toEqual({ partition: 0xba78_16bf % 7, firstNumber: 1, nextNumber: 3 });
@@ -60,7 +60,7 @@ test('a partition moves to a new member only after the previous member has commi
   expect(await heartbeat('b')).toMatchObject([{ partition: 1, stream: 'orders.1', offset: 3 }]);
 });
 
-test('a member cannot commit after it was replaced, restarted or reset, or has left', async () => {
+test('a member cannot commit after it is replaced, restarts or leaves, or after the offsets are reset', async () => {
   const { heartbeat, commit, append, shards, api } = await start(1);
   await append([1, 2, 3]);
   const replacements = [
@@ -124,7 +124,7 @@ test.each([
   ['PUT', 'orders/groups/a/members/a', { leaseMs: 10 }, 'leaseMs'],
   ['POST', 'orders/groups/a:reset', { to: 'start' }, 'to'],
   ['POST', 'orders/groups/a:reset', { to: 1, partition: 2 }, 'partition'],
-])('%s %s with %j names the invalid field', async (method, path, body, field) => {
+])('%s %s with %j is rejected, and the error names the invalid field', async (method, path, body, field) => {
   const { request } = await start();
   expect(await request(method, `/api/v1/topics/${path}`, { body })).toMatchObject({ status: 422, body: { field } });
 });
@@ -135,7 +135,7 @@ test('topics require feature level 4', async () => {
   await expect(api.createTopic({ topic: 'new', body: { partitions: 1 } })).rejects.toThrow('level 4');
 });
 
-test('grants cover one group, or all groups of a topic', async () => {
+test('a grant can cover one consumer group, or all groups of a topic', async () => {
   const tokens = [
     ...testTokens.slice(0, 1),
     pageEntry('append stream=orders.*, write group=orders.billing, read group=orders.*'),

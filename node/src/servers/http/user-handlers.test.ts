@@ -37,7 +37,7 @@ async function statuses(...credentials: readonly RequestOptions[]): Promise<numb
 }
 
 describe('users', () => {
-  test('can be listed only by admins, and any credential except a signed token can look up their names', async () => {
+  test('can be listed only by admins, but any credential except a signed token can look up user names', async () => {
     const { body } = await api.request('GET', '/api/v1/users', admin);
     expect(body).toMatchObject({ users: [{ id: ann.id, name: 'ann', role: 'member', disabled: false }] });
     for (const path of ['', `/${ann.id}`])
@@ -68,7 +68,7 @@ describe('users', () => {
     },
   );
 
-  test('the disabled flag rejects credentials that were not yet deleted, and they stay invalid after re-enabling', async () => {
+  test("a disabled user's remaining credentials are rejected, and stay invalid after the user is enabled again", async () => {
     const all = [ann.session, { token: (await createKey()).token }];
     await api.users.setDisabled(ann.id, true, { timeoutMs: 1000 });
     expect(await statuses(...all)).toEqual([401, 401]);
@@ -141,7 +141,7 @@ describe('a personal key', () => {
     expect(await statuses({ token })).toEqual([200]);
   });
 
-  test('can be created only by a single sign-on session, which cannot issue signed tokens', async () => {
+  test('can be created only from a single sign-on session, and such a session cannot issue signed tokens', async () => {
     const { token } = await createKey();
     const marker = { 'x-shortlink-session': '1' };
     const { headers } = await api.request('POST', '/api/v1/session', { headers: marker, body: { token } });
@@ -163,7 +163,7 @@ describe('a personal key', () => {
     expect(await statuses({ token })).toEqual([401]);
   });
 
-  test('and its signed tokens stay revoked if the request that created the key is repeated', async () => {
+  test('stays revoked, as do its signed tokens, if the request that created the key is repeated', async () => {
     const request = { name: 'laptop', userId: ann.id, creatorId: `user:${ann.id}` };
     const create = async () => api.apiKeys.createPersonal(request, { timeoutMs: 1000, idempotencyKey: 'setup' });
     const { key, token } = await create();
@@ -174,7 +174,7 @@ describe('a personal key', () => {
     expect(await statuses({ token }, signed)).toEqual([401, 401]);
   });
 
-  test('for a team creates links owned by that team, and stops working once its user has left the team', async () => {
+  test('for a team creates links owned by the team, and stops working once its user has left the team', async () => {
     const create = async () => api.request('POST', keys, { ...ann.session, body: { name: 'ci', team: 'sales' } });
     expect((await create()).status).toBe(403);
     for (const name of ['sales', 'other'])

@@ -40,7 +40,7 @@ it('without authentication, only localhost and listed origins are allowed', asyn
     expect(await statusFor(origin)).toBe(200);
 });
 
-it('a token with grants is rejected for other resources, whether or not they exist', async () => {
+it('a token with limited grants is rejected for resources outside its grants, whether or not they exist', async () => {
   const entry = parseTokens(`live ${createHash('sha256').update('t').digest('hex')} page | watch key=k`);
   live = await startLive({ tokens: () => entry });
   const statusFor = async (query: string): Promise<number> =>
@@ -50,7 +50,7 @@ it('a token with grants is rejected for other resources, whether or not they exi
   ]);
 });
 
-it('rate-limits an API key in a header or query, and asks an EventSource to reconnect', async () => {
+it('an API key is rate-limited in both the header and the query, and a limited EventSource is asked to retry', async () => {
   live = await startLive();
   const key = { name: 'k', creatorId: 'k', role: 'admin', requestsPerMinute: 2 } as const;
   const { token } = await live.apiKeys.create(key, { timeoutMs: 1000 });
