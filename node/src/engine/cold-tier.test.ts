@@ -64,7 +64,7 @@ async function coldCluster(nodes = 3): Promise<{ cluster: TestCluster; chunks: T
   return { cluster, chunks };
 }
 
-it('through every node, a cold link can be read and deleted, and keeps its code reserved, like a hot link', async () => {
+it('every node can read a cold link, and its code stays reserved before and after the link is deleted', async () => {
   const { cluster, chunks } = await coldCluster();
   for (const code of ['a', 'b', 'c']) await write(cluster, engineAt(cluster, 0), create(code, `https://${code}/`));
   await chunks.retire(cluster, 1);
@@ -117,7 +117,7 @@ it('regenerates only those codes of a batch create that a chunk may contain', as
   expect(await read(cluster, engineAt(cluster, 2), second?.[2] ?? '')).toMatchObject({ kind: 'link' });
 });
 
-it('applies batched key writes while chunks are unavailable, except those whose condition needs a cold row', async () => {
+it('while chunks are unavailable, batched key writes succeed unless their condition depends on a cold row', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), kvPut('cold', 'x'.repeat(100_000)));
   await chunks.retire(cluster, 1);
@@ -167,7 +167,7 @@ it('retries a read when the chunk set has changed', async () => {
   expect(chunks.queries.length).toBe(requestCount + 3);
 });
 
-it('regenerates a code that a chunk filter may contain, and reads the row from the chunk after eight attempts', async () => {
+it("regenerates a code that matches a chunk filter, and after eight attempts checks the chunk's rows instead", async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);

@@ -10,13 +10,13 @@ import { Outbox } from '../host/outbox.ts';
 import { Heartbeats } from './heartbeats.ts';
 
 const tickMs = 50;
-/** Twenty ticks. Some tests override it. */
+/** The default suspect timeout, equal to twenty ticks. Some tests override it. */
 const suspectAfterMs = 1000;
 
 /** Sends the heartbeats of one node, whose disk and clock the test controls. */
 class Bench {
   nowMs = 0;
-  /** Duration of a durable write; undefined when it hangs. */
+  /** The duration of a durable write, or undefined if writes hang. */
   diskMs: number | undefined = 0;
   diskFreeBytes: number | undefined;
   shortage: Shortage | undefined;
@@ -123,7 +123,7 @@ describe('heartbeats', () => {
     expect([...bench.sent.keys()].toSorted()).toEqual(['b', 'c', 'd']);
   });
 
-  it("carry the storage status, with the disk's free bytes as a fallback if the status has none", () => {
+  it("include the storage status, and fall back to the disk's own free bytes if the status omits that value", () => {
     const facts = {
       chunksHeld: 7,
       chunkBytes: 1234,
@@ -142,7 +142,7 @@ describe('heartbeats', () => {
     expect(bench.sent.get('b')?.at(-1)?.diskFreeBytes).toBe(99);
   });
 
-  it('are also sent to nodes that share a shard, during a disk space shortage and when it ends', () => {
+  it('are also sent to nodes that share a shard while disk space is short, and when the shortage ends', () => {
     bench = new Bench(['a', 'b']);
     bench.run(suspectAfterMs);
     expect(bench.count('c')).toBe(0);

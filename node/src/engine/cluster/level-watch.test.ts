@@ -6,7 +6,10 @@ import { LevelWatch } from './level-watch.ts';
 const map = mapOf(formed({ nodes: 3, shards: 1 }));
 const [a = '', b = '', c = ''] = map.nodes.map((node) => node.id);
 
-/** Returns a watch of three nodes. Two support level 2 from the start, and the third from second 5. */
+/**
+ * Returns a LevelWatch for three nodes. Two nodes support level 2 from the start, and the third supports it after 5
+ * seconds.
+ */
 function watched(): LevelWatch {
   const levels = new LevelWatch();
   for (const node of [a, b]) levels.onHeartbeat(node, 2, 0);
@@ -20,7 +23,7 @@ const possible = (levels: LevelWatch, second: number, of = map): readonly number
   return [report.possible, report.possibleForMs / 1000];
 };
 
-it('measures how long a level raise has been possible from when the last node began to support that level', () => {
+it('starts the timer for a level raise when the last node begins to support the new level', () => {
   expect(possible(watched(), 9)).toEqual([2, 4]);
 });
 
@@ -31,7 +34,7 @@ it('keeps its timer running when a node upgrades to an even later release', () =
   expect(possible(levels, 9)).toEqual([2, 4]);
 });
 
-it('allows no raise while a node is unavailable, and keeps its timer if the node returns with the same release', () => {
+it('blocks a level raise while a node is unavailable, without resetting the timer if its release is unchanged', () => {
   const levels = watched();
   levels.onDisconnect(b);
   expect(possible(levels, 8)).toEqual([1, 0]);

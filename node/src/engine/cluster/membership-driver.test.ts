@@ -11,7 +11,10 @@ import type { InternalRequest } from '../host/router.ts';
 import type { GroupCommand } from './group-control.ts';
 import { MembershipDriver } from './membership-driver.ts';
 
-/** A driver that observes fake groups. Its other requests are recorded but not executed. */
+/**
+ * Runs a membership driver that observes fake groups. All requests other than observations are recorded but not
+ * executed.
+ */
 class Driven {
   readonly sent: { readonly shard: ShardId; readonly content: unknown }[] = [];
   /** The term in which the node leads the meta group. */
@@ -52,7 +55,10 @@ class Driven {
   }
 }
 
-/** Returns groups of one voter each. The map gives each a replica on node n1, which has not joined the group yet. */
+/**
+ * Returns groups with one voter each. The cluster map assigns each group a second replica on node n1, but that replica
+ * has not joined yet.
+ */
 function growing(): FakeGroups {
   const groups = new FakeGroups(run(formed({ nodes: 1, shards: 2 }), { type: 'putNode', node: nodeInfo('n1') }));
   for (const { action } of groups.plan()) groups.act(action);
@@ -96,7 +102,7 @@ it('does not act on observations from an earlier term (P-I12)', async () => {
   expect(driven.sent).toEqual([]);
 });
 
-it('changes no group while the meta group has unapplied entries, which may remove a replica (P-I12)', async () => {
+it('changes no group while the meta group has unapplied entries, because those may remove a replica (P-I12)', async () => {
   const driven = new Driven(growing());
   driven.hasUnapplied = true;
   await driven.driver.attempt();
@@ -122,7 +128,7 @@ function needsQuorum(command: GroupCommand): boolean {
 }
 
 it.each(['its successor', 'no replica'])(
-  "removes no voter on a deposed leader's report when %s returns a quorum-confirmed report (P-I13)",
+  "removes no voter based on a deposed leader's report, when %s responds to the quorum check (P-I13)",
   async (who) => {
     const groups = growing();
     const early = groups.observe();
@@ -136,7 +142,7 @@ it.each(['its successor', 'no replica'])(
   },
 );
 
-it('removes no replica if its term as meta group leader ends while it waits for a quorum (P-I12)', async () => {
+it('removes no replica if it loses meta group leadership while waiting for a quorum confirmation (P-I12)', async () => {
   const driven = new Driven(givingUp());
   driven.onObserve = (command) => void (driven.term = needsQuorum(command) ? 3 : driven.term);
   await driven.driver.attempt();
@@ -156,12 +162,15 @@ it('requests no quorum confirmation while there is nothing to remove', async () 
 it.each([
   [{ type: 'denyTokens', ids: ['aaaaaaaaaaaaaaaa.1.2.aaaaaaaaaaaa'], nowMs: 0 }, 3],
   [{ type: 'putNode', node: nodeInfo('n2'), supportedLevel: signedTokenLevel }, 0],
-] as const)('a new cluster map interrupts a round only if the membership has changed: %#', async (command, count) => {
-  const groups = growing();
-  groups.state = run(groups.state, { type: 'raiseLevel', to: signedTokenLevel, members: ['n0', 'n1'] });
-  const { epoch } = groups.map;
-  const driven = new Driven(groups);
-  driven.onObserve = () => void (groups.state = run(groups.state, command));
-  await driven.driver.attempt();
-  expect([groups.map.epoch, driven.sent.length]).toEqual([epoch + 1, count]);
-});
+] as const)(
+  "a new cluster map interrupts the driver's round only if the membership has changed (case %#)",
+  async (command, count) => {
+    const groups = growing();
+    groups.state = run(groups.state, { type: 'raiseLevel', to: signedTokenLevel, members: ['n0', 'n1'] });
+    const { epoch } = groups.map;
+    const driven = new Driven(groups);
+    driven.onObserve = () => void (groups.state = run(groups.state, command));
+    await driven.driver.attempt();
+    expect([groups.map.epoch, driven.sent.length]).toEqual([epoch + 1, count]);
+  },
+);

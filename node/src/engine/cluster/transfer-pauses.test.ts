@@ -17,7 +17,7 @@ function pausesOf(replica: number, count: number): number[] {
   });
 }
 
-it('doubles the pause between leadership transfers to a replica that fails to lead, up to ten minutes (P-I17)', () => {
+it('doubles the pause after each failed leadership transfer to a replica, up to ten minutes (P-I17)', () => {
   expect(pausesOf(2, 9)).toEqual([5, 10, 20, 40, 80, 160, 320, 600, 600]);
 });
 

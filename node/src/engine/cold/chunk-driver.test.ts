@@ -40,7 +40,7 @@ async function readAll(chunks: ChunkCluster, count: number): Promise<void> {
 }
 
 describe('nodes with an object store', () => {
-  it('upload full generations, keep two copies, and serve reads from them', async () => {
+  it('upload sealed generations as chunks, keep two copies of each chunk, and serve reads from the chunks', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3 });
     await load(chunks, 0, 30);
     await chunks.until('two chunks', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
@@ -55,7 +55,7 @@ describe('nodes with an object store', () => {
     });
   });
 
-  it('read from their own copy, then from a holder, then from the store', async () => {
+  it('read a chunk from a local copy if possible, otherwise from a holder, and otherwise from the object store', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3 });
     await load(chunks, 0, 30);
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
@@ -111,7 +111,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('expose and report a copy only after verifying all of its rows', async () => {
+  it('verify all rows of a downloaded copy before they serve it or report it', async () => {
     let flips = 0;
     let isRead = false;
     const faults = {
@@ -164,7 +164,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('vote on sealed generations, but write nothing to the object store until it has passed its safety check', async () => {
+  it('do not write to the object store until it has passed the safety check, but still vote on digests', async () => {
     const chunks = await ChunkCluster.start({
       nodes: 3,
       checkpointEveryMs: 1,

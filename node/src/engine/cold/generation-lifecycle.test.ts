@@ -24,8 +24,8 @@ async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Pr
 }
 
 /**
- * Checks that the node takes part in the lifecycle: the generations in progress retire, and so does a further
- * generation that needs this node's vote.
+ * Checks that the node takes part in the lifecycle. The generations in progress must retire, followed by a new
+ * generation that cannot retire without this node's vote.
  */
 async function expectDuties(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
   const replica = lifecycle.replica(node)?.key.replicaId;

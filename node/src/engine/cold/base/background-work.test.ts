@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { BackgroundWork } from './background-work.ts';
 
-/** Creates a queue whose tasks run until the test completes them. */
+/** Creates a queue whose tasks keep running until the test completes them. */
 function queue() {
   const work = new BackgroundWork({ failed: () => {}, done: () => {} });
   const begun: string[] = [];

@@ -71,7 +71,7 @@ describe('unreferenced objects', () => {
     }
   });
 
-  it('are kept until a manifest without them is published', { tags: ['slow'] }, async () => {
+  it('are kept until a manifest that no longer references them is published', { tags: ['slow'] }, async () => {
     let isRejected = true;
     const faults = {
       next: (operation: string, name: string) => {
@@ -90,7 +90,7 @@ describe('unreferenced objects', () => {
   });
 
   it(
-    'are reported as overdue from when they reach the minimum age until they are deleted',
+    'are reported as overdue if they have reached the minimum age but have not been deleted',
     { tags: ['slow'] },
     async () => {
       const minAgeMs = 500_000;
@@ -146,7 +146,7 @@ describe('unreferenced objects', () => {
 });
 
 it(
-  'lost responses cause no data loss, because an object that a retry records again is not abandoned',
+  'a lost response causes no data loss, because the object that the retry records is not abandoned',
   { tags: ['slow'] },
   async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesResponses: true });
@@ -186,7 +186,7 @@ it('merge outputs get the usual grace period if MERGED was applied but its respo
 });
 
 describe('orphaned objects', () => {
-  it('are deleted when they are old and no entry can reference them, and leftover uploads are aborted', async () => {
+  it('are deleted once they are old and no log entry can reference them; unfinished uploads are aborted', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, collector });
     await load(chunks, 0, 40);
     await chunks.until('a chunk', () => recordsOf(chunks).chunks.length > 0);
@@ -211,7 +211,7 @@ describe('orphaned objects', () => {
   });
 });
 
-it('collects garbage when it is old enough, although all nodes restart every half hour', async () => {
+it('collects garbage that has reached the minimum age, even if all nodes restart every half hour', async () => {
   const halfHourMs = 1_800_000;
   const chunks = await ChunkCluster.start({ nodes: 1, merges, collector: { minAgeMs: 6 * halfHourMs } });
   for (let i = 0; recordsOf(chunks).garbage.length === 0; i++) {
@@ -234,7 +234,7 @@ it('collects garbage when it is old enough, although all nodes restart every hal
   expect(namesIn(chunks)).not.toContain(name);
 });
 
-it('keeps young garbage and orphans although the node’s clock is days ahead of the object store’s', async () => {
+it("keeps recent garbage and orphans, even if the node's clock is days ahead of the object store's clock", async () => {
   const hourMs = 3_600_000;
   const collectorOfHours = { minAgeMs: 3 * hourMs, orphanMinAgeMs: 3 * hourMs };
   const chunks = await ChunkCluster.start({

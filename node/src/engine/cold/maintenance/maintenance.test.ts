@@ -30,7 +30,7 @@ async function clusterWithChunks(options: Partial<ChunkClusterOptions> = {}): Pr
 
 const nodeOf = (chunks: ChunkCluster, place = 0): ChunkNode => chunks.nodes[place] ?? expect.fail('no such node');
 
-/** Runs a job on one node to its end, while the drivers of all nodes keep running. */
+/** Runs a job on one node until it finishes, while the drivers of all nodes keep running. */
 async function run(chunks: ChunkCluster, request: MaintenanceRequest, place = 0): Promise<MaintenanceReport> {
   const { maintenance } = nodeOf(chunks, place);
   const started = await maintenance.start(request);
@@ -201,7 +201,7 @@ describe('a scrub', () => {
 });
 
 describe('a manual garbage collection', () => {
-  it('runs on any node, keeps young garbage, lists old garbage in a dry run, and deletes it in a real run', async () => {
+  it('deletes only garbage that is old enough, deletes nothing in a dry run, and can run on any node', async () => {
     const collector = { minAgeMs: 500_000, orphanMinAgeMs: 1_000_000 };
     const chunks = await clusterWithChunks({ merges: { maxCandidates: 2, targetBytes: 1200 }, collector });
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0 && recordsOf(chunks).merge === undefined);

@@ -62,7 +62,7 @@ async function scheduleOf(
   };
 }
 
-it('a failed search for deleted messages counts as an overdue erasure until a search succeeds', async () => {
+it('erasure is reported as overdue from a failed search for deleted messages until the next successful search', async () => {
   let isUnavailable = true;
   const faults: ObjectFaults = {
     next: (operation) => ({ delayMs: 0, fault: isUnavailable && operation === 'list' ? 'torn' : undefined }),

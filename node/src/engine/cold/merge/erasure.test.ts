@@ -92,7 +92,7 @@ async function idle(chunks: ChunkCluster, minutes: number): Promise<void> {
 }
 
 it(
-  'deleted messages are erased from every object in time, and all other data is kept',
+  'deleted messages are erased from every object by the deadline, and all other data is kept',
   { tags: ['slow'] },
   async () => {
     const chunks = await ChunkCluster.start({
@@ -139,7 +139,7 @@ it(
   },
 );
 
-it('a purged link, its history and its events are erased from every object in time, and other links are kept', async () => {
+it('a purged link, its history and its events are erased from every object by the deadline', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
   const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const config = { eventsKeepMs: 10_000 * minuteMs };
@@ -176,7 +176,7 @@ it('expired events are erased from every object, even if no merge is due', async
   expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'a')).toMatchObject({ kind: 'link' });
 });
 
-it('messages that expire while their shard is idle are erased from every object in time', async () => {
+it('messages that expire while their shard is idle are erased from every object by the deadline', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
   const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
@@ -229,18 +229,18 @@ it('a shard that is short of disk space erases deleted messages even from young 
 });
 
 /**
- * Starts a cluster with a `streams.eraseWithinMs` of three hours, of which ten minutes are for sealing and one hour is
- * for garbage collection.
+ * Starts a cluster in which `streams.eraseWithinMs` is three hours. That period includes ten minutes for sealing and
+ * one hour for garbage collection.
  */
 async function erasingWithinThreeHours(): Promise<ChunkCluster> {
-  // A long idempotency window would normally keep checkpoints for its whole length, because they contain the
-  // idempotency records.
+  // Checkpoints contain the idempotency records, so they would normally be kept for the whole of this long idempotency
+  // window.
   const config = { ...longTimeout.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
   const checkpointAges = checkpointAgesWithin(110 * minuteMs, 60 * minuteMs);
   return ChunkCluster.start({ nodes: 1, config, work: { ...longTimeout.work, checkpointAges } });
 }
 
-it('a message deleted while hot is erased from old checkpoints in time, even on an idle shard', async () => {
+it('a message deleted while hot is erased from old checkpoints by the deadline, even on an idle shard', async () => {
   const chunks = await erasingWithinThreeHours();
   await append(chunks, 'short', 'one-to-go', 'one-to-stay');
   for (let round = 0; round < 20; round++) await chunks.round();
@@ -253,7 +253,7 @@ it('a message deleted while hot is erased from old checkpoints in time, even on 
   expect(await textsOf(chunks, 'short')).toEqual(['one-to-stay']);
 });
 
-it('a deleted message stays for the retention window, and is gone from all objects by the deadline (ST-I6)', async () => {
+it('a deleted message is kept for the retention window, and erased from all objects by the deadline (ST-I6)', async () => {
   // An eight-hour deadline includes ten minutes for sealing, an hour for garbage collection and two hours for the
   // retention window.
   const restMs = 290 * minuteMs;

@@ -17,7 +17,7 @@ async function nodeWith(copies: ReadonlyMap<string, Uint8Array>, onRead: (name: 
   return { bucket, context: { ...context, files: changedFiles(context.files, { read }) } };
 }
 
-it('a search continues from its current key when the chunk that it is reading is merged and deleted', async () => {
+it('a search resumes at its current key if a merge replaces the chunk that is being read', async () => {
   // The rows of streams with the prefix `{a}` sort before those with the prefix `{b}`.
   const early = chunkWithDeadMessage('early', '{a}events');
   const last = chunkWithDeadMessage('last', '{b}events');

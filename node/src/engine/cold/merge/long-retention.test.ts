@@ -95,7 +95,8 @@ async function expectKept(chunks: ChunkCluster, name: Name, last: number): Promi
   const first = last - texts.length + 1;
   expect(texts).toEqual(texts.map((_, i) => `${first + i} ${textOf(name, first + i)}`));
   const promised = name === 'all' ? last : Math.min(last, keptMessages);
-  // A byte limit also counts message framing, and retention samples are 1/16 of a limit apart.
+  // The count is approximate, because a byte limit also includes message framing, and retention samples are taken at
+  // intervals of 1/16 of the limit.
   expect(texts.length).toBeGreaterThanOrEqual(name === 'bytes' ? 0.98 * promised : promised);
   expect(texts.length).toBeLessThanOrEqual(name === 'count' ? promised : 1.1 * promised);
 }
@@ -107,7 +108,7 @@ it.each<{ names: readonly Name[] }>([
   { names: ['all'] },
   { names: ['count', 'age', 'bytes', 'all'] },
 ])(
-  'streams with the retention settings $names stay readable, and chunks hold under twice the retained data',
+  'streams with retention $names stay readable, and their chunks hold less than twice the retained data',
   { tags: ['slow'] },
   async ({ names }) => {
     const { chunks, sealed, merged } = await startShard(names);

@@ -17,7 +17,7 @@ function recordsOf(chunks: ChunkCluster, node = 0): LifecycleRecords {
   return watched?.records ?? { generations: [], chunks: [], garbage: [] };
 }
 
-/** Writes links, and runs the rounds that each generation needs. */
+/** Writes links, and runs driver rounds in between so that generations are sealed and retired. */
 async function load(chunks: ChunkCluster, from: number, to: number): Promise<void> {
   for (let i = from; i < to; i++) {
     await write(chunks.cluster, engineAt(chunks.cluster, i % 3), create(`c${i}`, `https://example.com/${i}`));
@@ -57,7 +57,7 @@ const count = (chunks: ChunkCluster, event: string): number =>
   chunks.nodes.reduce((sum, { events }) => sum + events.filter((one) => one === event).length, 0);
 
 describe('chunks', () => {
-  it('are merged into ranges, verified by another node, and serve every link on every node', async () => {
+  it('are merged and verified by different nodes, and every link stays readable on every node', async () => {
     const chunks = await merged();
     const { chunks: set, garbage } = recordsOf(chunks);
     expect(count(chunks, 'merged')).toBeGreaterThan(0);
@@ -104,7 +104,7 @@ describe('chunks', () => {
     let isDone = false;
     const faults = {
       next: (operation: string, name: string) => {
-        // The second object uploaded for the same generation is a merge output.
+        // The second object that is uploaded for the same generation is a merge output.
         const generation = name.split('/').at(-1)?.split('-')[0];
         const isExport = operation === 'put' && name.includes('/chunks/');
         const flip = isExport && !isDone && exported.has(generation);

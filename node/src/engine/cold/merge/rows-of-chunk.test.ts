@@ -42,7 +42,7 @@ it.each([
   ['the object store', { own: badTail, other: badFirstBlock, stored: whole }],
   ['the object store, where a holder has no copy', { other: badLastBlock, stored: whole }],
   ['two copies that are damaged in different blocks', { own: badLastBlock, other: badFirstBlock }],
-])('after a corrupt copy, reads each row exactly once from %s', async (_, sources) => {
+])('if a copy is corrupt, each row is still read exactly once, using %s', async (_, sources) => {
   expect(await read(sources)).toEqual({ outcome: exampleRows, reports: 1 });
 });
 

@@ -99,7 +99,7 @@ describe('a put', () => {
     },
   );
 
-  it('that fails with "exists" because of its own duplicate request recognizes its object and returns created', async () => {
+  it('returns "created" if the "exists" error was caused by a duplicate of its own request', async () => {
     const setting = new Setting();
     expect(await setting.settle(setting.scripted('existsAfterOwn').put('a', body, call))).toBe('created');
     expect(setting.calls).toEqual(['put', 'head', 'get']);
@@ -206,7 +206,7 @@ describe('retry attempts', () => {
     expect(hanging).toMatchObject({ kind: 'timeout' });
   });
 
-  it("that hang time out before the call's deadline, with a longer timeout for a larger transfer", async () => {
+  it('that hang time out individually, and larger transfers get a longer timeout', async () => {
     /** Returns the duration of a call whose first transfer attempt hangs. */
     const hang = async (
       size: number,
