@@ -6,7 +6,7 @@ import type { Target } from './base/target.ts';
 import { mutate } from './mutate.ts';
 import { allowSteps, ranOutOfSteps } from './steps.ts';
 
-/** The budget for one input. A parser with linear cost stays far below it. */
+/** The default loop iteration budget for one input. A parser that runs in linear time stays far below it. */
 const usualSteps = 200_000;
 const stepsPerByte = 2_000;
 const heapMaxBytes = 64 * 1024 * 1024;

@@ -19,7 +19,7 @@ const numbers: readonly Uint8Array[] = [
   [0, 0x1f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff],
 ].map((bytes) => Uint8Array.from(bytes));
 
-/** Troublesome tokens to insert into text formats. */
+/** Tokens that often break text parsers, for insertion into text formats. */
 const words: readonly Uint8Array[] = [
   '0',
   '-1',
@@ -71,7 +71,7 @@ const changes: readonly Change[] = [
   },
 ];
 
-/** Returns a malformed input, which may by chance be valid. */
+/** Returns a mutated sample. The result is usually malformed, but may happen to be valid. */
 export function mutate(random: SimRandom, samples: readonly Uint8Array[]): Uint8Array {
   let bytes = random.pick(samples);
   for (let left = random.between(1, 4); left > 0; left--) bytes = random.pick(changes)(bytes, random, samples);

@@ -39,8 +39,8 @@ export interface PlantedFault {
 }
 
 /**
- * Instruments the loops of all production modules loaded from now on. Importing a module with `?fault=NAME` loads a
- * copy of it and its imports, with that fault injected.
+ * Instruments the loops of all production modules that are loaded after this call. Importing a module with
+ * `?fault=NAME` loads separate copies of the module and its imports, with the named fault injected.
  */
 export function countSteps(faults: readonly PlantedFault[]): void {
   Object.assign(globalThis, { fuzzStep: step });

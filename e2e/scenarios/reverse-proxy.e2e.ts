@@ -74,7 +74,7 @@ async function signIn(browser: Browser, url: string): Promise<{ readonly page: P
 }
 
 describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
-  it('preserves special characters in keys and stream names', async () => {
+  it('the proxy preserves special characters in keys and stream names', async () => {
     const { client, url } = through(prefix);
     const name = `https://example.com//a%2Fb c?ü#${randomUUID()}`;
     await client.keys.set(name, 'v');
@@ -85,7 +85,7 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     await expect(connect({ nodes: [`${url}/wrong`], token }).keys.get(name)).rejects.toThrow(`${url}/wrong`);
   });
 
-  it('passes large uploads and long watch URLs, and returns public URLs', async () => {
+  it('the proxy forwards large uploads and long watch URLs, and Location headers contain the public URL', async () => {
     const { client, url, accessLog } = through(prefix);
     const address = `${url}/streams/${randomUUID()}`;
     const created = await fetch(address, { method: 'PUT', headers, body: new Uint8Array(3_000_000) });
@@ -102,7 +102,7 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     expect(accessLog()).not.toContain(token);
   });
 
-  it('routes the console to the API port, and requests for the short-link host to the redirect port', async () => {
+  it('the proxy routes the console to the API port, and requests for the short-link host to the redirect port', async () => {
     const { client, url } = through(prefix);
     // Each node embeds its own redirect address in the page.
     const pages = await Promise.all(cluster.nodes.map(async ({ api }) => (await fetch(`${api}/console/`)).text()));
@@ -119,7 +119,7 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     expect(response.resume().headers.location).toBe(link.url);
   });
 
-  it('signs a browser in and out by cookie, and stops its EventSource when a stream closes', async ({ skip }) => {
+  it('a browser reads a stream with a token cookie, and revoking the token clears the cookie', async ({ skip }) => {
     await using browser = await startBrowser(skip);
     const { client, url } = through(prefix);
     const { page, id } = await signIn(browser, url);
@@ -198,8 +198,8 @@ it.skipIf(isSkipped)(
         watch: sent.length,
         browserWatch: sent.length,
       };
-      // The node closes responses after 60 s, which would make a buffering proxy flush its data. This timeout is
-      // shorter, so that a buffering proxy fails the test.
+      // A buffering proxy would flush its data when the node closes the response after 60 s. This timeout is shorter
+      // than that, so that a buffering proxy fails the test.
       for (const received of consumers)
         await expect.poll(received, { timeout: 40_000 }).toEqual({ ...all, errors: [] });
     };

@@ -8,8 +8,8 @@ import { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 import { createBatch } from '../load-real/load/batch-client.ts';
 
-// This yields about 400 chunks. With that many, the 5% tolerance equals four standard deviations of the new node's
-// share of the copies.
+// These values yield about 400 chunks. At that count, the 5% tolerance below is four standard deviations of the new
+// node's share of the chunk copies.
 const shards = 128;
 const rounds = 3;
 /** Generous, because the machine may be busy. */

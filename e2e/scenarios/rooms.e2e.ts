@@ -46,7 +46,7 @@ function follow(events: (signal: AbortSignal) => AsyncIterable<RoomEvent<number>
   return seen;
 }
 
-it('the chat example works across two nodes, and a third node without subscribers receives no messages', async () => {
+it('the chat example delivers messages between two nodes, and a node without subscribers receives nothing', async () => {
   const chat = (node: number, member: string) =>
     start(join(root, 'tools/bin/node24'), [join(root, 'docs/guides/chat.js'), 'lobby', member], {
       SHORTLINK_NODES: cluster.node(node).api,
@@ -63,7 +63,7 @@ it('the chat example works across two nodes, and a third node without subscriber
   expect([await arrived(2, 'received'), await arrived(2, 'unwanted')]).toEqual([0, 0]);
 });
 
-it('the room commands publish, follow and list members', { tags: ['smoke'] }, async () => {
+it('the CLI publishes to a room, follows it and lists its members', { tags: ['smoke'] }, async () => {
   const env = { SHORTLINK_API: cluster.node(0).api };
   const { lines } = start(
     shortlink,
@@ -106,7 +106,7 @@ it('rooms work without a quorum, and notify subscribers when nodes crash or retu
   await expect.poll(() => [staying.at(-1), moving.at(-1)], patience).toEqual([102, 102]);
 });
 
-it('a node shuts down gracefully while room messages are published, and its subscriber fails over to another node', async () => {
+it('a room subscriber fails over to another node when its node shuts down gracefully under load', async () => {
   const seen = follow((signal) => roomVia('busy', 0, 1).events({ signal }));
   const watcher = follow((signal) => roomVia('busy', 2).events({ member: 'ann', signal }));
   await expect.poll(() => [seen[0], watcher[0]], patience).toEqual(['subscribed', 'subscribed']);

@@ -22,8 +22,8 @@ const json = { 'content-type': 'application/json' };
 const urlOf = (i: number): string => `https://example.com/${i}`;
 
 /**
- * Starts a cluster and fills it with links. Node 2 is killed before the last link is created, which guarantees that
- * node 0 stores that link.
+ * Starts a cluster and fills it with links. Node 2 is killed before the last link is created, so that the quorum for
+ * that link must include node 0.
  */
 async function startWithLinks(set: readonly string[]): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['chunks.checkpointEveryMs=600000', ...set] });
@@ -81,7 +81,7 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
   it.each([
     ['with a bucket', ['chunks.sealAfterBytes=100000']],
     ['without a bucket', ['objectStore.url=']],
-  ])('recovers the whole log of the only survivor %s', async (title, set) => {
+  ])('recovers every link from the only surviving node %s', async (title, set) => {
     await using old = await startWithLinks(set);
     const [survivor, lost] = [old.node(0), [old.node(1), old.node(2)]];
     const salvage = async (...args: readonly string[]) => cli(old, 'cluster', 'salvage', '--lost', ...args);
@@ -141,7 +141,7 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
   });
 
   it.skipIf(whyNoS3Servers() !== undefined)(
-    'salvages to a bucket given with --to, and rewinds a consumer whose position is past the salvaged messages',
+    'salvages to the bucket given with --to, and rewinds a stream consumer that had read lost messages',
     async () => {
       const server = await startS3Server('versitygw');
       await using cleanup = new AsyncDisposableStack();

@@ -130,7 +130,7 @@ test('a deleted index file is rebuilt', async () => {
 test('a damaged index file is rebuilt', async () => {
   const node = cluster.node(1);
   await node.terminate();
-  // The first pages stay intact, so the damage shows only during a query.
+  // Leave the first pages intact, so that the damage is detected only when a query runs.
   writeFileSync(indexFile(node), readFileSync(indexFile(node)).fill(0xab, 64 * 1024));
   await restart(node);
   await expectAllLinks(node);

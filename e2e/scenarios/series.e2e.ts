@@ -40,7 +40,7 @@ async function run(cluster: TestCluster, ...args: readonly string[]): Promise<st
   return ran.out;
 }
 
-it('both sides of a partition accept additions to a series, and the total becomes exact despite a kill -9', async () => {
+it('both sides of a network partition accept additions to a series, and the total is exact after it heals', async () => {
   await using cluster = await FaultyCluster.start(3);
   const leader = await cluster.leader();
   const index = cluster.nodes.indexOf(leader);
@@ -110,19 +110,15 @@ it('series survive an upload to chunks, a Raft snapshot, a graceful shutdown and
   expect(await apiOf(cluster.node(1)).getSeries({ series: 'past' })).toMatchObject({ keepSeconds: 2e9 });
 });
 
-it(
-  'Ctrl-C in shortlink dev flushes series additions and clicks that are still buffered on one node',
-  { tags: ['smoke'] },
-  async () => {
-    await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['counters.flushMs=60000'] });
-    const node = cluster.node(1);
-    await apiOf(node).createLink({ body: { code: 'last', url: 'https://example.com/' } });
-    expect(await addToAll(node, { n: 7 })).toEqual(['buffered', 'buffered']);
-    expect((await fetch(`${node.redirect}/last`, { redirect: 'manual' })).status).toBe(302);
-    await cluster.interrupt();
-    for (const one of cluster.nodes) one.start();
-    await cluster.ready();
-    await expectEventually(cluster.nodes, { n: 7 });
-    expect(await apiOf(node).getClicks({ code: 'last' })).toMatchObject({ total: 1 });
-  },
-);
+it('stopping shortlink dev with Ctrl-C flushes buffered series additions and clicks', { tags: ['smoke'] }, async () => {
+  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['counters.flushMs=60000'] });
+  const node = cluster.node(1);
+  await apiOf(node).createLink({ body: { code: 'last', url: 'https://example.com/' } });
+  expect(await addToAll(node, { n: 7 })).toEqual(['buffered', 'buffered']);
+  expect((await fetch(`${node.redirect}/last`, { redirect: 'manual' })).status).toBe(302);
+  await cluster.interrupt();
+  for (const one of cluster.nodes) one.start();
+  await cluster.ready();
+  await expectEventually(cluster.nodes, { n: 7 });
+  expect(await apiOf(node).getClicks({ code: 'last' })).toMatchObject({ total: 1 });
+});

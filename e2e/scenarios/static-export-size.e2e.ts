@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Exports a generated stream of links with a small heap, and prints the duration and the peak memory. A site with a
-// million links needs 8 GB of disk space, so that size runs only if SITE_LINKS requests it.
+// Exports generated links with a small heap limit, and prints the duration and the peak memory. A static site with a
+// million links needs 8 GB of disk space, so that size is tested only if it is set in SITE_LINKS.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -114,7 +114,7 @@ async function compare(folder: string, destinations: ReadonlyMap<string, string 
   }
 }
 
-test('after the cluster has stopped, both static export formats lead to the same destinations as the cluster did', async ({
+test('both static export formats lead to the same destinations as the cluster, even after it has stopped', async ({
   skip,
 }) => {
   const folder = newFolder();

@@ -11,7 +11,7 @@ import { freePort } from '../harness/ports.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-it.skipIf(!hasOpenssl())('live.tlsAddress serves a watch with the certificate of the API', async () => {
+it.skipIf(!hasOpenssl())('the live.tlsAddress listener serves watches over TLS with the API certificate', async () => {
   await using stack = new AsyncDisposableStack();
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-tls-'));
   stack.defer(() => rmSync(directory, { recursive: true }));

@@ -8,7 +8,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 import { startWebSite } from '../harness/web-site.ts';
 
-it('an EventSource resumes on another node after a shutdown, and misses no change', async ({ skip }) => {
+it('an EventSource resumes on another node after its node shuts down, and misses no change', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   using site = await startWebSite();
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['shutdown.lameDuckMs=500'] });

@@ -35,51 +35,55 @@ async function subscribe(api: Api.Methods, receiver: Receiver): Promise<string> 
   return id;
 }
 
-test('every event arrives in order when the delivering node is killed', { timeout, tags: ['smoke'] }, async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
-  const api = clientOf(cluster);
-  using healthy = await startReceiver();
-  using hanging = await startReceiver();
-  hanging.respond = () => undefined;
-  const [id, hangingId] = [await subscribe(api, healthy), await subscribe(api, hanging)];
-  const codes = Array.from('09AZagmz', (first) => `${first}-link`);
-  const urls = Array.from({ length: 30 }, (_, i) => `https://example.com/${i}`);
-  for (const code of codes) await api.createLink({ body: { code, url: 'https://example.com/' } });
-  await eventually('the first events', () => healthy.deliveries.length >= codes.length, patienceMs);
+test(
+  'a webhook receives every event in order even if the delivering node is killed',
+  { timeout, tags: ['smoke'] },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
+    const api = clientOf(cluster);
+    using healthy = await startReceiver();
+    using hanging = await startReceiver();
+    hanging.respond = () => undefined;
+    const [id, hangingId] = [await subscribe(api, healthy), await subscribe(api, hanging)];
+    const codes = Array.from('09AZagmz', (first) => `${first}-link`);
+    const urls = Array.from({ length: 30 }, (_, i) => `https://example.com/${i}`);
+    for (const code of codes) await api.createLink({ body: { code, url: 'https://example.com/' } });
+    await eventually('the first events', () => healthy.deliveries.length >= codes.length, patienceMs);
 
-  // Find the delivering node, which is the only node that reports lag. It is killed partway through a page of events,
-  // while it waits for a response.
-  const lagging = async () =>
-    (await Promise.all(cluster.nodes.map(async (node) => metric(node, lag)))).findIndex((seconds) => seconds > 0);
-  await eventually('the lag metric', async () => (await lagging()) !== -1, patienceMs);
-  const deliverer = cluster.node(await lagging());
-  healthy.respond = () => {
-    if (healthy.deliveries.length !== 30) return 204;
-    deliverer.signal('SIGKILL');
-    return undefined;
-  };
-  await Promise.all(
-    codes.map(async (code) => {
-      for (const url of urls) await api.updateLink({ code, body: { url } });
-    }),
-  );
+    // Find the delivering node, which is the only node that reports lag. The test kills this node in the middle of a page
+    // of events, while it waits for the receiver's response.
+    const lagging = async () =>
+      (await Promise.all(cluster.nodes.map(async (node) => metric(node, lag)))).findIndex((seconds) => seconds > 0);
+    await eventually('the lag metric', async () => (await lagging()) !== -1, patienceMs);
+    const deliverer = cluster.node(await lagging());
+    healthy.respond = () => {
+      if (healthy.deliveries.length !== 30) return 204;
+      deliverer.signal('SIGKILL');
+      return undefined;
+    };
+    await Promise.all(
+      codes.map(async (code) => {
+        for (const url of urls) await api.updateLink({ code, body: { url } });
+      }),
+    );
 
-  // Removes duplicate deliveries. A Map keeps each event at the position of its first arrival.
-  const distinct = () => [...new Map(healthy.deliveries.map((one) => [one.id, one.data])).values()];
-  await eventually('all events', () => distinct().length >= codes.length * (urls.length + 1), patienceMs);
-  expect(deliverer.isRunning()).toBe(false);
-  for (const code of codes) {
-    const received = distinct().filter(({ subject }) => subject === code);
-    expect(received.map(({ url }) => url)).toEqual(['https://example.com/', ...urls]);
-    expect(received).toEqual((await api.listEvents({ code })).events);
-  }
-  expect(healthy.deliveries.length).toBeGreaterThan(distinct().length);
-  expect([...healthy.errors, ...hanging.errors]).toEqual([]);
-  await expect
-    .poll(async () => api.getWebhook({ id }), { timeout: patienceMs })
-    .toMatchObject({ status: 'active', lagSeconds: 0, lastResult: { ok: true, status: 204 } });
-  expect((await api.getWebhook({ id: hangingId })).lagSeconds).toBeGreaterThan(0);
-});
+    // Removes duplicate deliveries. A Map keeps each event at the position of its first arrival.
+    const distinct = () => [...new Map(healthy.deliveries.map((one) => [one.id, one.data])).values()];
+    await eventually('all events', () => distinct().length >= codes.length * (urls.length + 1), patienceMs);
+    expect(deliverer.isRunning()).toBe(false);
+    for (const code of codes) {
+      const received = distinct().filter(({ subject }) => subject === code);
+      expect(received.map(({ url }) => url)).toEqual(['https://example.com/', ...urls]);
+      expect(received).toEqual((await api.listEvents({ code })).events);
+    }
+    expect(healthy.deliveries.length).toBeGreaterThan(distinct().length);
+    expect([...healthy.errors, ...hanging.errors]).toEqual([]);
+    await expect
+      .poll(async () => api.getWebhook({ id }), { timeout: patienceMs })
+      .toMatchObject({ status: 'active', lagSeconds: 0, lastResult: { ok: true, status: 204 } });
+    expect((await api.getWebhook({ id: hangingId })).lagSeconds).toBeGreaterThan(0);
+  },
+);
 
 test(
   'an HTTPS webhook delivers events after an upload and a shard split, and is paused after a restore',

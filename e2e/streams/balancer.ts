@@ -37,8 +37,8 @@ export class Balancer implements AsyncDisposable {
   /** Starts the balancer once all nodes are ready to serve streams. */
   static async open(nodes: readonly string[]): Promise<Balancer> {
     await streamsReady(nodes);
-    // Leave it to clients to close idle connections. After a test has blocked this process, a server-side timeout could
-    // race with the next request.
+    // Disable the server's keep-alive timeout, so that only clients close idle connections. If a test blocks this
+    // process, the timeout could otherwise race with the next request.
     const server = createServer({ keepAliveTimeout: 0 });
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');

@@ -3,8 +3,8 @@ import { runConformanceTests } from '@durable-streams/server-conformance-tests';
 import { TestRunner } from 'vitest';
 
 /**
- * Adds the groups of the Durable Streams conformance suite that `isWanted` selects to the current test file.
- * `server.baseUrl` may be set later.
+ * Adds test groups of the Durable Streams conformance suite to the current test file. `isWanted` selects the groups.
+ * `server.baseUrl` may be set after this call.
  */
 export function addConformanceTests(server: { baseUrl: string }, isWanted: (group: string) => boolean): void {
   runConformanceTests(server);

@@ -5,7 +5,10 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { addressOf, Balancer } from './balancer.ts';
 import { addConformanceTests } from './conformance-groups.ts';
 
-/** The server supports neither forks nor subscriptions. Clients follow streams instead. */
+/**
+ * The conformance groups to skip. The server supports neither forks nor subscriptions, because clients follow streams
+ * instead.
+ */
 const notOffered = /^Fork|subscription/;
 /**
  * The tests in this group depend on the wall clock, and fail if the machine or this process stalls for half a second.

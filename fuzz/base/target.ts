@@ -12,11 +12,14 @@ export interface Target {
   readonly parse: (bytes: Uint8Array) => unknown;
   /** Names of the errors that the parser may throw. Empty if it returns errors as values. */
   readonly errors: readonly string[];
-  /** Recomputes the checksums of a mutated input, so that it passes validation. */
+  /** Recomputes the checksums of a mutated input, so that the input passes the parser's checksum verification. */
   readonly seal?: (bytes: Uint8Array) => Uint8Array;
   /** The maximum inputs per round, for slow parsers. */
   readonly runsMax?: number;
-  /** The base budget of loop iterations per input, regardless of its length. */
+  /**
+   * The fixed part of the loop iteration budget for one input. The rest of the budget is proportional to the input's
+   * length.
+   */
   readonly steps?: number;
 }
 
@@ -33,7 +36,10 @@ export interface Codec<T> {
   readonly decode: (bytes: Uint8Array) => T;
 }
 
-/** Creates a target for a decoder that throws DecodeError. Any value it accepts must survive another round trip. */
+/**
+ * Creates a target for a decoder that throws DecodeError. Every value that the decoder accepts must be unchanged after
+ * it is encoded and decoded again.
+ */
 export function codecTarget<T>(name: string, { values, encode, decode }: Codec<T>, seal?: Target['seal']): Target {
   return {
     name,
