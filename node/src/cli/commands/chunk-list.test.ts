@@ -38,7 +38,7 @@ const shard = (id: number, ...names: readonly string[]) => ({
 
 const cluster = { clusterId: 'c', self: {}, nodes: [{ id: 'aa', name: 'node0' }], meta: [], shards: [] };
 
-test('shows the pending steps of generations, a page of chunks, and the next cursor', async () => {
+test("shows each generation's pending steps, one page of chunks and the cursor of the next page", async () => {
   const api = await apiWithBodies({ shards: [shard(1, 'chunk-1')], cursor: 'next' }, cluster);
   const result = await runCli(['chunk', 'list', '--shard', '1', '--limit', '1', '--api', api.url]);
   expect(result).toMatchObject({ exitCode: 0, err: '' });

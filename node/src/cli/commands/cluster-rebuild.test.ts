@@ -68,7 +68,7 @@ describe('cluster rebuild', () => {
     expect(existsSync(join(data, 'node0'))).toBe(false);
   });
 
-  it('is suggested by dev when the node directories are gone but the objects exist', async () => {
+  it('is suggested by the dev command if the node directories are gone but the object store still has the cluster', async () => {
     const { exitCode, err } = await runCli(['dev', '--nodes', '1', '--data', directory]);
     expect(exitCode).toBe(4);
     expect(err).toContain(`formation is refused: the object store ${from} already contains cluster ${clusterId}`);
@@ -125,7 +125,7 @@ describe('cluster rebuild', () => {
     },
   );
 
-  it('warns unless the saved configuration has authentication and backups', async () => {
+  it('warns if the saved configuration lacks authentication or backups', async () => {
     const run = async (name: string, set: readonly string[], env = {}) => {
       const data = join(directory, 'protected', name);
       const flags = [`objectStore.url=file://${data}-objects`, ...set].flatMap((one) => ['--set', one]);
@@ -151,7 +151,7 @@ describe('cluster rebuild', () => {
     expect(err).not.toContain(' --');
   });
 
-  it('creates a volume only on the sole initial node, and does nothing if the volume exists', async () => {
+  it('rebuild-volume creates a volume only on the sole initial node, and does nothing if the volume exists', async () => {
     const dataDir = join(directory, 'pod', 'data');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const target = pathToFileURL(join(directory, 'pod', 'objects')).href;
@@ -185,7 +185,7 @@ describe('cluster rebuild', () => {
     expect((await run()).out).toMatch(/was rebuilt as cluster .* on the volume of links-0/);
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8').trim()).not.toBe(nodeId);
 
-    // The volume of an initial node that has promised to join a cluster is kept, because the other nodes may have
+    // If an initial node has promised to join a cluster, its volume is kept, because the other nodes may already have
     // started that cluster.
     const promised = join(directory, 'promised');
     const other = await RocksKvEngine.open({ path: join(promised, 'store') });
@@ -196,7 +196,7 @@ describe('cluster rebuild', () => {
     expect((await run()).out).toContain('nothing to do: there is a volume');
   });
 
-  it('leaves the volume of a node that started during the restore untouched', async () => {
+  it('does not overwrite a volume that a node created while the restore was running', async () => {
     const dataDir = join(directory, 'late');
     const objects = pathToFileURL(join(directory, 'late-objects')).href;
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
@@ -222,7 +222,7 @@ describe('cluster rebuild', () => {
     await kept.close();
   });
 
-  it('restarts an interrupted restore from the lost cluster, or installs the volume if it was complete', async () => {
+  it('rebuild-volume repeats an interrupted restore, or installs the staged volume if it is already complete', async () => {
     const dataDir = join(directory, 'killed');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const founder = '--cluster.initialNodes=links-0=links-0.example:8083';
@@ -245,7 +245,7 @@ describe('cluster rebuild', () => {
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8')).toBe(nodeId);
   });
 
-  it('requires --again after an earlier restore, and prints what was restored and as of when', async () => {
+  it('requires --again after an earlier restore, and prints the point in time to which each shard was restored', async () => {
     const data = join(directory, 'again');
     const first = ['cluster', 'rebuild', '--from', from, '--cluster', clusterId, '--data', data, '--nodes', '1'];
     const rejected = await runCli(first);

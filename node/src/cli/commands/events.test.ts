@@ -30,7 +30,7 @@ it('prints a table, and continues an NDJSON export from its cursor', async () =>
   ]);
 });
 
-it('shows people by name in the table, and by ID in exports', async () => {
+it('shows users by name in the table, and by ID in exports', async () => {
   const { api, run } = await start();
   const { id } = await signedIn(api, 'bob', ['members']);
   expect((await run()).out).toMatch(/session\.created +bob /);

@@ -16,7 +16,7 @@ const golinks = (links: Record<string, string>): string =>
     .map(([Short, Long]) => JSON.stringify({ Short, Long }))
     .join('\n');
 
-/** Returns the exit code, and one text for each reported row. */
+/** Imports `text`. Returns the exit code and a one-line summary of each reported row. */
 async function importTo(origin: string, text: string, ...args: string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-import-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -37,7 +37,7 @@ async function start(level: number) {
 
 const matching = (...patterns: string[]): unknown[] => patterns.map((text) => expect.stringMatching(text) as unknown);
 
-test('below level 5, golink links are imported without path forwarding, and a reimport at level 5 reports the gap', async () => {
+test('below level 5, golink links are imported without path forwarding, which a reimport at level 5 reports as missing', async () => {
   const { origin, shards, get } = await start(4);
   const file = golinks({ alias: '/docs', docs: `${url}docs`, app: `${url}#/app` });
   const rows = matching(...[2, 3, 1].map((line) => `^${line} created: .*${notForwarded}`));
@@ -63,7 +63,7 @@ test('below level 5, a wildcard in _redirects is skipped', async () => {
   expect([(await get('a')).status, (await get('docs')).status]).toEqual([200, 404]);
 });
 
-test('a wildcard that cannot become a link is skipped', async () => {
+test('a wildcard rule in _redirects is skipped if it cannot be expressed as a link', async () => {
   const { origin } = await start(5);
   const file = `/a/* /b/:splat\n/c/* /d?q=:splat\n/e+f/* ${url}:splat\n/g/* https://:splat.example.com/`;
   const { exitCode, rows } = await importTo(origin, file, '--format', 'redirects');
@@ -71,7 +71,7 @@ test('a wildcard that cannot become a link is skipped', async () => {
   expect(exitCode).toBe(0);
 });
 
-test('a golink alias with a query or a fragment is imported without its template', async () => {
+test('a golink alias that has a query or a fragment is imported without path forwarding', async () => {
   const { origin, get } = await start(5);
   const file = golinks({ docs: url, near: '/docs?a=1', far: 'https://go.example.com/docs#b' });
   const { exitCode, rows } = await importTo(origin, file);

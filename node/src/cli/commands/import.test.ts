@@ -38,7 +38,7 @@ old.test/late,https://example.com/,,,,,2021-01-01,,
 old.test/bad,javascript:alert(1),,,,,,,
 old.test/tea,https://example.com/other,,,,,,,`;
 
-test('imports the valid rows, reports the others, and changes nothing when it is repeated', async () => {
+test('imports the valid rows and reports the others, and a repeated import changes nothing', async () => {
   const { importText, report, get, request, exported } = await start();
   const counts = { created: 3, skipped: 1, invalid: 1, conflict: 1 };
   expect(await report(csv, '--dry-run')).toMatchObject(counts);
@@ -82,7 +82,7 @@ test('--on-conflict fail stops the import, and --on-conflict rename picks the sa
   expect(await report(text, '--on-conflict', 'rename')).toMatchObject({ exists: 3, rows: [{ code }] });
 });
 
-test.each(['ndjson', 'csv'])('%s round-trips through another cluster', async (format) => {
+test.each(['ndjson', 'csv'])('a %s export round-trips unchanged through another cluster', async (format) => {
   const [source, target] = [await start(), await start()];
   await source.importText(csv);
   const text = await source.exported(format);
@@ -90,7 +90,7 @@ test.each(['ndjson', 'csv'])('%s round-trips through another cluster', async (fo
   expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
 });
 
-test('CSV exports escape formulas, and Shlink CSV exports omit links whose restrictions they cannot express', async () => {
+test('CSV exports escape formulas, and Shlink CSV exports omit links with restrictions that the format cannot express', async () => {
   const { importText, exported } = await start();
   await importText(csv);
   await importText('code,url\n-dash,https://example.com/');
@@ -102,7 +102,7 @@ test('CSV exports escape formulas, and Shlink CSV exports omit links whose restr
   ]);
 });
 
-test('oversized titles, notes and tags are shortened or dropped with a report, and the link is still imported', async () => {
+test('a link is imported with a warning if its title, notes or tags must be shortened or dropped', async () => {
   const { report, get } = await start();
   const tags = ['x'.repeat(65), ...Array.from({ length: 21 }, (_, i) => `t${i}`)];
   const link = {
@@ -136,7 +136,7 @@ test("a row is a conflict if the existing link lacks one of the row's access res
   expect(await report('url,notes\nhttps://example.com/,Ann\nhttps://example.com/,Bob')).toMatchObject({ created: 2 });
 });
 
-test('an export pages through every shard', async () => {
+test('an export pages through all shards and returns every link in code order', async () => {
   const { report, exported } = await start();
   const codes = Array.from({ length: 1100 }, (_, i) => `${i < 1050 ? 'a' : 'z'}${i}`);
   expect(await report(['code,url', ...codes.map((code) => `${code},https://example.com/`)].join('\n'))).toMatchObject({
@@ -327,7 +327,7 @@ test.each(['ndjson', 'csv', 'shlink-csv'])(
   },
 );
 
-test('prints notices, and suggests the flags that resolve ambiguous or unknown columns', async () => {
+test('prints notices, and suggests --columns or --ignore if a column is ambiguous or unknown', async () => {
   const { importText, exported, get } = await start();
   const ambiguous = `${url}menu,menu,Menu`;
   expect(await importText(ambiguous)).toMatchObject({

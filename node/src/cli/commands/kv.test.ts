@@ -96,7 +96,7 @@ test.each([0, 2000])(
           clearInterval(timer);
           call.end();
         }, 400);
-        // Also blocks the command, which runs in this thread.
+        // This wait also blocks the CLI command, which runs in the same thread.
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
       },
     });
@@ -150,7 +150,7 @@ describe('a token', () => {
     expect(result.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a valid HTTP header value: use ASCII');
   });
 
-  test('that is valid for HTTP but not gRPC is rejected by key commands', async () => {
+  test('that is valid for HTTP but not for gRPC is rejected by the key-value commands', async () => {
     const result = await run(['get', 'a'], address, 'gehüim');
     expect(result).toMatchObject({ exitCode: 2, out: '' });
     expect(result.err).toBe('shortlink: the token contains characters that gRPC cannot send; use ASCII');

@@ -25,7 +25,7 @@ const cluster = {
 };
 
 describe('level', () => {
-  test('shows the level, and names the nodes that prevent raising it', async () => {
+  test('shows the feature level, and names the nodes that prevent raising it', async () => {
     const api = await apiWithBodies(cluster);
     const { out, exitCode } = await runCli(['level', '--api', api.url]);
     expect(exitCode).toBe(0);
@@ -34,7 +34,7 @@ describe('level', () => {
     expect(out).toMatch(/^nodes that do not support it +a \(1\), b \(does not answer\)$/m);
   });
 
-  test('raises the level first with --raise', async () => {
+  test('with --raise, raises the feature level and then prints it', async () => {
     const api = await apiWithBodies({}, cluster);
     const { out, exitCode } = await runCli(['level', '--raise', '2', '--output', 'json', '--api', api.url]);
     expect(exitCode).toBe(0);

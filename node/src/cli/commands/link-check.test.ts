@@ -63,7 +63,7 @@ test('reports an existing link whose destination is on the blocklist, without co
   expect([exitCode, server.connections()]).toEqual([1, 0]);
 });
 
-test('tags broken links, writes nothing on an unchanged second run, and untags links that work again', async () => {
+test('--tag-broken tags a link while its destination is dead, and rewrites the link only when that status changes', async () => {
   let status = 404;
   const { origin } = await startLoopback(() => status);
   await api.links.create({ code: 'page', url: origin, tags: ['docs'] }, options);

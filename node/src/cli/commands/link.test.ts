@@ -51,14 +51,18 @@ describe('link create', () => {
     });
   });
 
-  test('tries the next node with the same idempotency key when one hangs', { tags: ['slow'] }, async () => {
-    const hung = await apiWith('hang');
-    const api = await apiWith({ status: 201, body: link });
-    const argv = ['link', 'create', link.url, '--api', `${hung.url},${api.url}`, '--timeout', '1h'];
-    expect(await runCli(argv)).toMatchObject({ exitCode: 0, err: '' });
-    const keys = [hung, api].map(({ seen }) => seen.map((one) => one.headers['idempotency-key']));
-    expect(keys[0]).toEqual(keys[1]);
-  });
+  test(
+    'retries on the next node with the same idempotency key if the first node hangs',
+    { tags: ['slow'] },
+    async () => {
+      const hung = await apiWith('hang');
+      const api = await apiWith({ status: 201, body: link });
+      const argv = ['link', 'create', link.url, '--api', `${hung.url},${api.url}`, '--timeout', '1h'];
+      expect(await runCli(argv)).toMatchObject({ exitCode: 0, err: '' });
+      const keys = [hung, api].map(({ seen }) => seen.map((one) => one.headers['idempotency-key']));
+      expect(keys[0]).toEqual(keys[1]);
+    },
+  );
 
   test('waits for a slow node while the others are unavailable', { tags: ['slow'] }, async () => {
     const busy = await apiWith({ status: 201, body: link, afterMs: 4000 });
@@ -83,12 +87,15 @@ describe('link create', () => {
     expect(api.seen.map((one) => one.headers['authorization'])).toEqual(['Bearer secret', 'Bearer other']);
   });
 
-  test.each(['two words', 'a\tb', 'gehüim'])('sends the token %j, which a proxy may require', async (token) => {
-    const api = await apiWith({ status: 201, body: link });
-    const result = await runCli(['link', 'create', link.url], { SHORTLINK_API: api.url, SHORTLINK_TOKEN: token });
-    expect(result).toMatchObject({ exitCode: 0, err: '' });
-    expect(api.seen[0]?.headers['authorization']).toBe(`Bearer ${token}`);
-  });
+  test.each(['two words', 'a\tb', 'gehüim'])(
+    'sends the unusual token %j unchanged, because a proxy may require it',
+    async (token) => {
+      const api = await apiWith({ status: 201, body: link });
+      const result = await runCli(['link', 'create', link.url], { SHORTLINK_API: api.url, SHORTLINK_TOKEN: token });
+      expect(result).toMatchObject({ exitCode: 0, err: '' });
+      expect(api.seen[0]?.headers['authorization']).toBe(`Bearer ${token}`);
+    },
+  );
 });
 
 test('reads send the consistency level given by --consistency', async () => {
@@ -114,7 +121,7 @@ test('stale reads report their age on stderr, even for a missing link', async ()
   expect((await runCli(['link', 'get', 'abc', ...stale])).err).toMatch(
     /^shortlink: changes from the last \d+ s .*\nshortlink: No$/,
   );
-  // The oldest page determines the age.
+  // The reported age is the largest age of any page.
   const listed = await runCli(['link', 'list', '--creator-id', 'me', '--all', ...stale]);
   expect(listed.err).toMatch(/changes from the last 72\d\d s may be missing$/);
 });
@@ -155,20 +162,20 @@ describe('exit codes', () => {
     [401, 1],
     [500, 1],
     [429, 5],
-  ])("status %i maps to %i, with the problem's details", async (status, exitCode) => {
+  ])('HTTP status %i maps to exit code %i, and the problem details are printed', async (status, exitCode) => {
     const api = await apiWith({ status, body: { title: 'No', detail: 'because', field: 'url' } });
     const result = await runCli(['link', 'get', 'abc', '--api', api.url]);
     expect(result).toMatchObject({ exitCode, out: '', err: 'shortlink: No: because (url)' });
   });
 
-  test('a cluster that stays unavailable maps to 5, with the last error', { tags: ['slow'] }, async () => {
+  test('exits with 5 and prints the last error if the cluster stays unavailable', { tags: ['slow'] }, async () => {
     const api = await apiWith({ status: 503, body: { title: 'No leader' } });
     const result = await runCli(['link', 'get', 'abc', '--api', api.url, '--timeout', '2000']);
     expect(result.exitCode).toBe(5);
     expect(result.err).toContain('No leader');
   });
 
-  test('a cluster that is down fails without waiting for the deadline', async () => {
+  test('exits with 5 without waiting for the deadline if the cluster refuses connections', async () => {
     const down = await apiWith('drop');
     down.close();
     const result = await runCli(['link', 'get', 'abc', '--api', down.url, '--timeout', '1h']);

@@ -20,14 +20,14 @@ function peer(ca: string, cert: string, key: string): Record<string, string> {
   return { 'tls.peer.caFile': ca, 'tls.peer.certFile': cert, 'tls.peer.keyFile': key };
 }
 
-test('missing files produce warnings', async () => {
+test('node --check warns about missing files, but accepts the configuration', async () => {
   const files = { ...peer('no-ca', 'no-cert', 'no-key'), 'auth.tokensFile': 'no-tokens' };
   const result = await check(files);
   expect(result).toMatchObject({ exitCode: 0, out: 'the configuration is valid' });
   for (const name of Object.values(files)) expect(result.err).toContain(`${name} is missing`);
 });
 
-test('all invalid files are reported at once', async () => {
+test('node --check reports all invalid files at once', async () => {
   const result = await check({
     ...peer('text', 'no-cert', 'no-key'),
     'auth.tokensFile': 'text',
@@ -37,7 +37,7 @@ test('all invalid files are reported at once', async () => {
   for (const words of ['not a CA in PEM', 'tokens file: line 1', 'EISDIR']) expect(result.err).toContain(words);
 });
 
-test.skipIf(!hasOpenssl())('a certificate is accepted only with its matching key', async () => {
+test.skipIf(!hasOpenssl())('node --check accepts a certificate only with its matching key', async () => {
   for (const name of ['a', 'b']) makePair(directory, name);
   expect(await check(peer('a.pem', 'a.pem', 'a.key'))).toMatchObject({ exitCode: 0, err: '' });
   expect(await check(peer('a.pem', 'a.pem', 'b.key'))).toMatchObject({ exitCode: 2 });

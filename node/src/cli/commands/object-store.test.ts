@@ -15,7 +15,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const check = async (...args: string[]) => runCli(['object-store', 'check', ...args]);
 
-test('a directory passes the check, which leaves nothing behind', { tags: ['slow'] }, async () => {
+test('a local directory passes the check, and the check leaves no objects behind', { tags: ['slow'] }, async () => {
   const result = await check(pathToFileURL(directory).href);
   expect(result).toMatchObject({ exitCode: 0, err: '' });
   expect(result.out).toMatch(
@@ -38,7 +38,7 @@ test('an invalid store URL or endpoint is a usage error', async () => {
   expect(await check('s3://chunks', '--endpoint', 'nonsense')).toMatchObject({ exitCode: 2, out: '' });
 });
 
-test('a server that ignores conditional writes is unsafe', async () => {
+test('a server that ignores the preconditions of conditional writes is reported as unsafe', async () => {
   const stub = new StubS3();
   await stub.listen();
   const { endpoint, credentialsFile } = stub.settings();
@@ -56,7 +56,7 @@ test('a server that ignores conditional writes is unsafe', async () => {
   await stub.close();
 });
 
-test('an unavailable or inaccessible store is distinguished from an unsafe one', async () => {
+test('an unavailable or inaccessible store is reported with its error instead of as unsafe', async () => {
   const stub = new StubS3();
   await stub.listen();
   const { endpoint, credentialsFile } = stub.settings();

@@ -20,7 +20,7 @@ async function regionList(ring: object | null, liveness: string | null, ...flags
   return (await runCli(['region', 'list', '--api', api.url, ...flags])).out;
 }
 
-test('reports an unreachable home and an unknown lag', async () => {
+test("region list reports an unreachable home region, and shows the other region's lag as unknown", async () => {
   expect(await regionList(null, null)).toMatch(/^eu .* unreachable.*\nus .* unknown +unknown$/m);
   expect(JSON.parse(await regionList(null, null, '--output', 'json'))).toMatchObject({
     list: [{ problem: expect.stringContaining('unreachable') }, { problem: 'unknown' }],
@@ -32,7 +32,7 @@ test.each([
   ['ALIVE', false, 'not responding: node1'],
   ['ALIVE', true, null],
 ])(
-  "for a %s node whose reader has isResponding=%s, the region's problem is %s",
+  'if a node is %s and its reader has isResponding=%s, the problem reported for its region is %s',
   async (liveness, isResponding, problem) => {
     const out = await regionList({ readers: [{ nodeId: 'b', isResponding }] }, liveness, '--output', 'json');
     expect(JSON.parse(out)).toMatchObject({ list: [{ problem: null }, { problem }] });

@@ -83,7 +83,7 @@ describe('ring status', () => {
 });
 
 describe('admin commands', () => {
-  test('use the current epoch and resolve the node by name', async () => {
+  test('send the current operator epoch, and resolve the node by name', async () => {
     for (const [argv, verb, body] of [
       [['hold', 'b', '--for', '10m'], 'hold', { durationMs: 600_000, operatorEpoch: 9 }],
       [['release', 'b'], 'release', { operatorEpoch: 9 }],
@@ -95,7 +95,7 @@ describe('admin commands', () => {
     }
   });
 
-  test('use the epoch given by --epoch', async () => {
+  test('send the operator epoch that --epoch specifies', async () => {
     const api = await apiWithBodies(cluster, {});
     await runCli(['ring', 'hasten', 'bb', '--epoch', '3', '--api', api.url]);
     expect(api.seen[1]?.body).toEqual({ operatorEpoch: 3 });

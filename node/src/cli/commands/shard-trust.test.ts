@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-it("clears one shard's diverged flag, but refuses to while the node is running", async () => {
+it('clears the diverged flag of one shard, but only while the node is stopped', async () => {
   const path = join(directory, 'store');
   const running = await RocksKvEngine.open({ path });
   const batch = running.batch();

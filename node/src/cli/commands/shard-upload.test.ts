@@ -45,7 +45,7 @@ describe('shard upload', () => {
     expect(requests(api)).toEqual(['POST /api/v1/admin/shards:upload']);
   });
 
-  test('exits with an error for each failed shard, and still shows the other shards', async () => {
+  test('exits with an error that names each failed shard, and still shows the other shards', async () => {
     const error = { title: 'Node overloaded', detail: '16 generations already wait for the object store' };
     const api = await apiWith(ok({ results: [upload(1, 7, 7), { shard: 2, error }] }));
     const result = await runCli(['shard', 'upload', '--all', '--api', api.url]);
@@ -72,7 +72,7 @@ describe('shard upload', () => {
 });
 
 describe('shard upload --wait', () => {
-  test('returns when the generations that it sealed are retired, without waiting for newer generations', async () => {
+  test('returns once the generations that the command sealed are retired, without waiting for newer generations', async () => {
     const api = await apiWith(
       ok({ results: [upload(1, 7, 7), upload(2, null, null)] }),
       ok(page(1, { 6: [['readback', 1]], 7: [['export', 1]] })),
@@ -88,7 +88,7 @@ describe('shard upload --wait', () => {
         { ...upload(2, null, null), retired: true },
       ],
     });
-    // Only one shard is pending, so only that one is polled.
+    // Only shard 1 is pending, so the command polls only that shard.
     expect(new Set(requests(api).slice(1))).toEqual(new Set(['GET /api/v1/chunks?shard=1&limit=0']));
   });
 

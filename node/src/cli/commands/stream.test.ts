@@ -11,7 +11,7 @@ import { startCli } from '../testing/endless-cli.ts';
 import { runCli } from '../testing/fake-io.ts';
 import { apiWith } from '../testing/test-api.ts';
 
-// The command loads its client first, which takes a while on a busy machine.
+// The command first loads its client module, which takes a while on a busy machine.
 vi.setConfig({ expect: { poll: { timeout: 15_000 } } });
 
 let grpc: GrpcFixture;
@@ -78,7 +78,7 @@ test('a file of any size round-trips as one message', async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('an oversized text is a usage error, as over HTTP', async () => {
+test('an oversized text message is a usage error, as it is over HTTP', async () => {
   const result = await stream('append', 'news', 'x'.repeat(1536 * 1024), '--create');
   expect(result).toMatchObject({ exitCode: 2, err: expect.stringContaining('at most') });
 });
@@ -105,7 +105,7 @@ describe('read', () => {
     expect((await stream('read', 'news', '--from', '3')).err).toBe('');
   });
 
-  test('prints each page as it arrives, and the output forms one table or one JSON array', async () => {
+  test('prints each page as it arrives, and joins the pages into one table or one JSON array', async () => {
     for (let i = 0; i < 8; i++) await stream('append', 'news', 'x'.repeat(200_000), '--create');
     const table = startCli(['stream', 'read', 'news', '--grpc', `127.0.0.1:${grpc.port}`], {
       SHORTLINK_TOKEN: apiToken,
@@ -160,7 +160,7 @@ test.each([
   expect(result.err).toContain(message);
 });
 
-/** Runs `shortlink stream follow` until `stop`, which simulates a closed output pipe. */
+/** Runs `shortlink stream follow` until `stop` is called, which simulates a closed output pipe. */
 function follow(args: readonly string[], addresses = `127.0.0.1:${grpc.port}`) {
   const cli = startCli(['stream', 'follow', ...args, '--grpc', addresses], { SHORTLINK_TOKEN: apiToken });
   const stop = async (): Promise<number> => {
@@ -229,7 +229,7 @@ test('follow reports deleted and lost messages, and exits when the stream is clo
   expect(err.slice(-2)).toEqual(['shortlink: the messages before 2 are deleted', 'shortlink: message 3 is deleted']);
 });
 
-test('suggests --grpc if the token may not list the nodes', async () => {
+test('suggests --grpc if the token lacks permission to list the nodes', async () => {
   const api = await apiWith({ status: 403, body: { title: 'Permission denied' } });
   const result = await runCli(['stream', 'read', 'news', '--api', api.url], {});
   expect(result).toMatchObject({ exitCode: 1, err: expect.stringMatching(/Permission denied.*--grpc/) });

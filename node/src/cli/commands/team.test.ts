@@ -22,7 +22,7 @@ async function codesOf(creatorId: string): Promise<readonly string[]> {
   return (await api.links.list({ creatorId, limit: 100 }, options)).links.map(({ code }) => code);
 }
 
-test('team set keeps the members when only groups are given, and team list shows people by name', async () => {
+test('team set keeps the members if only groups are given, and team list shows members by name', async () => {
   await signedIn(api, 'ann', ['members']);
   await run('team set ops --member Ann@example.com');
   await run('team set team:ops --group cn=ops,dc=example');
@@ -53,7 +53,7 @@ test('a bulk link transfer can be rerun after an interruption, and reports the b
   expect((await run('link history a0')).out).toMatch(/updated +root +creatorId[^]*created +ann /);
 });
 
-test('link transfer rejects incomplete arguments, and warns about a likely mistake', async () => {
+test('link transfer rejects invalid argument combinations, and warns if the new owner looks like a typo', async () => {
   await api.links.create({ url, code: 'a' }, options);
   await run('team set ops');
   for (const rest of ['a', '--to bob', 'a --from ann --to bob', '--from ann --to ann'])
@@ -81,7 +81,7 @@ test('an unverified email address cannot be used to add a team member or to rece
   expect([await api.teams.list(options), await codesOf(`user:${user.id}`)]).toEqual([[], []]);
 });
 
-test('team set does not restore a member whom another administrator has just removed', async () => {
+test('team set does not re-add a member whom another administrator removed concurrently', async () => {
   await run('team set ops --member ann');
   const list = api.teams.list.bind(api.teams);
   vi.spyOn(api.teams, 'list').mockImplementationOnce(async () => {

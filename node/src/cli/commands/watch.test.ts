@@ -8,7 +8,7 @@ import { apiToken } from '../../servers/testing/api-fixture.ts';
 import { startCli } from '../testing/endless-cli.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-// The command loads its client first, which takes a while on a busy machine.
+// The command first loads its client module, which takes a while on a busy machine.
 vi.setConfig({ expect: { poll: { timeout: 15_000 } } });
 
 let grpc: GrpcFixture;
@@ -23,7 +23,7 @@ async function put(key: string, value: string | Uint8Array): Promise<void> {
   await grpc.kv.put({ key: utf8(key), value: typeof value === 'string' ? utf8(value) : value }, now);
 }
 
-/** Runs `shortlink watch` until `stop`, which simulates a closed output pipe. */
+/** Runs `shortlink watch` until `stop` is called, which simulates a closed output pipe. */
 function watch(args: readonly string[], addresses = `127.0.0.1:${grpc.port}`) {
   const cli = startCli(['watch', ...args, '--grpc', addresses], { SHORTLINK_TOKEN: apiToken });
   const stop = async (): Promise<number> => {
@@ -106,7 +106,7 @@ test('--from now skips the existing state', async () => {
   expect(await stop()).toBe(0);
 });
 
-test("watches a creator's links and streams", async () => {
+test('watches a stream and all links of one creator', async () => {
   await grpc.links.create({ code: 'spring', url: 'https://example.org/a', creatorId: 'ann' }, now);
   const texts = watch(['--creator-id', 'ann', '--stream', 'news', '--prefix', 'st']);
   const lines = watch(['--creator-id', 'ann', '--stream', 'news', '--prefix', 'st', '--json']);
@@ -143,7 +143,7 @@ test('control characters in user data do not reach the terminal', async () => {
   await Promise.all([texts.stop(), lines.stop()]);
 });
 
-describe('a watch whose node fails', () => {
+describe('after a node failure, a watch', () => {
   test('resumes on another node, reports the switch and misses no changes', async () => {
     const { links, kv, watches } = grpc;
     const failing = await startGrpc({ links, kv, watches });
@@ -162,7 +162,7 @@ describe('a watch whose node fails', () => {
     expect(await stop()).toBe(0);
   });
 
-  test('is retried if only the watch call has failed', async () => {
+  test('is retried if the watch call fails while the node stays reachable', async () => {
     const failing = grpc.watches.open({ codes: ['cold'], keys: [], ranges: [] });
     vi.spyOn(failing, 'step').mockRejectedValue(new ServiceError('unavailable', 'the chunk is unavailable'));
     vi.spyOn(grpc.watches, 'open').mockReturnValueOnce(failing);
@@ -172,7 +172,7 @@ describe('a watch whose node fails', () => {
     expect(await stop()).toBe(0);
   });
 
-  test('is retried indefinitely, even at startup', async () => {
+  test('is retried indefinitely, even if the node is already down at startup', async () => {
     const { port } = grpc;
     await grpc.close();
     const { out, err, stop } = watch(['--prefix', 'st', '--json'], `127.0.0.1:${port}`);

@@ -56,7 +56,7 @@ test('webhook test reports that a private address is not allowed', async () => {
   expect(receiver.connections()).toBe(0);
 });
 
-test('a retried create returns the same webhook, but only for ten minutes', async () => {
+test('a create that is retried with the same idempotency key returns the same webhook for ten minutes', async () => {
   const { api, shards } = await start();
   const post = async (body: object) =>
     api.request('POST', '/api/v1/webhooks', { body, token: adminToken, headers: { 'idempotency-key': 'once' } });
@@ -68,7 +68,7 @@ test('a retried create returns the same webhook, but only for ten minutes', asyn
 });
 
 test(
-  'concurrent creates cannot exceed the webhook limit, and webhooks of the maximum size fit in their record',
+  'concurrent creates of maximum-size webhooks succeed up to the webhook limit, and no further',
   { tags: ['slow'] },
   async () => {
     const { webhooks } = await start();
@@ -80,7 +80,7 @@ test(
   },
 );
 
-test('requires an administrator, events and feature level 5', async () => {
+test('creating a webhook requires an admin token, enabled events and feature level 5', async () => {
   const { run, shards } = await start({ keepMs: 0 });
   expect((await run('list', apiToken)).err).toContain('admin');
   expect((await run(`create ${url}`)).err).toContain('set events.keepDays');

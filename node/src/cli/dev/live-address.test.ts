@@ -21,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => rmSync(data, { recursive: true }));
 
-/** Creates a node whose HTTP API port is 400 below the free port. */
+/** Creates a node whose HTTP API port is `port` minus 400, so that its default live port is `port`. */
 function node(...settings: readonly (readonly [string, string])[]): DevNode {
   const api = ['api.address', `127.0.0.1:${port - 400}`] as const;
   return defined(
@@ -33,14 +33,14 @@ function node(...settings: readonly (readonly [string, string])[]): DevNode {
 const addressOf = async ({ config, configFile }: DevNode): Promise<unknown> =>
   (await withDevLive(config, configFile)).config.live.address;
 
-it('a node without live.address gets the port after its other listeners', async () => {
+it('a dev node without live.address gets a default live port that is not written to its configuration file', async () => {
   const created = node();
   // Release 0.1 rejects unknown options, and must be able to read the file.
   expect(readFileSync(created.configFile, 'utf8')).not.toContain('live');
   expect(await addressOf(created)).toBe(`127.0.0.1:${port}`);
 });
 
-it('the node starts without the listener if the port is in use', async () => {
+it('the node starts without the live listener if the default live port is in use', async () => {
   const other = createServer().listen(port, '127.0.0.1');
   await once(other, 'listening');
   const { config, configFile } = node();
@@ -50,7 +50,7 @@ it('the node starts without the listener if the port is in use', async () => {
   other.close();
 });
 
-it("respects an explicit setting, and does not take another listener's port", async () => {
+it("the default live port neither overrides an explicit live.address nor takes another listener's port", async () => {
   expect(await addressOf(node(['live.address', '']))).toBe('');
   rmSync(join(data, 'node0'), { recursive: true });
   expect(await addressOf(node(['ops.address', `127.0.0.1:${port}`]))).toBeUndefined();
