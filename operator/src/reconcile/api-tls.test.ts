@@ -22,7 +22,7 @@ async function requestedTls(scene: Scene): Promise<unknown> {
 }
 
 describe('the operator', () => {
-  it("contacts a new cluster's nodes over TLS and publishes their CA without its key", async () => {
+  it('contacts the nodes of a new cluster over TLS, and publishes the CA certificate, but not its key, in the status', async () => {
     const scene = new Scene();
     await scene.want({});
     const { status } = await scene.settle();
@@ -66,7 +66,7 @@ describe('the operator', () => {
   });
 
   it.each([released, 'registry:5000/node@sha256:0123'])(
-    'reports that release 0.1 cannot require TLS: %s',
+    'reports that nodes of release 0.1 cannot require TLS (image %s)',
     async (image) => {
       const scene = new Scene();
       for (const one of [released, image]) scene.nodes.oldImages.set(one, 1);

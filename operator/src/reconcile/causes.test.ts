@@ -55,7 +55,7 @@ describe('the status names the cause', () => {
     });
   });
 
-  it('when a pod mounts a missing Secret, and clears the error once the spec names an existing Secret', async () => {
+  it('when a pod mounts a missing Secret, and clears the error once the spec is corrected', async () => {
     await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'bucket' } } });
     await rounds(35);
     const { degraded, waitingFor } = await reported();
@@ -105,7 +105,7 @@ describe('the status names the cause', () => {
     expect((await reported()).waitingFor).toContain(cause);
   });
 
-  it('when the storage provisioner is not running, but only after a grace period', { tags: ['slow'] }, async () => {
+  it('after a grace period when the storage provisioner is not running', { tags: ['slow'] }, async () => {
     const { apiVersion, kind } = storageClasses;
     const driver = { apiVersion, kind, metadata: { name: 'ebs' }, provisioner: absentProvisioner };
     await scene.kubectl.create(storageClasses, driver, never);
@@ -117,7 +117,7 @@ describe('the status names the cause', () => {
     expect((await reported()).degraded?.message).toContain(cause);
   });
 
-  it('only in general terms if the operator has no permission to read events', async () => {
+  it('without details if the operator has no permission to read Events', async () => {
     reject('links-1');
     scene.operator.gateway.fail({ verb: 'list', plural: 'events', error: errors.forbidden(), times: Infinity });
     await scene.want({});
@@ -165,8 +165,8 @@ describe('a StatefulSet update that is rejected', () => {
   });
 });
 
-describe('a deleted Secret', () => {
-  it('with the admin token is recreated within a minute', { tags: ['slow'] }, async () => {
+describe('the admin token Secret', () => {
+  it('is recreated within a minute after it is deleted', { tags: ['slow'] }, async () => {
     await scene.want({});
     await scene.settle();
     const key = { namespace: 'default', name: 'links-admin-token' };
@@ -176,9 +176,9 @@ describe('a deleted Secret', () => {
   });
 });
 
-describe('raising a resource quota', () => {
+describe('a pod that a resource quota rejects', () => {
   it(
-    'lets a rejected pod be created within a minute, however long it had been rejected',
+    'is created within a minute after the quota is raised, however long the pod was rejected',
     { tags: ['slow'] },
     async () => {
       reject('links-2');
@@ -195,7 +195,7 @@ describe('raising a resource quota', () => {
     },
   );
 
-  it('is not polled for while the cluster is paused, so the StatefulSet gets no writes', async () => {
+  it('causes no writes to the StatefulSet while the cluster is paused', async () => {
     reject('links-2');
     await scene.want({});
     await rounds(20);

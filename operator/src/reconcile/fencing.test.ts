@@ -17,7 +17,7 @@ async function stateOf(scene: Scene) {
   return [status?.nodes?.find(({ pod }) => pod === 'links-1')?.state, degraded?.reason, status?.readyReplicas];
 }
 
-it('a fenced node stops serving and resumes when it is unfenced', async () => {
+it('a fenced node stops serving, and resumes when it is unfenced', async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();

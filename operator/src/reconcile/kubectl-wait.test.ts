@@ -51,8 +51,8 @@ async function podsNow(): Promise<{ readonly ready: number; readonly total: numb
 const restart = async (at: string) =>
   scene.want({ podTemplate: { metadata: { annotations: { 'shortlink.dev/restarted-at': at } } } });
 
-describe('kubectl wait returns only when the work is done', () => {
-  it('a restart', async () => {
+describe('kubectl wait does not return early', () => {
+  it('during a restart', async () => {
     const [before = ''] = (await podsNow()).templates;
     await restart('now');
     const found = await waitFor(['Upgrading', 'Progressing'], podsNow);
@@ -62,7 +62,7 @@ describe('kubectl wait returns only when the work is done', () => {
     }
   });
 
-  it('a scale-up and a scale-down by two', async () => {
+  it('during a scale-up or a scale-down by two nodes', async () => {
     for (const replicas of [5, 3]) {
       await scene.want({ replicas });
       const found = await waitFor(['Scaling', 'Progressing'], podsNow);
@@ -73,7 +73,7 @@ describe('kubectl wait returns only when the work is done', () => {
     }
   });
 
-  it('a restart in the middle of a scale-down', { tags: ['slow'] }, async () => {
+  it('during a restart that begins in the middle of a scale-down', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await scene.settle();
     await scene.want({ replicas: 3 });
@@ -92,26 +92,30 @@ describe('kubectl wait returns only when the work is done', () => {
       expect(found[type], type).toMatchObject({ ready: 3, total: 3, old: [] });
   });
 
-  it('a restart during a scale-down, which skips the pods being removed', { tags: ['slow'] }, async () => {
-    await scene.want({ replicas: 5 });
-    await scene.settle();
-    const uidsOf = async () => {
-      const { items } = await scene.kubectl.list(pods, {}, never);
-      return items.filter(({ metadata }) => /-[34]$/.test(metadata.name)).map(({ metadata }) => metadata.uid);
-    };
-    const before = await uidsOf();
-    await scene.want({ replicas: 3 });
-    await restart('now');
-    const seen = new Set<string | undefined>();
-    for (let i = 0; i < 200 && !endsWait(await scene.cluster(), 'Progressing'); i++) {
-      for (const uid of await uidsOf()) seen.add(uid);
-      await scene.round();
-    }
-    expect([...seen].toSorted()).toEqual(before.toSorted());
-    expect(await podsNow()).toMatchObject({ ready: 3, total: 3 });
-  });
+  it(
+    'during a simultaneous restart and scale-down, and the pods being removed are not restarted',
+    { tags: ['slow'] },
+    async () => {
+      await scene.want({ replicas: 5 });
+      await scene.settle();
+      const uidsOf = async () => {
+        const { items } = await scene.kubectl.list(pods, {}, never);
+        return items.filter(({ metadata }) => /-[34]$/.test(metadata.name)).map(({ metadata }) => metadata.uid);
+      };
+      const before = await uidsOf();
+      await scene.want({ replicas: 3 });
+      await restart('now');
+      const seen = new Set<string | undefined>();
+      for (let i = 0; i < 200 && !endsWait(await scene.cluster(), 'Progressing'); i++) {
+        for (const uid of await uidsOf()) seen.add(uid);
+        await scene.round();
+      }
+      expect([...seen].toSorted()).toEqual(before.toSorted());
+      expect(await podsNow()).toMatchObject({ ready: 3, total: 3 });
+    },
+  );
 
-  it('volume expansion', async () => {
+  it('during a volume expansion', async () => {
     await scene.want({ storage: { size: '2Gi' } });
     const found = await waitFor(['StorageResizing', 'Progressing'], async () => {
       const { items } = await scene.kubectl.list(claims, {}, never);
@@ -121,7 +125,7 @@ describe('kubectl wait returns only when the work is done', () => {
     expect(found).toEqual({ StorageResizing: grown, Progressing: grown });
   });
 
-  it('a restart and a scale-up while a volume expansion is stuck', { tags: ['slow'] }, async () => {
+  it('during a restart or a scale-up while a volume expansion is stuck', { tags: ['slow'] }, async () => {
     const { items } = await scene.kubectl.list(storageClasses, {}, never);
     for (const { apiVersion, kind, metadata } of items) {
       const change = { apiVersion, kind, metadata: { name: metadata.name }, parameters: { expansion: 'fails' } };
@@ -139,7 +143,7 @@ describe('kubectl wait returns only when the work is done', () => {
     expect(endsWait(await scene.cluster(), 'StorageResizing')).toBe(false);
   });
 
-  it('a simultaneous restart and scale-up', { tags: ['slow'] }, async () => {
+  it('during a simultaneous restart and scale-up', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await restart('now');
     const found = await waitFor(['Scaling', 'Upgrading'], podsNow);
@@ -147,7 +151,7 @@ describe('kubectl wait returns only when the work is done', () => {
     expect(found['Upgrading']?.templates).toHaveLength(1);
   });
 
-  it('the loss of a machine, and its return', { tags: ['slow'] }, async () => {
+  it('while a machine is down, and returns once the machine is back', { tags: ['slow'] }, async () => {
     scene.double.setMachine('node-2', 'off');
     for (let i = 0; i < 60; i++) await scene.round();
     for (const type of ['Progressing', 'Degraded']) expect(endsWait(await scene.cluster(), type), type).toBe(false);
@@ -156,7 +160,7 @@ describe('kubectl wait returns only when the work is done', () => {
     expect(found).toMatchObject({ Progressing: { ready: 3 }, Degraded: { ready: 3 } });
   });
 
-  it('does not return while the operator is paused', async () => {
+  it('while the cluster is paused', async () => {
     await scene.want({ paused: true });
     await restart('now');
     for (let i = 0; i < 5; i++) await scene.round();

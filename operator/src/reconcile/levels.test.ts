@@ -18,20 +18,24 @@ async function released(): Promise<Scene> {
 }
 
 describe('the feature level of a cluster that is upgraded', () => {
-  it('is raised after a day, and the cluster is not Progressing meanwhile', { tags: ['slow'] }, async () => {
-    const scene = await released();
-    await scene.want({ image: next });
-    const { status } = await scene.settle();
-    const message = 'Level 2 will be enabled when all nodes have supported it for a day: 0 hours so far.';
-    expect(status?.level).toEqual({ current: 1, possible: 2, message });
-    expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Progressing', status: 'False' }));
-    expect((await new PluginRig(scene).run('status')).out).toMatch(
-      /^level +1\. Level 2 will be enabled when all nodes/m,
-    );
-    await scene.double.run(24 * hourMs, hourMs);
-    expect((await scene.settle()).status?.level).toEqual({ current: 2, possible: 2 });
-    expect(scene.operator.reported).toContain('all nodes have supported it for a day');
-  });
+  it(
+    'is raised after a day, and the cluster does not report Progressing during that day',
+    { tags: ['slow'] },
+    async () => {
+      const scene = await released();
+      await scene.want({ image: next });
+      const { status } = await scene.settle();
+      const message = 'Level 2 will be enabled when all nodes have supported it for a day: 0 hours so far.';
+      expect(status?.level).toEqual({ current: 1, possible: 2, message });
+      expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Progressing', status: 'False' }));
+      expect((await new PluginRig(scene).run('status')).out).toMatch(
+        /^level +1\. Level 2 will be enabled when all nodes/m,
+      );
+      await scene.double.run(24 * hourMs, hourMs);
+      expect((await scene.settle()).status?.level).toEqual({ current: 2, possible: 2 });
+      expect(scene.operator.reported).toContain('all nodes have supported it for a day');
+    },
+  );
 
   it('stays at spec.level, so a rollback remains possible', { tags: ['slow'] }, async () => {
     const scene = await released();

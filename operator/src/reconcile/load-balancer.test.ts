@@ -53,7 +53,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
   expect(await restart('second')).toBe(2);
 });
 
-it('an existing load balancer gains the plain-text live port only with publishLivePort, and keeps it afterwards', async () => {
+it('an existing LoadBalancer Service gets the plaintext live port only with publishLivePort, and then keeps the port', async () => {
   const scene = new Scene();
   const hasLivePort = async (services: object) => {
     await scene.want({ services: { api: { type: 'LoadBalancer' }, ...services } });

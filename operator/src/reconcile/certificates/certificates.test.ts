@@ -37,7 +37,7 @@ async function formed(spec: object = {}): Promise<Scene> {
 }
 
 describe('operator-managed certificates', () => {
-  it('are created before the StatefulSet and owned by the cluster, and pods do not get the CA key', async () => {
+  it("are created before the StatefulSet, and the pods do not receive the CA's private key", async () => {
     const scene = await formed();
     const written = scene.operator.gateway.writes.map(({ resource, key }) => `${resource.kind} ${key.name}`);
     const order = ['Secret links-ca', 'Secret links-nodes-tls', 'StatefulSet links'].map((one) => written.indexOf(one));
@@ -48,7 +48,7 @@ describe('operator-managed certificates', () => {
     const nodes = defined(await secretOf(scene, 'links-nodes-tls'), 'links-nodes-tls');
     const owner = { kind: 'ShortLinkCluster', uid: metadata.uid };
     expect(authority.metadata.ownerReferences).toMatchObject([{ ...owner, controller: true }]);
-    // cert-manager may become this Secret's controller.
+    // The cluster is not the controller of this Secret, because cert-manager may need to become its controller.
     expect(nodes.metadata.ownerReferences).toMatchObject([{ ...owner, controller: false }]);
     expect(Object.keys(nodes.data ?? {}).toSorted()).toEqual(['ca.crt', 'tls.crt', 'tls.key']);
     expect(nodes.data?.['ca.crt']).toBe(authority.data?.['tls.crt']);
@@ -71,7 +71,7 @@ describe('operator-managed certificates', () => {
     {},
     // A user-provided token.
     { apiTokens: { secretRef: { name: 'mine' } } },
-  ])('are read individually and rarely: Secrets are neither listed nor watched', async (spec) => {
+  ])('are read with infrequent GET requests, and Secrets are never listed or watched', async (spec) => {
     const scene = new Scene();
     await scene.secret('mine');
     await scene.want(spec);
@@ -138,7 +138,7 @@ describe('a CA whose Secret is deleted', () => {
 
 describe('a Secret that the operator did not create', () => {
   it.each(['links-ca', 'links-nodes-tls'])(
-    '%s is left alone, no pod starts, and the status suggests a fix',
+    'and that is named %s is not modified, and blocks pod creation until it is deleted',
     async (name) => {
       const scene = new Scene();
       const metadata = { name, namespace };
@@ -174,22 +174,26 @@ describe('a damaged operator-managed Secret', () => {
   });
 });
 
-describe('a write to a concurrently changed Secret', () => {
-  it('is rejected, and the next round replans', { tags: ['slow'] }, async () => {
-    const scene = await formed();
-    const metadata = { name: 'links-nodes-tls', namespace };
-    const label = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, labels: { team: 'web' } } };
-    await scene.kubectl.delete(resources.secret, { namespace, name: 'links-ca' }, {}, never);
-    // At this point the operator's cache still holds the old node Secret.
-    await scene.double.run(4 * 60_000, 10_000);
-    await scene.kubectl.apply(resources.secret, label, { fieldManager: 'kubectl', force: true }, never);
-    for (let i = 0; i < 100; i++) await scene.round();
-    expect((await mounted(scene)).trusted).toHaveLength(2);
-    expect((await secretOf(scene, 'links-nodes-tls'))?.metadata.labels).toMatchObject({ team: 'web' });
-  });
+describe('a write to a Secret that was changed concurrently', () => {
+  it(
+    'is rejected, and a later round repeats the write without losing the concurrent change',
+    { tags: ['slow'] },
+    async () => {
+      const scene = await formed();
+      const metadata = { name: 'links-nodes-tls', namespace };
+      const label = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, labels: { team: 'web' } } };
+      await scene.kubectl.delete(resources.secret, { namespace, name: 'links-ca' }, {}, never);
+      // At this point the operator's cache still holds the old node Secret.
+      await scene.double.run(4 * 60_000, 10_000);
+      await scene.kubectl.apply(resources.secret, label, { fieldManager: 'kubectl', force: true }, never);
+      for (let i = 0; i < 100; i++) await scene.round();
+      expect((await mounted(scene)).trusted).toHaveLength(2);
+      expect((await secretOf(scene, 'links-nodes-tls'))?.metadata.labels).toMatchObject({ team: 'web' });
+    },
+  );
 });
 
-describe('a cluster that was deleted with its objects orphaned', () => {
+describe('a cluster that was deleted with orphan propagation', () => {
   it('adopts its Secrets when recreated, and keeps its certificates', async () => {
     const scene = await formed();
     const before = await mounted(scene);

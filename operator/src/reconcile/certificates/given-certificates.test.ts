@@ -85,7 +85,7 @@ async function seen(scene: Scene) {
 
 describe('cert-manager certificates', () => {
   it(
-    'are requested, awaited and validated, and the operator writes no CA or Secret itself',
+    'are requested with a Certificate, and pods start only after cert-manager has created the Secret',
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();
@@ -116,7 +116,7 @@ describe('cert-manager certificates', () => {
     },
   );
 
-  it('are taken over by the operator on a mode change, with both CAs trusted', async () => {
+  it('are taken over by the operator when the mode changes to Managed, and both CAs are then trusted', async () => {
     const scene = new Scene();
     await scene.want({ tls: byCertManager });
     await rounds(scene, 30);
@@ -138,7 +138,7 @@ describe('cert-manager certificates', () => {
         .toSorted();
     };
 
-    it("takes over the operator's Secret, including one from release 0.1", async () => {
+    it('takes over a Secret that the operator created, even if release 0.1 made the cluster its controller', async () => {
       const scene = new Scene();
       await scene.want({});
       await scene.settle();
@@ -188,7 +188,7 @@ describe('cert-manager certificates', () => {
 describe('user-provided certificates', () => {
   const tls = { mode: 'Secret', secretRef: { name: 'mine' } };
 
-  it('are awaited, validated and never written', async () => {
+  it('must exist before pods are created, and are never modified by the operator', async () => {
     const scene = new Scene();
     await scene.want({ tls });
     for (let i = 0; i < 5; i++) await scene.round();

@@ -23,7 +23,9 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const namespace = 'default';
 const cluster = { ...minimalCluster, namespace };
-/** Kubelets usually take up to two minutes; some are slower. */
+/**
+ * The longest delay until a node sees a changed Secret. Kubelets usually take up to two minutes, but some are slower.
+ */
 const maxLagMs = 5 * minuteMs;
 const tls: TlsIntent = {
   mode: 'Managed',
@@ -153,7 +155,7 @@ async function play(crash?: CrashPoint): Promise<Rotation> {
 }
 
 describe('CA rotation (K-I11)', () => {
-  it('completes without partitioning nodes if the operator crashes at any write', async () => {
+  it('completes, and nodes keep trusting each other, if the operator crashes at any write', async () => {
     const { points } = await play();
     expect(points.passed).toEqual([
       'create secrets links-ca',
@@ -165,7 +167,7 @@ describe('CA rotation (K-I11)', () => {
   });
 
   it.each([1, 2, 3])(
-    'completes even if it is restarted at random times while operators crash: seed %i',
+    'completes even if the CA is deleted again and the operator crashes at random times: seed %i',
     async (seed) => {
       let state = seed;
       const chance = (): number => {
@@ -226,7 +228,7 @@ describe('an operator whose clock is wrong', () => {
     expect(rotation.verdict?.message).toContain("the operator's clock");
   });
 
-  it('asks the user to delete a future-dated CA, then rotates it normally', async () => {
+  it('asks the user to delete a future-dated CA, and rotates the CA normally after the deletion', async () => {
     const rotation = new Rotation();
     rotation.aheadMs = 24 * hourMs;
     const before = await rotation.settle();

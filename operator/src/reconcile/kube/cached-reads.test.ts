@@ -17,7 +17,7 @@ async function newRig() {
   return { double, gateway, cachedReads, read };
 }
 
-it('reads a missing object every time, and caches an existing one for 45 seconds', async () => {
+it('does not cache a missing object, and caches an existing object for 45 seconds', async () => {
   const { double, gateway, read } = await newRig();
   expect([await read(), await read()]).toEqual([undefined, undefined]);
   expect(gateway.calls).toHaveLength(2);

@@ -49,7 +49,7 @@ const webPorts = [{ name: 'web', port: 80, targetPort: 3000 }];
 describe('an object that does not belong to the cluster', () => {
   it.each([
     { resource: service, name: 'links-api', content: { spec: { selector: { app: 'other' }, ports: webPorts } } },
-    // None of its fields conflicts with those that the cluster needs.
+    // This ConfigMap has no field that conflicts with the fields that the operator would apply.
     { resource: configMap, name: 'links-config', content: { data: { mine: 'x' } } },
     { resource: serviceAccount, name: 'links-nodes', content: {} },
   ])('is left alone and reported: $resource.kind $name', async ({ resource, name, content }) => {
@@ -76,7 +76,7 @@ describe('an object that does not belong to the cluster', () => {
     for (const claim of items) expect(claim).toMatchObject({ spec: { resources: { requests: { storage: '2Gi' } } } });
   });
 
-  it('is not adopted even if it is created between the check and the write', async () => {
+  it("is not adopted even if it is created between the operator's ownership check and its write", async () => {
     await scene.want({});
     const list = scene.operator.gateway.list.bind(scene.operator.gateway);
     const content = { spec: { selector: { app: 'other' }, ports: webPorts } };
@@ -123,7 +123,7 @@ describe('an object of the cluster', () => {
   });
 });
 
-it('waits for an object of an earlier cluster with the same name to be deleted, instead of adopting it', async () => {
+it('the operator does not adopt an object of an earlier cluster with the same name, and waits for its deletion', async () => {
   const labels = { [clusterLabel]: 'links' };
   // The finalizer prevents the garbage collector from deleting the object immediately.
   const metadata = { name: 'links-config', labels, ownerReferences: [earlier], finalizers: ['test.dev/keep'] };

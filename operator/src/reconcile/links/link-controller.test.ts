@@ -84,7 +84,7 @@ describe('a ShortLink', () => {
     expect((await stored()).title).toBeUndefined();
   });
 
-  it('never redirects if it is created disabled, even if the second write fails', async () => {
+  it('that is created as disabled never redirects, even if the write that disables the new link fails', async () => {
     rig.faults.wrap = (links) => ({ ...links, update: fail });
     expect(await apply('docs', { disabled: true })).toMatchObject({ reason: 'ClusterUnavailable' });
     expect((await stored()).validFromMs).toBeGreaterThan(Date.UTC(9999, 0));
@@ -115,7 +115,7 @@ describe('a ShortLink', () => {
     expect(await stored()).toMatchObject({ url });
   });
 
-  it('reports a field that older nodes would ignore', async () => {
+  it('reports an error for a field that needs a higher feature level, and creates no link', async () => {
     await rig.kubectl.applyCluster({}, 4);
     expect((await apply('docs', { forwardPath: true }))?.message).toContain('forwardPath requires feature level 5');
     await expect(stored()).rejects.toThrow('not found');
@@ -132,7 +132,7 @@ describe('a ShortLink', () => {
     expect(rig.kubectl.ready('docs', 'other')).toMatchObject({ reason: 'Synced' });
   });
 
-  it('skips failed nodes, and writes its status only once during a full outage', async () => {
+  it('is synced through any reachable node, and its status is written only once while all nodes are down', async () => {
     rig.faults.down = new Set(allPods.slice(0, 2));
     expect(await apply('docs')).toMatchObject({ reason: 'Synced' });
     rig.faults.down = new Set(allPods);
@@ -162,7 +162,7 @@ describe('a ShortLink', () => {
 });
 
 describe('ownership of a link', () => {
-  it('stays with the first of two resources that use the same code, and deleting the second changes nothing', async () => {
+  it('stays with the first ShortLink that uses a code, even when a second ShortLink with that code is deleted', async () => {
     await apply('docs');
     const before = await stored();
     const second = await apply('copy', { url: `${url}/copy`, deletionPolicy: 'Delete' });
@@ -174,7 +174,7 @@ describe('ownership of a link', () => {
     expect(await stored()).toEqual(before);
   });
 
-  it('changes when the link is transferred to the resource or away from it', async () => {
+  it('changes when the link is transferred to or from the ShortLink resource', async () => {
     await rig.node.links.create({ code: 'docs', url: `${url}/old`, creatorId: 'ann' }, call);
     expect(await apply('docs')).toMatchObject({ reason: 'Conflict' });
     await rig.node.links.transfer('docs', 'k8s:web/docs', call);
@@ -198,7 +198,7 @@ describe('ownership of a link', () => {
     expect(await stored()).toMatchObject({ url });
   });
 
-  it('does not allow writes to a blocked link, and syncing resumes when the link is unblocked', async () => {
+  it('does not let a ShortLink change a blocked link until the link is unblocked', async () => {
     await apply('docs');
     await rig.node.links.setBlocked('docs', true, call);
     rig.faults.wrap = (links) => ({ ...links, update: fail, delete: fail });
@@ -213,7 +213,7 @@ describe('ownership of a link', () => {
     expect(await stored()).toMatchObject({ title: 'new', disabled: false });
   });
 
-  it('goes to one of two resources that are applied together', async () => {
+  it('goes to exactly one of two ShortLinks with the same code that are applied at the same time', async () => {
     await rig.kubectl.apply('one', { deletionPolicy: 'Delete' });
     await apply('two', { deletionPolicy: 'Delete' });
     const [winner, loser] = (await stored()).creatorId === 'k8s:web/one' ? ['one', 'two'] : ['two', 'one'];
@@ -249,7 +249,7 @@ describe('ownership of a link', () => {
 });
 
 describe('deleting a ShortLink', () => {
-  it('disables the link by default, so that reapplying it redirects again', async () => {
+  it('disables the link by default, and applying the ShortLink again re-enables the link', async () => {
     await apply('docs');
     await remove('docs');
     expect(rig.kubectl.get('docs')).toBeUndefined();

@@ -46,7 +46,7 @@ const report = (nodeId: string, change: Partial<NodeReport> = {}): NodeReport =>
 const seen = (epoch: number) => new Map([['cluster', epoch]]);
 
 describe('mergeReports', () => {
-  it('returns the newest map with liveness from the ring', () => {
+  it("returns the newest cluster map, with each node's liveness taken from the ring", () => {
     const state = mergeReports([report('a', { map: map(6, ['a', 'b']) }), report('b'), report('c')], seen(7));
     expect(state).toMatchObject({ mapEpoch: 7, ringEpoch: 4, operatorEpoch: 2, clusterId: 'cluster' });
     expect(
@@ -91,7 +91,7 @@ describe('mergeReports', () => {
     expect(mergeReports(none)?.shards[0]?.leaderNodeId).toBeUndefined();
   });
 
-  it('ignores the leader that a node reports for a shard if the node has no replica of that shard', () => {
+  it('ignores a shard leader that is reported by a node without a replica of that shard', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
     const on = (id: number, of: readonly string[]) => ({
       id,

@@ -219,7 +219,7 @@ describe('the observed state', () => {
     expect(seen({ statefulSet: current }).statefulSet?.isObserved).toBe(true);
   });
 
-  it('of machines: readiness and zone', () => {
+  it('includes the readiness and zone of each machine', () => {
     const machine = { apiVersion: 'v1', kind: 'Node', metadata: { ...meta('m1'), labels: { zone: 'z1' } } };
     const ready = { ...machine, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
     expect(seen({ machines: [ready, machine] }).kubeNodes).toEqual([
