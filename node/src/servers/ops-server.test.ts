@@ -80,7 +80,7 @@ test('a node whose listeners are not open yet is not ready', async () => {
   await early.close();
 });
 
-test('a drain clears readiness but keeps the endpoints available', async () => {
+test('a draining node reports that it is not ready, and keeps serving the probe endpoints', async () => {
   await server.drain();
   expect((await get('/readyz')).text).toBe(
     '{"ready":false,"waitingFor":"the node is shutting down","writable":false}\n',

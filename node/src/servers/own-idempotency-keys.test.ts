@@ -32,7 +32,7 @@ test.each([
   [204, 'DELETE', 'links/hello'],
   [200, 'POST', 'changes', [{ deleteKey: { key: 'colour/red' } }]],
 ])(
-  'a token with grants does not share idempotency keys with scoped tokens: %d for %s %s',
+  'a token with grants does not share idempotency keys with scoped tokens (status %d for %s %s)',
   async (status, method, path, body?: unknown) => {
     const { request, put } = await start();
     await request('POST', '/api/v1/links', { body: { url, code: 'hello' } });
@@ -47,7 +47,7 @@ test.each([
   },
 );
 
-test('unscoped tokens have separate idempotency keys, and a renewed token keeps those of its predecessor', async () => {
+test('tokens with grants do not share idempotency keys, but a renewed token keeps the keys of its predecessor', async () => {
   const { put, sign } = await start();
   const grants = ['write prefix=colour/'];
   const statuses = [
@@ -59,7 +59,7 @@ test('unscoped tokens have separate idempotency keys, and a renewed token keeps 
   expect(statuses).toEqual([200, 200, 200, 422]);
 });
 
-test('idempotency keys are also separate over gRPC, in unary and streaming calls', async () => {
+test('a token with grants also has its own idempotency keys over gRPC, in unary and streaming calls', async () => {
   const grpc = await startGrpc();
   onTestFinished(async () => grpc.close());
   const [kv, streams] = [serviceClient(KvService, grpc.client), serviceClient(StreamService, grpc.client)];

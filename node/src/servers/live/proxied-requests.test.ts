@@ -10,8 +10,8 @@ const tokens = new URL('tokens', live.url);
 afterAll(async () => live.server.close());
 
 it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
-  // An ID from which a watch cannot resume causes a reset event, whereas a new watch has none. The reset therefore
-  // shows that the parameter was read.
+  // A watch sends a reset event if it cannot resume from the ID, but not if it starts without an ID. The reset
+  // therefore shows that the parameter was read.
   const { body } = await live.request('key=a&lastEventId=none');
   let text = '';
   for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])
@@ -22,12 +22,12 @@ it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
 it.each([
   ['same-origin', 200],
   ['cross-site', 403],
-])('without authentication, a %s page behind a proxy gets %i', async (site, status) => {
+])('without authentication, a request from a %s page behind a proxy returns %i', async (site, status) => {
   const headers = { origin: 'https://a.example', 'sec-fetch-site': site };
   expect((await live.request('key=a', { headers })).status).toBe(status);
 });
 
-it('states the limit when the URL is too long', async () => {
+it('a URL that is too long is rejected with an error that states the limit', async () => {
   const response = await live.request(`key=${'a'.repeat(70_000)}`);
   expect(await response.json()).toMatchObject({ status: 431, detail: expect.stringContaining('65536 bytes') });
 });

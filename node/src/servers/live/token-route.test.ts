@@ -48,7 +48,7 @@ test('pages from unlisted origins can neither get nor use cookies', async () => 
   expect(await statusOf({ 'sec-fetch-site': 'same-origin' })).toBe(200);
 });
 
-test('a request with an expired query token falls back to the cookie, or gets a retry hint if it has no cookie', async () => {
+test('an EventSource with an expired query token falls back to its cookie, or is asked to retry if it has no cookie', async () => {
   live = await startLive({ origins: [app] });
   const accept = { accept: 'text/event-stream', origin: app };
   const query = `key=k&access_token=${live.issue(['watch key=k'], Date.now() - 1000)}`;
@@ -59,7 +59,7 @@ test('a request with an expired query token falls back to the cookie, or gets a 
   const response = await request({ query, headers: { ...accept, cookie } });
   expect(response.headers.get('content-type')).toBe('text/event-stream');
   const first = await response.body?.getReader().read();
-  // A rejection would start with a comment that gives the reason.
+  // A rejected request would start with an SSE comment that gives the reason.
   expect(Buffer.from(first?.value ?? []).toString()).toMatch(/^retry: \d+\n\n/);
 });
 

@@ -19,7 +19,7 @@ test('does not delay calls under low load', () => {
   expect(pace.delayMs(1, 1001)).toBe(0);
 });
 
-test('briefly delays a call under high load until it reaches the recent batch size', () => {
+test('under high load, briefly delays a call until it has as many codes as recent calls', () => {
   const pace = paceAt(11);
   expect(pace.delayMs(10, 1002)).toBe(3);
   expect(pace.delayMs(11, 1002)).toBe(0);

@@ -20,7 +20,10 @@ import { newVisitMemory, VisitQueue } from './visit-queue.ts';
 
 const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
 
-/** Connects a redirect server to a small count buffer, over a shard that admits writes as the engine does. */
+/**
+ * Connects a redirect server to a small count buffer. The shard rejects writes during a disk shortage, as the engine
+ * does.
+ */
 async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
   const [shards, time] = [new FakeShards(), new FakeTime()];
   const write = shards.write.bind(shards);

@@ -54,7 +54,7 @@ function batcher(groupOf: (code: string) => number = () => 0, now: Resolver['now
   return { add, respond, requests, errors, events, kinds, made, measured, wait };
 }
 
-test('batches the codes of one turn into one call', async () => {
+test('batches the codes that arrive in one event loop turn into one call', async () => {
   const { add, requests } = batcher();
   add('ab');
   expect(requests()).toEqual([]);
@@ -132,7 +132,7 @@ test.each(['now', 'groupOf'])(
   },
 );
 
-test('resolves a code that cannot exist immediately, and records its latency but not a leased read', () => {
+test('resolves an impossible code immediately, and records its latency without counting it as a lease read', () => {
   const { add, kinds, made, measured } = batcher(
     () => 0,
     (code) => ({ kind: code === '!' ? 'impossibleCode' : 'gone' }),
@@ -193,7 +193,7 @@ test('a slow code does not delay other codes, but counts toward maxWaiting', asy
   expect(add('b')).toBe(true);
 });
 
-test('groups do not wait for each other', async () => {
+test('codes in one group do not wait for a call of another group', async () => {
   const { add, requests } = batcher((code) => (code < 'm' ? 1 : 2));
   add('ab');
   await nextTurn();
@@ -207,7 +207,7 @@ test('rejects codes beyond maxWaiting', async () => {
   expect(add('abcdefg')).toEqual([true, true, true, true, true, false, false]);
 });
 
-test('briefly delays all groups under high load until they reach the usual batch size', async () => {
+test('under high load, briefly delays the calls of all groups to collect larger batches', async () => {
   const { add, respond, requests, wait } = batcher((code) => (code < 'm' ? 1 : 2));
   add('abcd');
   await nextTurn();

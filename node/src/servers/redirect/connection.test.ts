@@ -10,8 +10,8 @@ const request = 'GET /a HTTP/1.1\r\nHost: a\r\n\r\n';
 const limits = { maxPipelined: 8, headTimeoutMs: 10_000, idleTimeoutMs: 60_000, writeTimeoutMs: 10_000 };
 
 /**
- * Creates a connection whose input, clock and sweeps the test controls. `seen` records the response statuses and the
- * close.
+ * Creates a connection whose input, clock and timeout sweeps the test controls. `seen` records the response statuses,
+ * and `end` when the connection closes.
  */
 function connected() {
   const server = { nowMs: 0, isDraining: false };
@@ -81,7 +81,7 @@ test('a drain closes a connection that has had no request for a second', () => {
 });
 
 test.each(['', '\r\n', '\r\n\r\n\r'])(
-  'a drain closes a connection immediately after a request followed by %j',
+  'a drain immediately closes a connection whose last request was followed by %j',
   (rest) => {
     const { server, send, sweepAt } = connected();
     send(request + rest);

@@ -119,7 +119,7 @@ describe.each([false, true])('with isGoLinkDomain %s', (isGoLinkDomain) => {
 });
 
 describe('a go-link domain', () => {
-  it('tries the exact code first, and then matches lower-case codes case-insensitively', async () => {
+  it('tries the exact code first, and then the code in lower case', async () => {
     const { create, visit, links } = await startRedirects({ isGoLinkDomain: true });
     for (const code of ['wiki', 'WIKI', 'Wiki', 'Mixed', 'größe', 'a/b']) await create(code);
     await links.update('Wiki', { disabled: true }, callOptions);

@@ -91,7 +91,7 @@ function outcome(response: string): string {
   return [response.slice(9, 12), ...(/^Location: (.*)$/m.exec(response)?.slice(1) ?? [])].join(' ');
 }
 
-it('redirects only between validFrom and the expiry, and then to expiredUrl', async () => {
+it('redirects to the URL between validFrom and the expiry, and to expiredUrl afterwards', async () => {
   await create({ validFromMs: shards.nowMs + 1000, expiresAtMs: shards.nowMs + 2000, expiredUrl });
   shards.nowMs += 999;
   expect(await get()).toBe(await get('/unknown'));
@@ -229,7 +229,7 @@ describe('maxVisits', () => {
 });
 
 describe('confirmVisit', () => {
-  it('does not use up a one-time link until a visitor submits the confirmation form', async () => {
+  it('a one-time link is not used up until a visitor submits the confirmation form', async () => {
     await create({ maxVisits: 1, confirmVisit: true, forwardQuery: true });
     const agents = [windows, 'Go-http-client/1.1', 'python-requests/2.32.3', ''];
     const pages = await Promise.all(agents.map(async (agent) => get('/a', `User-Agent: ${agent}`)));
@@ -258,7 +258,7 @@ it.each([
   ['swiss', ['X-Forwarded-For: 192.0.2.1']],
   ['secret', []],
 ])(
-  'redirects a visitor to %s, the destination of the first matching rule or else of the link',
+  "redirects to the destination of the first matching rule, or to the link's URL if no rule matches (%s)",
   async (path, fields) => {
     const rules = [
       { devices: ['iOS'], languages: ['de', 'fr'], url: 'https://example.org/ios-de' },
@@ -301,7 +301,7 @@ describe('the rate limit on requests for unknown codes', () => {
     expect(await from(one, '/a')).toBe(`307 ${url}`);
   });
 
-  it('applies to pipelined requests', async () => {
+  it('is also enforced for pipelined requests', async () => {
     await create({});
     const responses = await send([...'bcdefghia'].map((code) => head(`GET /${code}`)).join(''));
     expect(responses.match(/(?<=^HTTP\/1.1 )\d+/gm)).toEqual([...Array(6).fill('404'), '429', '429', '429']);

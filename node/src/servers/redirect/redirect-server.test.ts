@@ -233,7 +233,7 @@ describe('connections', () => {
     expect(statuses).toEqual(codes.map((code) => (code === 'a' ? 'HTTP/1.1 302' : 'HTTP/1.1 404')));
   });
 
-  test('resolves the codes of one turn in one batch', async () => {
+  test('batches the codes that arrive in one event loop turn into one resolver call', async () => {
     const batches: number[] = [];
     const counting = {
       groupOf: () => 0,

@@ -45,7 +45,7 @@ async function start() {
   return { rooms, routes, setGrants, request, open };
 }
 
-it('delivers text unchanged and other bytes in Base64, and announces members', async () => {
+it('delivers text unchanged and binary messages in Base64, and reports members that join or leave', async () => {
   const { request, open } = await start();
   using reader = await open('pattern=chat.*');
   expect(await reader.next()).toMatchObject({ type: 'subscribed', data: { isComplete: true } });

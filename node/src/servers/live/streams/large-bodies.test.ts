@@ -60,7 +60,7 @@ it('a stream may begin with a large message', async () => {
   expect((await fixture.request('PUT', 'a', { headers: binary, body })).status).toBe(409);
 });
 
-it('a body with an excessive Content-Length is rejected before it is sent', async () => {
+it('a request with an excessive Content-Length is rejected before its body is sent', async () => {
   await fixture.request('PUT', 'a', { headers: binary });
   const { call, response } = open({ 'content-length': String(9 * mib) });
   expect((await response).statusCode).toBe(413);
@@ -115,7 +115,7 @@ it.each([
 });
 
 /**
- * Stores a large message, and arranges for `action` to run while its second page of parts is read. Returns a function
+ * Stores a large message, and runs `action` when the second page of the message's parts is read. Returns a function
  * that counts the pages read so far.
  */
 async function whileItIsRead(action: () => unknown): Promise<() => number> {

@@ -150,12 +150,12 @@ function textIn(received: string): string {
     .join('');
 }
 
-it('returns 503 for new event requests during a graceful shutdown', async () => {
+it('returns 503 for new SSE requests during a graceful shutdown', async () => {
   fixture.route.drain();
   expect((await fixture.request('GET', 'a?offset=-1&live=sse')).status).toBe(503);
 });
 
-it('returns 204 to an EventSource or polyfill that reconnects at the end of a closed stream, so that it stops', async () => {
+it('returns 204 to an EventSource that reconnects at the end of a closed stream, so that it stops reconnecting', async () => {
   const id = (await fixture.request('POST', 'a', { headers: closing })).headers.get('stream-next-offset') ?? '';
   expect((await fixture.request('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } })).status).toBe(204);
   expect((await fixture.request('GET', `a?offset=-1&live=sse&lastEventId=${id}`)).status).toBe(204);
@@ -199,7 +199,7 @@ it('disables proxy buffering and sends heartbeats on an idle connection', async 
   due.length = 0;
   const response = await idle.request('GET', 'a?offset=now&live=sse');
   expect(response.headers.get('x-accel-buffering')).toBe('no');
-  // The first timer of the request is the heartbeat, which schedules the next one.
+  // The request's first timer sends a heartbeat, and schedules the next heartbeat.
   due[0]?.();
   due.at(-1)?.();
   expect(await readUntil(response, ':\n\n:\n\n')).toMatch(/\n\n:\n\n:\n\n$/);

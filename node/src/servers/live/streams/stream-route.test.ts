@@ -35,7 +35,7 @@ it('content types match with or without the default charset', async () => {
   expect((await fixture.request('HEAD', 'a')).headers.get('content-type')).toBe('text/plain');
 });
 
-it('creation is idempotent while the stream matches the request', async () => {
+it('a repeated create succeeds only if the existing stream matches the request', async () => {
   await fixture.request('PUT', 'a', { headers: text });
   expect(await statusOf('PUT', 'a', { headers: text })).toBe(200);
   await fixture.request('POST', 'a', { headers: { 'stream-closed': 'true' } });
@@ -81,7 +81,7 @@ it('an offset that was lost in a restore from backup returns 410', async () => {
   expect([response.status, await response.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
 });
 
-it('after a restore, the offset at the end of the backup stays valid when all older messages are trimmed', async () => {
+it('after a restore, the last offset in the backup stays valid even if all earlier messages are trimmed', async () => {
   const made = await fixture.request('PUT', 'a', { headers: text, body: 'old' });
   fixture.shards.clusterId = 'rebuilt';
   await fixture.request('POST', 'a', { headers: text, body: 'new' });

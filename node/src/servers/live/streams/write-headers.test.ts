@@ -14,12 +14,15 @@ async function write(method: string, headers: Record<string, string>, body = 'x'
   return fixture.request(method, 'a', { headers: { 'content-type': 'text/plain', ...headers }, body });
 }
 
-it.each([1, 1_100_000])('appends %i bytes once per Idempotency-Key', async (length) => {
-  const key = { 'idempotency-key': 'k' };
-  for (let i = 0; i < 2; i++) expect((await write('POST', key, 'x'.repeat(length))).status).toBe(204);
-  expect((await write('POST', key, 'y'.repeat(length))).status).toBe(400);
-  expect((await fixture.request('HEAD', 'a')).headers.get('stream-next-offset')).toMatch(/^0*2\D/);
-});
+it.each([1, 1_100_000])(
+  'a retried append of %i bytes with the same Idempotency-Key is applied once',
+  async (length) => {
+    const key = { 'idempotency-key': 'k' };
+    for (let i = 0; i < 2; i++) expect((await write('POST', key, 'x'.repeat(length))).status).toBe(204);
+    expect((await write('POST', key, 'y'.repeat(length))).status).toBe(400);
+    expect((await fixture.request('HEAD', 'a')).headers.get('stream-next-offset')).toMatch(/^0*2\D/);
+  },
+);
 
 it.each([
   ['POST', 'If-Match', '"nope"', 400],
@@ -30,13 +33,16 @@ it.each([
   ['DELETE', 'If-Match', '"nope"', 400],
   ['DELETE', 'If-Unmodified-Since', 'Thu, 01 Jan 1970 00:00:00 GMT', 400],
   ['PUT', 'If-None-Match', '*', 412],
-])('%s with the header %s is rejected rather than having the header ignored', async (method, name, value, status) => {
-  expect(await (await write(method, { [name]: value })).json()).toMatchObject({
-    status,
-    detail: expect.stringContaining(name),
-  });
-  expect(await (await fixture.request('GET', 'a')).text()).toBe('');
-});
+])(
+  '%s with the header %s is rejected if the header is unsupported, invalid or an unmet precondition',
+  async (method, name, value, status) => {
+    expect(await (await write(method, { [name]: value })).json()).toMatchObject({
+      status,
+      detail: expect.stringContaining(name),
+    });
+    expect(await (await fixture.request('GET', 'a')).text()).toBe('');
+  },
+);
 
 it('accepts requests whose preconditions are met', async () => {
   expect((await write('POST', { 'if-match': '*', 'stream-ttl': '600' })).status).toBe(204);

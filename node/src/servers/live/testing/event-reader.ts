@@ -13,7 +13,7 @@ export interface ReceivedEvent {
 /** Parses server-sent events like a browser (HTML standard, §9.2.6), reading only on demand. */
 export class EventReader implements Disposable {
   readonly response: IncomingMessage;
-  /** Everything that was read, as it was sent. */
+  /** The raw text that has been read so far. */
   text = '';
   lastEventId: string;
   readonly #request: ClientRequest;

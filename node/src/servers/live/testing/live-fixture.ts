@@ -15,7 +15,7 @@ interface LiveFixtureOptions {
   readonly maxWatches?: number;
   readonly stuckAfterMs?: number;
   readonly tokens?: () => readonly TokenEntry[];
-  /** No tokens are configured. */
+  /** If true, no tokens are configured, so authentication is disabled. */
   readonly isOpen?: boolean;
 }
 

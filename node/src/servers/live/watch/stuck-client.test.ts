@@ -11,7 +11,7 @@ import { startLive } from '../testing/live-fixture.ts';
 
 const keys = Array.from({ length: 256 }, (_, i) => `k${i}`);
 const valueBytes = 16 * 1024;
-/** 12 MB in total, which exceeds the socket buffers. */
+/** The sweeps write 12 MB in total, which exceeds the socket buffers. */
 const sweeps = [...'abc'];
 const clients = 8;
 
@@ -83,7 +83,7 @@ async function startStuck(count: number) {
       await live.kv.batch(operations, { timeoutMs: 5000 });
     }
   };
-  /** Resolves once the connections accept no more events. */
+  /** Resolves once the socket buffers are full and the node sends no more events. */
   const untilFull = async (): Promise<void> => {
     for (let before = '', same = 0; same < 6; same++) {
       await sleep(50);
@@ -103,15 +103,19 @@ async function startStuck(count: number) {
   return { live, stuck };
 }
 
-it('a client that stops reading holds only one event in memory, under 256 KiB', { tags: ['slow'] }, async () => {
-  const { live, stuck } = await startStuck(clients);
-  const withStuckClients = await leastUsedBytes();
-  for (const client of stuck) client.close();
-  await vi.waitUntil(() => live.watches.count === 0, { timeout: 20_000 });
-  const without = await leastUsedBytes();
-  expect((withStuckClients - without) / clients).toBeLessThan(256 * 1024);
-  await live.server.close();
-});
+it(
+  'the node buffers only one event, less than 256 KiB, for a client that stops reading',
+  { tags: ['slow'] },
+  async () => {
+    const { live, stuck } = await startStuck(clients);
+    const withStuckClients = await leastUsedBytes();
+    for (const client of stuck) client.close();
+    await vi.waitUntil(() => live.watches.count === 0, { timeout: 20_000 });
+    const without = await leastUsedBytes();
+    expect((withStuckClients - without) / clients).toBeLessThan(256 * 1024);
+    await live.server.close();
+  },
+);
 
 it('a paused client receives the current state once it resumes', { tags: ['slow'] }, async () => {
   const { live, stuck } = await startStuck(2);

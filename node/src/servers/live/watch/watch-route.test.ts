@@ -90,7 +90,7 @@ it('a watch can select links by creator and streams by name pattern', async () =
 });
 
 describe('the ID of an event', () => {
-  it('is the ID of the previous bookmark, so that a resuming client misses no change', async () => {
+  it('is the ID of the previous bookmark for a change event, so that a resuming client misses no change', async () => {
     using reader = await live.watch('prefix=');
     const first = (await reader.untilMark()).at(-1);
     await put('k1', 'one');
@@ -108,7 +108,8 @@ describe('the ID of an event', () => {
     expect([a, b]).toMatchObject([{ data: { id: 'a' } }, { data: { id: 'b' } }]);
     using second = await live.watch('prefix=', { 'last-event-id': b?.lastEventId ?? '' });
     expect((await second.untilMark()).map(({ data }) => data)).toMatchObject([{ id: 'j' }, { id: 'k' }, {}]);
-    // A key may be deleted while the client is disconnected, and a new listing would not report that.
+    // A key may be deleted while the client is disconnected. A new listing would not report the deletion, so the watch
+    // must send a reset.
     await live.kv.delete(utf8('a'), now);
     using third = await live.watch('prefix=', { 'last-event-id': a?.lastEventId ?? '' });
     const [reset, ...received] = await third.untilMark();
@@ -236,7 +237,7 @@ it('the token may be passed in the query, as an EventSource must do', async () =
   expect((await fetch(`${live.url}?key=k`)).status).toBe(401);
 });
 
-it('from=now starts with a bookmark, and reconnecting to the same URL misses nothing', async () => {
+it('from=now starts with a bookmark, and a client that reconnects to the same URL misses no change', async () => {
   const query = 'prefix=k&from=now';
   const receivedBy = async (reader: EventReader) => (await reader.untilMark()).map(({ type, data }) => [type, data]);
   await put('k1', 'before');
