@@ -33,7 +33,7 @@ function section(before: number, length: number): Uint8Array {
 const modelBytes = footer.model.bytes;
 const indexStart = modelBytes + footer.filterBytes;
 
-/** Decodes a block using an index entry that may belong to another block. */
+/** Decodes a block with an index entry that is selected by the input, so the entry may belong to a different block. */
 function parseBlock(stored: Uint8Array): void {
   const entry = blocks[(stored[1] ?? 0) % blocks.length];
   if (entry === undefined) return;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzzes a running node, which must reject unusable peer requests even if they are well-formed.
+// Fuzzes a running node with peer requests. The node must reject requests that are well-formed but cannot be executed.
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { encodeJson } from '../../node/src/core/cluster/map-codec.ts';
 import { nodeInfo } from '../../node/src/core/cluster/testing/maps.ts';

@@ -85,8 +85,8 @@ function scanLog(bytes: Uint8Array): unknown {
 }
 
 export const targets: readonly Target[] = [
-  // This target skips the round trip. The decoder leaves expensive validation to the proposer, so it accepts entries
-  // that `encodeEntry` would reject.
+  // This target skips the round-trip check. The decoder leaves expensive validation to the proposer, and therefore
+  // accepts some entries that `encodeEntry` would reject.
   { name: 'entry', samples: sampled(entry).map(encodeEntry), parse: decodeEntry, errors: ['DecodeError'] },
   codecTarget(
     'log-entry',

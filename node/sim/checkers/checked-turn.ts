@@ -17,7 +17,7 @@ export interface TurnCheckers {
   readonly owners: OwnerChecker;
 }
 
-/** Returns a turn that runs the simulator's checkers after the step and around the apply phase. */
+/** Wraps a turn so that the simulator's checkers run after the step phase, and before and after the apply phase. */
 export function checkedTurn(
   turn: Turn,
   { invariants, promises, chunks, leases, timeline, owners }: TurnCheckers,

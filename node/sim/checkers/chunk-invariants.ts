@@ -36,17 +36,17 @@ export interface ChunkPromises {
 
 /** The history of a shard, collected from all its replicas. */
 interface ShardHistory {
-  /** The applied index of the replica that was furthest ahead. */
+  /** The highest applied index among the replicas. */
   appliedIndex: number;
   records: LifecycleRecords;
   /** The log index and the time at which each object became garbage, keyed by object name. */
   readonly garbage: Map<string, { readonly index: number; readonly atUs: number }>;
   readonly referred: Set<string>;
-  /** Sealed generations, as stored on the first replica that was about to retire them. */
+  /** The digest and placement size of each sealed generation, recorded just before the first replica retires it. */
   readonly sealed: Map<number, { readonly digest: string; readonly nodes: number | undefined }>;
   /**
-   * The members of the chunk set that have been checked. `replaceNodes` is the number of nodes in the placement of the
-   * newest `replace` command.
+   * The names of the chunks that have already been checked. `replaceNodes` is the number of nodes in the placement of
+   * the newest `replace` command.
    */
   readonly joined: Set<string>;
   replaceNodes: number | undefined;
@@ -69,8 +69,8 @@ const noRecords: LifecycleRecords = { generations: [], chunks: [], garbage: [] }
 
 /**
  * Checks the chunk lifecycle against the actual contents of the bucket and the disks. Rows may leave the hot tier only
- * if an object contains all of them and the required copies exist. Each generation has one object. An object must not
- * be deleted while it is referenced, or during the grace period after its last reference.
+ * if an object contains all of them and the required copies exist. Each generation is stored in exactly one object. An
+ * object must not be deleted while it is referenced, or during the grace period after its last reference is removed.
  */
 export class ChunkInvariants {
   readonly #world: World;
@@ -213,7 +213,7 @@ export class ChunkInvariants {
       this.#violations.add('referenced objects exist', `shard ${shard} refers to ${name}, which is not in the store`);
   }
 
-  /** Checks a new member of the chunk set: its rows and its copies. */
+  /** Checks the rows and the copies of a chunk that was added to the chunk set. */
   #joined(shard: ShardId, history: ShardHistory, chunk: ChunkRecord): void {
     const { name } = chunk.object;
     if (history.joined.has(name)) return;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks series reads against the additions that were made. Each process adds to its own sums, so every sum has known
-// bounds. A sum is at most what the process accepted, and at least what the process reported as committed. Accepted but
-// uncommitted additions may be lost only in a crash.
+// Checks series reads against the additions that were made. Each process adds only to its own sums, so every sum has
+// known bounds. The upper bound is the total that the process accepted, and the lower bound is the total that it
+// reported as committed. Additions that were accepted but not committed may be lost only in a crash.
 import type { Sums } from '../../src/core/statemachine/rows/series-row.ts';
 import type { SeriesValues } from '../../src/services/series/series-reader.ts';
 import type { Violations } from './violations.ts';
@@ -61,7 +61,10 @@ export class CountLedger {
     }
   }
 
-  /** Checks that all reads after healing are equal, and that the buckets add up to the totals. */
+  /**
+   * Checks that all reads return the same totals after the faults have healed, and that the buckets add up to those
+   * totals.
+   */
   checkConverged(node: string, { totals, buckets }: SeriesValues): void {
     const added = new Map<string, number>();
     for (const { sums } of buckets) for (const [name, sum] of sums) added.set(name, (added.get(name) ?? 0) + sum);

@@ -3,7 +3,10 @@ import type { EventType } from '@shortlink/common/events.ts';
 import type { AuditEvent } from '../../src/core/statemachine/rows/event-row.ts';
 import type { Violations } from './violations.ts';
 
-/** Holds the changes that are known to have been applied, and compares a complete read of the audit log with them. */
+/**
+ * Records the link changes that are known to have been applied, and checks that the audit log contains exactly those
+ * changes.
+ */
 export class EventLedger {
   readonly #violations: Violations;
   /** The changes of each link in order, as "TYPE@REVISION". */
@@ -31,7 +34,8 @@ export class EventLedger {
     const eventsByCode = Map.groupBy(events, ({ subject }) => subject);
     const textOf = (code: string): string =>
       (eventsByCode.get(code) ?? []).map(({ type, revision }) => `${type}@${revision}`).join(' ');
-    // Check the order for all links, including those of other clients, whose changes the ledger does not fully know.
+    // Check the order of events for all links, even for links of other clients. The ledger does not know all changes to
+    // those links.
     for (const [code, some] of eventsByCode)
       if (some.some(({ revision }, i) => revision <= (some[i - 1]?.revision ?? 0)))
         return report(`the events of ${code} are repeated or out of order: ${textOf(code)}`);

@@ -18,7 +18,10 @@ export function hotRowsOf(replica: Replica, store: KvReader): number {
   return sealed + (state?.generations ?? []).reduce((sum, { rows }) => sum + rows, 0);
 }
 
-/** Counts the stored rows of all generations of a replica, including generations that its records no longer list. */
+/**
+ * Counts the rows that a replica stores in all generations, including generations that are no longer listed in the
+ * shard state.
+ */
 export function storedRowsOf(replica: Replica, store: KvReader): number {
   const newest = stateOf(replica, store)?.generations[0]?.id;
   if (newest === undefined) return 0;

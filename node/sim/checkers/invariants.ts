@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * The invariants of every simulated run. Checkers can report only these invariants, and each invariant needs a mutant
- * that violates it (`node/sim/mutants/all.test.ts`).
+ * The invariants of every simulated run. Checkers can report only these invariants. For each invariant, there must be a
+ * mutant that violates it (`node/sim/mutants/all.test.ts`).
  */
 export const invariants = {
   // Raft

@@ -27,7 +27,7 @@ const get: OperationInput = { f: 'get', key: 'k' };
 const ok: OperationOutput = { result: 'ok' };
 const read = (value: string): OperationOutput => ({ result: 'ok', value });
 
-describe('judgeKey', () => {
+describe('checkKey', () => {
   it('accepts a read that overlaps a write and returns either the old or the new value', () => {
     for (const seen of [read('b'), read('a')]) {
       const history = operations('kv', [
@@ -56,7 +56,7 @@ describe('judgeKey', () => {
     expect(checkKey(history)).toBe('impossible');
   });
 
-  it('accepts an unacknowledged write that takes effect late, but rejects one that takes effect twice', () => {
+  it('allows an unacknowledged write to take effect late, but not twice', () => {
     const late = operations('kv', [
       [0, undefined, put('a')],
       [1, 2, get, { result: 'absent' }],
@@ -79,7 +79,7 @@ describe('judgeKey', () => {
     expect(checkKey(operations('link', [...steps, [1, 3, create('b'), ok]]))).toBe('impossible');
   });
 
-  it('treats the code of a deleted link as used forever, and a deleted key as absent', () => {
+  it('never allows the code of a deleted link to be reused, but allows a deleted key to be recreated', () => {
     const remove: OperationInput = { f: 'delete', key: 'k' };
     const link = (last: OperationOutput): RecordedOperation[] =>
       operations('link', [

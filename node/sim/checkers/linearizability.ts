@@ -66,14 +66,15 @@ class Search {
       const next = step(state, operation);
       if (next === undefined) continue;
       const hasResponse = operation.output !== undefined;
-      // If an operation without a response has no effect here, it may still take effect later.
+      // Skip an operation that has no response and would have no effect in this state. It may still take effect later.
       if (!hasResponse && next === state) continue;
       this.#taken[i] = true;
       if (hasResponse) this.#open--;
       if (this.explore(next)) return true;
       this.#taken[i] = false;
       if (hasResponse) this.#open++;
-      // If the response fits here and the operation changes nothing, later positions need not be tried.
+      // The operation's response is valid in this state and the operation changes nothing, so trying it later in the
+      // order cannot help.
       if (hasResponse && next === state) return false;
     }
     return false;

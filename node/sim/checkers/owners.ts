@@ -11,12 +11,12 @@ import type { Violations } from './violations.ts';
 
 interface ShardHistory {
   readonly info: ShardInfo;
-  /** The applied index of the replica that is furthest ahead. */
+  /** The highest applied index among the replicas. */
   appliedIndex: number;
   isOpen: boolean;
 }
 
-/** An applied command of a split or merge, which a slow network might deliver again. */
+/** A split or merge command that has been applied, and that a slow network might deliver again. */
 export interface SentCommand {
   readonly shard: ShardId;
   readonly command: Command;
@@ -27,7 +27,7 @@ const rememberedCommands = 60;
 
 /** Checks that no two open shards ever overlap (SP-I1), and observes the steps of splits and merges. */
 export class OwnerChecker {
-  /** The latest commands of splits and merges. */
+  /** The most recent split and merge commands. */
   readonly sent: SentCommand[] = [];
   /** Called when a shard closes. */
   onClose: () => void = () => {};

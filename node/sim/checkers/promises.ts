@@ -14,8 +14,9 @@ interface Promised {
 }
 
 /**
- * Checks that no replica sends a vote or an acknowledgement before it is durable (H-I1). The checker stores each
- * replica's promises outside of all processes, and compares them with the replica's state after a restart.
+ * Checks that no replica sends a vote or an acknowledgement before the underlying state is durable (H-I1). The checker
+ * records the votes and acknowledgements that each replica sends, outside the simulated processes. After a restart, it
+ * compares them with the replica's recovered state.
  */
 export class PromiseChecker {
   readonly #violations: Violations;

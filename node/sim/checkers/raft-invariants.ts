@@ -7,9 +7,9 @@ import { hashBytes } from '../world/sim-random.ts';
 import type { Violations } from './violations.ts';
 
 /**
- * Checks the safety properties of Raft (thesis, figure 3.2) after each step of each replica, against everything that
- * happened in the run: election safety, log matching and state machine safety. It also checks that equal logs result in
- * equal states.
+ * Checks the safety properties of Raft (thesis, figure 3.2): election safety, log matching and state machine safety.
+ * After each step, the replica is compared with the whole history of the run. The checker also verifies that equal logs
+ * result in equal states.
  */
 export class RaftInvariants {
   readonly #violations: Violations;
@@ -93,7 +93,7 @@ export class RaftInvariants {
   }
 }
 
-/** Returns the value that is stored for a name. If there is none, stores and returns the given one. */
+/** Returns the value stored under `name`. If the name is new, stores `value` and returns it. */
 function remember<T>(map: Map<string, T>, name: string, value: T): T {
   const known = map.get(name);
   if (known !== undefined) return known;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks RM-I1: a subscriber receives each publisher's messages once and in order. If a subscriber misses a message, it
-// must receive an interruption after that message was published and before the same publisher's next message arrives.
+// Checks RM-I1: a subscriber receives each publisher's messages once and in order. A subscriber may miss a message only
+// if it receives an `interrupted` event. That event must come after the missed message was published, and before the
+// next message from the same publisher arrives.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { RoomEvent } from '../../src/ports/rooms.ts';

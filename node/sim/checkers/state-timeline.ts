@@ -16,7 +16,7 @@ import { stateReader } from '../../src/engine/storage/state-reader.ts';
 import type { KvReader } from '../../src/ports/kv-engine.ts';
 
 interface Value {
-  /** The row changed between index `from` and index `index`. Its value within that interval is unknown. */
+  /** The row changed at some log index between `from` and `index`, so its value within that interval is unknown. */
   readonly from: number;
   readonly index: number;
   /** The URL of a link or the value of a key; undefined when there is none. */
@@ -31,15 +31,15 @@ interface ShardTimeline {
 }
 
 /**
- * Records the value of each link and key at each index of its shard, as seen by the first replica to apply the entries.
- * Watch events are checked against it.
+ * Records the value of each link and key at each log index of its shard, as seen by the first replica that applies the
+ * entries. The simulator checks watch events against these values.
  */
 export class StateTimeline {
   readonly #shards = new Map<ShardId, ShardTimeline>();
 
   /**
-   * Call before a turn applies its entries, because the process may crash during that write and restart with them
-   * applied.
+   * Call this before a turn applies its entries. The process may crash while it writes them, and then restart with the
+   * entries already applied.
    */
   applying({ applies }: Pick<TurnWork, 'applies'>): void {
     for (const { replica, entries } of applies) {
@@ -81,8 +81,8 @@ export class StateTimeline {
       }
       for (const [id, { point, from }] of changed) {
         const row = hotGet(tier, point.namespace, point.suffix);
-        // Once chunks exist, a delete leaves a tombstone. A missing row is therefore cold and unchanged, because the
-        // command's condition failed.
+        // Once the shard has chunks, a delete leaves a tombstone. A row that is missing from the hot tier is therefore
+        // an unchanged cold row, which means that the command's condition failed.
         if (row === undefined && chunkSetVersion > 0) continue;
         const values = shard.valuesByPoint.get(id) ?? [];
         values.push({ from, index: last.index, text: textOf(point, row) });

@@ -23,8 +23,9 @@ export interface Cut {
 }
 
 /**
- * Checks one stream against its clients' requests and responses. The model follows S2 (tail, content, fence), and the
- * reader rules follow Maelstrom's `kafka` workload. Both hold however many nodes fail, so a client may use any node.
+ * Checks one stream against its clients' requests and responses. The model is based on S2 (tail, content, fence), and
+ * the rules for readers are based on Maelstrom's `kafka` workload. The model and the rules hold regardless of how many
+ * nodes fail, so a client may use any node.
  */
 export class StreamChecker {
   readonly limits = new StreamLimits();
@@ -36,8 +37,8 @@ export class StreamChecker {
   readonly #texts = new Map<number, string>();
   readonly #numbers = new Map<string, number>();
   /**
-   * When a client first observed each sequence number, which gives a lower bound on the message's age. The send time
-   * does not, because a message may be accepted long after it was sent.
+   * The time at which a client first observed each sequence number. This gives a lower bound on the message's age. The
+   * send time cannot be used for that, because a message may be accepted long after it was sent.
    */
   readonly #knownSinceUs = new Map<number, number>();
   /** The highest next sequence number that a client has observed. */
@@ -69,8 +70,8 @@ export class StreamChecker {
   }
 
   /**
-   * Records a successful append. `observation` dates from before the request. It is undefined if an earlier attempt may
-   * have taken effect.
+   * Records a successful append. `observation` was taken before the request was sent. Pass undefined if an earlier
+   * attempt of the append may have taken effect.
    */
   wrote(batch: SentBatch, { first }: StreamResult, observation: Observation | undefined): void {
     const { texts, expected } = batch;
@@ -127,21 +128,21 @@ export class StreamChecker {
   rewound(observation: Observation): void {
     this.#tail = observation.tail;
     if (observation.tail > 1) return;
-    // The stream was too new to survive at all, so a new stream with its name starts at 1.
+    // The whole stream may have been lost, in which case a new stream with the same name starts at number 1.
     this.#texts.clear();
     this.#numbers.clear();
     this.#knownSinceUs.clear();
   }
 
-  /** Checks a response that the stream does not exist. */
+  /** Checks a response that reports the stream as nonexistent. */
   isMissing(observation: Observation): void {
     if (observation.tail > 1 && this.#cuts.every(({ number }) => number < observation.tail))
       this.#report('retained messages', 'a read reported that the stream does not exist');
   }
 
   /**
-   * Checks a page of messages. `observation` dates from before the request. It is undefined if the page may come from
-   * another client's earlier request.
+   * Checks a page of messages. `observation` was taken before the request was sent. Pass undefined if the page may be
+   * the result of another client's earlier request.
    */
   recordPage({ head, messages, next }: StreamPage, from: number, observation: Observation | undefined): void {
     const start = Math.max(from, head.first);

@@ -23,7 +23,8 @@ export class StreamLimits {
   }
 
   /**
-   * Returns whether retention may have removed the messages before `head.first`. The last of them was sent at `sentUs`.
+   * Returns whether a retention limit could have removed the messages before `head.first`. `sentUs` is the send time of
+   * the last removed message.
    */
   mayEnd({ first, next, rewinds }: StreamHead, sentUs: number | undefined, nowUs: number): boolean {
     const { messages = Infinity, seconds = Infinity } = this.#requested;
@@ -32,8 +33,8 @@ export class StreamLimits {
   }
 
   /**
-   * Returns why retention should have removed the first message by `atUs`, or undefined if it may still exist. The
-   * message was first observed at `knownUs`.
+   * Returns the reason why the first message should have been removed by `atUs`, or undefined if the retention limits
+   * allow it to exist. `knownUs` is the time at which that message was first observed.
    */
   overdue({ first, next, rewinds }: StreamHead, knownUs: number | undefined, atUs: number): string | undefined {
     const { messages = Infinity, seconds = Infinity } = this.#set;

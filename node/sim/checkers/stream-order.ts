@@ -24,9 +24,9 @@ export interface OrderProblem {
 }
 
 /**
- * Checks a stream's messages in sequence order. A fenced writer's message must not follow a newer writer's message, and
- * each producer's batches must be in the order of their sequence numbers. `fences` maps each fence to the position at
- * which it was set.
+ * Checks the order of a stream's messages. A message from a fenced-out writer must not follow a message from a newer
+ * writer, and each producer's batches must be ordered by their sequence numbers. `fences` maps each fence to the
+ * position at which it was set.
  */
 export function orderProblem(
   messages: readonly PlacedMessage[],

@@ -9,7 +9,7 @@ import { describeKvEngineContract } from '../../src/ports/testing/kv-engine-cont
 import type { FakeWrite } from './disk.ts';
 import { FakeDisk, FakePlatter } from './disk.ts';
 
-/** Always returns the same fraction of the bound. */
+/** Returns a random source that always yields the same fraction of the requested bound. */
 function fixedRandom(share: number): Random {
   return {
     bytes: (length) => new Uint8Array(length),
@@ -44,7 +44,7 @@ function keys(disk: KvEngine): string[] {
 }
 
 describe('FakeDisk after a crash', () => {
-  it('keeps a prefix of the batches after the last sync, of any possible length', () => {
+  it('keeps an arbitrary prefix of the batches that were written after the last sync', () => {
     const seen = new Set<string>();
     for (let survivors = 0; survivors <= 3; survivors++) {
       const platter = new FakePlatter();
@@ -92,7 +92,7 @@ describe('FakeDisk after a crash', () => {
     expect(keys(new FakeDisk(platter))).toEqual(['b', 'c']);
   });
 
-  it('keeps the data that survived the first crash after a second crash', () => {
+  it('does not lose data that survived a crash when the disk crashes again', () => {
     const platter = new FakePlatter();
     const first = new FakeDisk(platter);
     put(first, 'a');
