@@ -56,7 +56,7 @@ describe('engine', () => {
     expect((await read(cluster, engineAt(cluster, 1), 'kept')).kind).toBe('link');
   });
 
-  it('catches up a long-unavailable replica by snapshot while the others keep serving', async () => {
+  it('a replica that was unavailable for a long time catches up by snapshot while the others keep serving', async () => {
     const cluster = await formedCluster(3);
     const offline = cluster.engines.findIndex((engine) => engine.host.replicasByShard.get(1)?.isLeader !== true);
     cluster.network.cut(engineAt(cluster, offline).nodeId);
@@ -88,7 +88,7 @@ describe('engine', () => {
     expect(log().firstIndex()).toBeGreaterThan(100);
   });
 
-  it('keeps a removed node serving for a notice period while it reports not ready', async () => {
+  it('lets a removed node keep serving during the notice period, but reports it as not ready', async () => {
     const noticeMs = 15_000;
     const cluster = await formedCluster(4, { removalNoticeMs: noticeMs });
     const last = engineAt(cluster, 3);

@@ -42,7 +42,7 @@ test.each([0, 1, 2])(
   },
 );
 
-test('link creates are rejected only when no quorum has disk space, and deletes and reads continue', async () => {
+test('link creates are rejected only if no quorum has disk space, and deletes and reads still succeed', async () => {
   cluster.shortagesByNode.set(1, 'rows');
   await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
@@ -56,7 +56,7 @@ test('link creates are rejected only when no quorum has disk space, and deletes 
   expect(await read(cluster, engineAt(cluster, 0), 'old')).toMatchObject({ kind: 'link' });
 });
 
-test('the disk shortage of a stopped node no longer blocks appends', async () => {
+test("a node's disk shortage stops blocking appends after that node has stopped", async () => {
   cluster.shortagesByNode.set(2, 'streams');
   await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
@@ -83,7 +83,7 @@ test('a stopped node with a full disk still counts as full, so creates are rejec
   expect(await proposed(create('newer', 'https://example.com/'))).toMatchObject({ kind: 'link' });
 });
 
-test('a node that stopped without a disk shortage does not count towards the quorum with disk space', async () => {
+test('creates are rejected if one node is stopped and another is full, because no quorum has disk space', async () => {
   await cluster.stop(2);
   await cluster.run(400);
   expect(await proposed(create('new', 'https://example.com/'))).toMatchObject({ kind: 'link' });

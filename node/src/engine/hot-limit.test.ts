@@ -36,7 +36,7 @@ function machine(): ShardMachine {
   return replica?.machine instanceof ShardMachine ? replica.machine : expect.fail('no replica of shard 1');
 }
 
-test('at the hot data limit, every node rejects writes with an explanation and still serves reads', async () => {
+test('at the hot data limit, every node rejects writes with a descriptive error but still serves reads', async () => {
   await seal(waitingGenerationsMax);
   await written('last', maxHotBytes);
   for (const node of [0, 1, 2]) {
@@ -89,13 +89,13 @@ test('lifecycle commands are accepted at the hot data limit, and retiring a gene
   await expect(written('refused')).rejects.toThrow(/^overloaded: /);
 });
 
-test('accepts writes over the byte limit while few generations are waiting', async () => {
+test('accepts writes above the hot byte limit while fewer than sixteen sealed generations are waiting', async () => {
   await seal(waitingGenerationsMax - 1);
   expect(await written('large', maxHotBytes)).toMatchObject({ kind: 'link' });
   expect(await written('larger', maxHotBytes)).toMatchObject({ kind: 'link' });
 });
 
-test('accepts writes under the byte limit even if sixteen generations are waiting', async () => {
+test('accepts writes below the hot byte limit even if sixteen sealed generations are waiting', async () => {
   await seal(waitingGenerationsMax);
   expect(await written('small')).toMatchObject({ kind: 'link' });
 });

@@ -33,7 +33,7 @@ function storedBytes({ deps: { kv } }: Engine): number {
 }
 
 it(
-  'a 20 MiB message survives a failover mid-upload, and is freed everywhere when deleted',
+  'a 20 MiB message survives a failover during its upload, and deleting it frees space on all nodes',
   { tags: ['slow'] },
   async () => {
     const cluster = await clusterWithStreams();

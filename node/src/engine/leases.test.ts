@@ -66,7 +66,10 @@ async function visitorsAt(cluster: TestCluster, engine: Engine) {
   return { now, first, follow };
 }
 
-/** Starts three nodes with leases. `visitors` has one serving thread per node, the shard leader's first. */
+/**
+ * Starts three nodes that hold read leases. `visitors` contains one serving thread per node, starting with that of the
+ * shard leader.
+ */
 async function leasedCluster() {
   const cluster = await formedCluster(3);
   await write(cluster, engineAt(cluster, 0), create('a', old));
@@ -165,7 +168,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', old)))).toBeLessThan(500);
   });
 
-  it("hide a transaction's other writes while any node still serves the old link (L-I3)", async () => {
+  it("hide a transaction's key writes until no node serves the link that the transaction changed (L-I3)", async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const dedup = { key: new Uint8Array(16).fill(1), fingerprint: new Uint8Array(8) };
@@ -181,7 +184,7 @@ describe('read leases', () => {
     expect(await Promise.all(responses)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
   });
 
-  it('delay a rejection that reveals an unreleased change, but do not delay writes to other keys (L-I3)', async () => {
+  it('delay a rejection that would reveal an unreleased change, but do not delay writes to other keys (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     await write(cluster, leader, create('b', old));
     cluster.network.cut(other.nodeId);
@@ -202,7 +205,7 @@ describe('read leases', () => {
     await change;
   });
 
-  it('delay the rejection of a create for a just-deleted code until no node serves the deleted link (L-I3)', async () => {
+  it('delay the "taken" response for a just-deleted code until no node serves the deleted link (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const { dedup } = update('a', next);
@@ -286,7 +289,7 @@ describe('read leases', () => {
     expect(visitors[2]?.now()).toBeUndefined();
   });
 
-  it('are not renewed while a configuration change is unapplied, because it may remove lease holders', async () => {
+  it('are not renewed while a configuration change is unapplied, because the change may remove lease holders', async () => {
     const { cluster, leader } = await leasedCluster();
     const raw = leader.replicas.byShard.get(shard)?.raw;
     if (raw === undefined) throw new Error('a replica');
@@ -298,7 +301,7 @@ describe('read leases', () => {
     expect(areHeld()).toEqual([false, false, false]);
   });
 
-  it('are returned by a stopping node, so that no change waits for it', async () => {
+  it('are returned by a node that shuts down, so that changes do not wait for its leases to expire', async () => {
     const { cluster, leader, other } = await leasedCluster();
     const drained = other.drain(5);
     await cluster.run(2);
@@ -318,7 +321,7 @@ describe('read leases', () => {
     );
   });
 
-  it('let a lagging replica delay only the first change, even if it keeps requesting a lease', async () => {
+  it('are not renewed for a lagging replica, so that the replica delays only the first change', async () => {
     const { cluster, leader, other } = await leasedCluster();
     const raw = other.replicas.byShard.get(shard)?.raw;
     if (raw === undefined) throw new Error('a replica');
@@ -357,7 +360,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => expect(await visitors.follow()).toBe(next))).toBeLessThan(500);
   });
 
-  it('do not delay reads on a restarted single node that has no recent change', async () => {
+  it('do not delay reads after a single-node cluster restarts, if no link changed recently', async () => {
     const cluster = await formedCluster(1);
     await write(cluster, engineAt(cluster, 0), create('a', old));
     await cluster.run(80);

@@ -6,7 +6,7 @@ import { LinkVersions } from './link-versions.ts';
 
 const code = fc.string({ unit: fc.constantFrom(...'azAZ09-_./@ü中𠮷'), minLength: 1, maxLength: 255 });
 
-it('readers check the version that the engine increments, for any code and shard', () => {
+it('readers and the engine use the same version counter for any code and shard', () => {
   const versions = new LinkVersions();
   fc.assert(
     fc.property(code, fc.integer({ min: 1, max: 0xffff_ffff }), (text, shard) => {

@@ -34,7 +34,7 @@ function send(cluster: TestCluster, codes: readonly string[]): { completed: numb
 }
 
 describe('group commit', () => {
-  it('an idle follower gets a commit notice after 5 ms, without a tick (ADR 0027)', async () => {
+  it('an idle follower receives a commit notice after 5 ms, without waiting for a tick (ADR 0027)', async () => {
     const cluster = await formedCluster(3);
     await write(cluster, leaderOf(cluster), create('before', 'https://a.example/'));
     await cluster.run(2);
@@ -69,7 +69,7 @@ describe('group commit', () => {
     expect(log.hardState?.commit).toBe(committed);
   });
 
-  it('after a batch of several writes, the next write waits 5 ms, not a whole tick, to be batched (ADR 0028)', async () => {
+  it('after a batch of several writes, the next batch is delayed by 5 ms rather than a whole tick (ADR 0028)', async () => {
     const cluster = await formedCluster(3);
     const first = send(cluster, ['a', 'b', 'c', 'd']);
     await cluster.pass(0);
@@ -119,7 +119,7 @@ describe('log entries proposed in quick succession (ADR 0040)', () => {
   it('incur a single delay of 5 ms when the follower chosen for the quorum stops responding', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
-    // From here on, only the timer for committed entries is running.
+    // Waits for the 5 ms timer to expire, so that only the 25 ms timer for committed entries is still running.
     await cluster.pass(6);
     const needed = withAll(cluster).find((engine) => engine !== leaderOf(cluster));
     cluster.network.cut(defined(needed, 'follower').nodeId);
@@ -130,7 +130,7 @@ describe('log entries proposed in quick succession (ADR 0040)', () => {
     for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
   });
 
-  it('are sent to all replicas immediately if they change a link, because the change waits for every lease holder', async () => {
+  it('are sent to all replicas immediately if they change a link, which requires every lease holder to acknowledge', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     const dedup = { key: new Uint8Array(16).fill(7), fingerprint: new Uint8Array(8) };

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { BasicStatus } from '../../core/raft/status.ts';
 import { LearnerLags } from './learner-lags.ts';
 
-it('reports the age of the oldest missing entry, however long a learner is unavailable', () => {
+it("reports a learner's lag as the age of its oldest missing entry, even after a long outage", () => {
   let commit = 0;
   const raw = {
     ackedIndex: (id: number) => (id === 4 ? 10 : commit - 2),

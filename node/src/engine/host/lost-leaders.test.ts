@@ -95,7 +95,7 @@ it('a single disconnected follower does not disrupt the group', async () => {
   expect(follower.replicas.byShard.get(shard)?.lead).toBe(leader.replicas.byShard.get(shard)?.key.replicaId);
 });
 
-it('a quick reconnect restores the normal election timeout', async () => {
+it('followers return to the normal election timeout if the leader reconnects quickly', async () => {
   const cluster = await formedCluster(3);
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   if (leader === undefined) throw new Error('a leader');

@@ -23,7 +23,7 @@ function newOutbox() {
 }
 
 describe('commit notices', () => {
-  it('are held until another message goes to the same node, and only the newest notice per shard is sent', () => {
+  it('are held until another message is sent to the same node, and only the newest notice per shard is kept', () => {
     const { outbox, frames, counted } = newOutbox();
     outbox.notice('a', { shard: 1, message: message('MsgApp', 5) });
     outbox.notice('a', { shard: 1, message: message('MsgApp', 6) });

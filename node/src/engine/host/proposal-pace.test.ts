@@ -9,7 +9,7 @@ it('proposes a lone write immediately', () => {
   expect(pace.dueInMs(100, 50)).toBe(0);
 });
 
-it('delays writes for group commit after a bundle of several writes, unless many bytes are queued', () => {
+it('delays the next proposal after a batch of several writes, unless many bytes are queued', () => {
   const pace = new ProposalPace();
   pace.started(100, 10);
   expect(pace.dueInMs(101, 50)).toBe(4);

@@ -46,7 +46,7 @@ function queued(bytes = 10) {
 }
 
 describe('the proposal queue', () => {
-  it('gives each request of an entry its share of the results', () => {
+  it('returns to each request only its own results from a shared log entry', () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');
@@ -87,7 +87,7 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['a unavailable the leader changed before the write was committed']);
   });
 
-  it('reports an unknown outcome for a write if the same replica appends at its index again in a later term', () => {
+  it("reports an unknown outcome for a write if this replica reuses the write's log index in a later term", () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');

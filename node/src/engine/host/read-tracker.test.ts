@@ -32,7 +32,7 @@ describe('the read tracker', () => {
     expect(served).toEqual(['a', 'b']);
   });
 
-  it('fails all waiting reads if a round is still not applied three ticks after its confirmation', () => {
+  it('fails all waiting reads if a confirmed read index has not been applied after three ticks', () => {
     const { tracker, failed, add, start } = tracked();
     const pass = (ticks: number): void => {
       for (let i = 0; i < ticks; i++) {
@@ -111,7 +111,7 @@ describe('the read tracker', () => {
     }
     expect(contexts).toHaveLength(2);
     expect(tracker.waitingCount).toBe(20);
-    // A round that is confirmed and waits for apply does not count towards the limit.
+    // A confirmed round that is only waiting for its index to be applied does not count towards the limit.
     for (const context of contexts) tracker.confirm(context, 9);
     const next = tracker.startRound();
     if (next !== undefined) tracker.confirm(next, 8);

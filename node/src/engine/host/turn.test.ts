@@ -44,12 +44,15 @@ it('persists first when another replica waits for a message that depends on the 
 it.each([
   { bytes: 300, order: ['sendEarly', 'persist', 'sendDurable', 'flushed', 'apply', 'respond'] },
   { bytes: 3000, order: persistFirst },
-])('flushes acknowledgements before apply only if the entries are small: $bytes bytes', async ({ bytes, order }) => {
-  const work = appending({ responses: [responseTo(2)] });
-  const entry = { type: 'normal', index: 1, term: 1, data: new Uint8Array(bytes) } as const;
-  work.applies.push({ replica, entries: [entry], responses: [] });
-  expect(await orderOf(work)).toEqual(order);
-});
+])(
+  'flushes acknowledgements before applying entries only if the entries are small ($bytes bytes)',
+  async ({ bytes, order }) => {
+    const work = appending({ responses: [responseTo(2)] });
+    const entry = { type: 'normal', index: 1, term: 1, data: new Uint8Array(bytes) } as const;
+    work.applies.push({ replica, entries: [entry], responses: [] });
+    expect(await orderOf(work)).toEqual(order);
+  },
+);
 
 it('persists first when the batch installs a snapshot', async () => {
   const snapshot = { metadata: { index: 5, term: 1, confState: emptyConfState }, data: new Uint8Array(0) };

@@ -40,7 +40,7 @@ async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Ui
 it.each([
   ['the other holder', { own: badTail, other: whole, stored: badTail }],
   ['the object store', { own: badTail, other: badFirstBlock, stored: whole }],
-  ['the object store, where a holder has no copy', { other: badLastBlock, stored: whole }],
+  ['the object store when the node has no local copy', { other: badLastBlock, stored: whole }],
   ['two copies that are damaged in different blocks', { own: badLastBlock, other: badFirstBlock }],
 ])('if a copy is corrupt, each row is still read exactly once, using %s', async (_, sources) => {
   expect(await read(sources)).toEqual({ outcome: exampleRows, reports: 1 });

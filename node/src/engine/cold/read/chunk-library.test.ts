@@ -114,7 +114,7 @@ describe('a chunk that is only in the object store', () => {
 it.each([
   ['is truncated', built.bytes.subarray(0, -1)],
   ['has a wrong byte', built.bytes.map((byte, i, { length }) => (i === length - 1 ? ~byte : byte))],
-])("if the stored object %s, reads succeed again once a holder's copy is available", async (_, damaged) => {
+])("if the stored object %s, reads fail until a holder's copy is available", async (_, damaged) => {
   const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });
   bucket.delete(name);
   bucket.put(name, damaged, 0);
@@ -123,7 +123,7 @@ it.each([
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
 });
 
-it('reports a corrupt copy once, even if the object is also corrupt', async () => {
+it('reports a corrupt copy only once, even if the stored object is also corrupt', async () => {
   const { lookUp, bucket, copies, reported } = newLibrary({ holders: ['other'] });
   bucket.corrupt(name, built.bytes.length - 1);
   copies.files.set(name, new Uint8Array(built.bytes.length));
@@ -159,7 +159,7 @@ describe('the disk cache', () => {
     expect(await lookUp(rowOf(7).key)).toEqual({ value: rowOf(7).value, tiers: ['cache', 'cache'], gets: [] });
   });
 
-  it('caches reads from a holder, and is bypassed when there is a local copy', async () => {
+  it('caches data read from a holder, and is bypassed when the node has a local copy', async () => {
     const { lookUp, copies, files, cacheFiles } = newLibrary({ tailCacheBytes: 0, holders: ['other'] });
     copies.files.set(name, built.bytes);
     expect(await lookUp(rowOf(7).key)).toMatchObject({ value: rowOf(7).value, tiers: ['holder', 'holder'] });
@@ -170,7 +170,7 @@ describe('the disk cache', () => {
     expect(cacheFiles.bytes).toBe(kept);
   });
 
-  it('never returns a corrupt part, and rereads it from the source', async () => {
+  it('never returns corrupt cached data, and reads that data from the source again', async () => {
     const { lookUp, cacheFiles, damagedCount } = newLibrary();
     await lookUp(rowOf(7).key);
     for (const bytes of cacheFiles.files.values())

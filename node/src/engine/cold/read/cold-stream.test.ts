@@ -45,14 +45,14 @@ class ChunkRequests implements ObjectFaults {
   }
 }
 
-it('opening an idle stream costs one store request, plus one if its chunk is not open yet', async () => {
+it("opening an idle stream takes one object store request, or two if the chunk's tail is not in memory", async () => {
   const faults = new ChunkRequests();
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000, faults });
   const [engine, node] = [engineAt(chunks.cluster, 0), defined(chunks.nodes[0], 'node')];
   for (let i = 0; i < streams; i++) await write(chunks.cluster, engine, append(`idle${i}`));
   await chunks.until('a chunk', () => node.driver.watch.latest[0]?.view.records?.chunks.length === 1);
   await chunks.until('rest', () => node.driver.watch.latest[0]?.view.generations.length === 1);
-  // Without the copies on the nodes, only the object store has the rows.
+  // Removes the nodes' copies, so that the rows can be read only from the object store.
   for (const { files } of chunks.nodes) for (const name of files.files.keys()) await files.remove(name);
   let needs: string[] = [];
   chunks.cluster.coldTiersByNode.set(0, {

@@ -97,7 +97,7 @@ describe('chunk parts in the disk cache', () => {
     expect(await readPart(cache, 2)).toEqual(part(2));
   });
 
-  it('are dropped with their chunk, including pending writes', async () => {
+  it('are dropped when their chunk is forgotten, even if they are still waiting to be written', async () => {
     const { cache } = newCache();
     await writeParts(cache, 0, 1);
     cache.write('chunk', partBytes, part(1));

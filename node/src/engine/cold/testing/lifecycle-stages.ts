@@ -22,7 +22,7 @@ import type { ChunkNode } from './chunk-cluster.ts';
 export const stages = ['active', 'sealed', 'exported', 'placed', 'retired', 'merging', 'merged', 'replaced'] as const;
 export type Stage = (typeof stages)[number];
 
-/** The commands that end each stage. Only the test seals generations. */
+/** The commands that end each stage. The active stage has none, because only the test seals generations. */
 const exitCommands: Readonly<Record<Stage, readonly Command['type'][]>> = {
   active: [],
   sealed: ['exported'],
@@ -70,7 +70,7 @@ export class LifecycleCluster {
     return new LifecycleCluster(await ChunkCluster.start(options), links);
   }
 
-  /** Starts three nodes and creates the largest number of chunks that does not trigger a merge. */
+  /** Starts three nodes, and creates as many chunks as possible without triggering a merge. */
   static async start(config: Partial<EngineConfig> = {}): Promise<LifecycleCluster> {
     const lifecycle = new LifecycleCluster(
       await ChunkCluster.start({

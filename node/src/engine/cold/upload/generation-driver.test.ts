@@ -33,8 +33,8 @@ function viewOf(active: GenerationSummary): LifecycleView {
 }
 
 /**
- * Runs rounds over one shard whose time is far ahead of the wall clock, so that ages can come only from the monotonic
- * clock.
+ * Runs driver rounds for one shard. The shard's time is far ahead of the wall clock, so the driver must measure a
+ * generation's age with the monotonic clock.
  */
 function startDriver(): { sealsAt(second: number, active: Partial<GenerationSummary>): Promise<boolean> } {
   let second = 0;

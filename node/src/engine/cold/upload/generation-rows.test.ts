@@ -5,7 +5,7 @@ import { generationKey, namespaces } from '../../../core/statemachine/rows/keys.
 import { cursorPageBytes } from '../../../ports/kv-engine.ts';
 import { generationRows } from './generation-rows.ts';
 
-it('reads all large rows of a generation, in short pages', () => {
+it('reads a generation with large rows completely, with few rows per page', () => {
   const scope = { shard: 1, slot: 1 };
   const disk = new FakeDisk(new FakePlatter());
   const batch = disk.batch();
