@@ -6,7 +6,7 @@ import { addressOf, Balancer } from './balancer.ts';
 import { addConformanceTests } from './conformance-groups.ts';
 
 /**
- * The conformance groups to skip. The server supports neither forks nor subscriptions. Instead, clients follow streams
+ * The conformance groups to skip. The server supports neither forks nor subscriptions. Clients follow streams
  * instead.
  */
 const notOffered = /^Fork|subscription/;
