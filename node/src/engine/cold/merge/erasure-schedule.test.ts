@@ -33,7 +33,8 @@ async function scheduleOf(
   };
   const watch = { latest: [shardWith(1, ...made)] };
   const schedule = new ErasureSchedule({ ...context, observer }, watch, settings);
-  // The search periods of shard 1 are offset by 0.382 of the search interval.
+  // Advances the clock to just after the start of a search period. The periods of shard 1 start at 0.382 of each search
+  // interval.
   chunks.cluster.nowMs += 1.4 * settings.searchEveryMs - (chunks.cluster.nowMs % settings.searchEveryMs);
   for (const { record, bytes } of made) chunks.bucket.put(record.object.name, bytes, chunks.cluster.nowMs - ageMs);
   schedule.round(watch.latest, role);
