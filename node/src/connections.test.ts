@@ -15,7 +15,10 @@ let child: ChildProcess;
 let ports: Readonly<Record<'redirect' | 'api' | 'ops' | 'peer', number>>;
 const sockets: Socket[] = [];
 
-/** Starts a node limited to 400 open files, which leaves 200 for clients, including 50 for the APIs. */
+/**
+ * Starts a node that is limited to 400 open files. That leaves 200 for client connections, of which 50 are for the
+ * APIs.
+ */
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'shortlink-connections-'));
   const base = await freeBasePort(1);
@@ -67,7 +70,7 @@ async function rejectedByApis(): Promise<string | undefined> {
   return /^shortlink_node_api_connections_dropped_total (\d+)$/m.exec(metrics)?.[1];
 }
 
-it('serves redirects while idle connections exhaust the API connection limit, and counts rejected connections', async () => {
+it('serves redirects even when idle connections have exhausted the API connection limit', async () => {
   await crowd('api', 300);
   expect(await status('redirect', '/none')).toBe(404);
   await expect.poll(rejectedByApis).toBe('251');

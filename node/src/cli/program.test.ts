@@ -54,7 +54,7 @@ describe('a usage error exits with code 2 and explains the problem', () => {
 
 describe('help', () => {
   test.each(shortlink.commands.map((command) => [command.path.join(' '), command] as const))(
-    'of %s',
+    'of %s lists all flags of the command',
     async (_, command) => {
       const result = await runCli([...command.path, '--help']);
       expect(result).toMatchObject({ exitCode: 0, err: '' });
@@ -70,7 +70,7 @@ describe('help', () => {
   });
 });
 
-test('a configuration may be UTF-16, and undecodable characters produce a warning', async () => {
+test('a configuration file may be UTF-16, and undecodable characters in it produce a warning', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'config-'));
   const file = join(directory, 'config.yaml');
   const text = '\uFEFFnode: { name: a }\r\ndata: { dir: d } # für a\r\ncluster: { initialNodes: a=127.0.0.1:1 }\r\n';

@@ -45,7 +45,7 @@ test('an oversized cache is reduced, with a warning that gives the new size', ()
   expect(warnings).toEqual([expect.stringMatching(/^redirect.cacheBytes was reduced from 8GiB to 2GiB: /)]);
 });
 
-test('connection limits reserve file descriptors for the store, and are split among redirect threads', () => {
+test('connection limits are derived from the open file limit, and leave file descriptors for RocksDB', () => {
   expect([256, 1024, 4096, 65_536].map(clientConnections)).toEqual([128, 512, 3072, 49_152]);
   expect([256, 1024, 4096, 65_536].map(peerConnections)).toEqual([32, 128, 256, 4096]);
   const files = [256, 1024, 4096, 65_536];
@@ -57,7 +57,7 @@ test('connection limits reserve file descriptors for the store, and are split am
   expect(warnings).toEqual([expect.stringContaining('limited to 4096 open files')]);
 });
 
-test('a system whose threads cannot share a port gets one redirect thread', () => {
+test('redirect.threads is reduced to 1 on a system where threads cannot share a port', () => {
   const { config, warnings } = fitToComponents(configOf('--redirect.threads', '4'), {
     ...generous,
     canSharePorts: false,

@@ -47,7 +47,7 @@ describe('sources', () => {
     expect(problems({ argv: [...needed, '--log.level'] })).toEqual(['log.level (from --log.level): requires a value']);
   });
 
-  test('durations and sizes accept units, lists accept commas and YAML lists', () => {
+  test('durations and sizes accept units, and list options accept comma-separated values or YAML lists', () => {
     const config = accepted({
       env: { SHORTLINK_IDEMPOTENCY_WINDOW_MS: '2h', SHORTLINK_LINKS_OWN_HOSTS: 's.example, s.example:8080' },
       yaml: 'rocksdb: { cacheBytes: 1GiB }\nlinks: { schemes: [https] }',
@@ -120,7 +120,7 @@ describe('problems', () => {
     expect(problems({ env: { SHORTLINK_IDEMPOTENCY_WINDOW_MS: '59999' } })[0]).toContain('"59999" must be at least 1m');
   });
 
-  test('two listeners cannot share a port, and a wildcard overlaps every host', () => {
+  test('two listeners cannot share a port, even if one of them listens on a wildcard address', () => {
     const found = problems({ argv: [...needed, '--api.address', '127.0.0.1:8080'] });
     expect(found).toEqual(['api.address: uses the same port as redirect.address']);
   });
@@ -146,7 +146,7 @@ describe('the TLS ports of the APIs', () => {
   const files = ['--tls.api.certFile', 'cert.pem', '--tls.api.keyFile', 'key.pem'];
   const tokens = ['--auth.adminTokenFile', 'token'];
 
-  test('are disabled by default, and require a certificate and key when they have an address', () => {
+  test('are disabled by default, and require a certificate and key when enabled', () => {
     expect(accepted({})).toMatchObject({ api: { tlsAddress: '' }, grpc: { tlsAddress: '' } });
     const open = [...needed, '--grpc.tlsAddress', '127.0.0.1:8085'];
     expect(accepted({ argv: [...open, ...files] }).grpc.tlsAddress).toBe('127.0.0.1:8085');
@@ -156,7 +156,7 @@ describe('the TLS ports of the APIs', () => {
     ]);
   });
 
-  test('must be enabled if a certificate is configured', () => {
+  test('are required if an API certificate is configured', () => {
     const found = problems({ argv: [...needed, ...files] });
     expect(found).toHaveLength(2);
     expect(found[0]).toMatch(
@@ -164,7 +164,7 @@ describe('the TLS ports of the APIs', () => {
     );
   });
 
-  test('require distinct ports, and tokens if other machines can reach them', () => {
+  test('require their own port numbers, and require tokens if other machines can reach them', () => {
     const open = (address: string): string[] => [...needed, ...files, '--api.tlsAddress', address];
     expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['api.tlsAddress: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(/^api\.tlsAddress: .* set auth\.tokensFile/);
@@ -199,7 +199,7 @@ describe('the live listener', () => {
       expect(problems({ argv: origins(wrong) })[0]).toMatch(/must be \* or an origin/);
   });
 
-  test('requires a distinct port, and tokens if other machines can reach it', () => {
+  test('requires its own port, and requires tokens if other machines can reach it', () => {
     const open = (address: string): string[] => [...needed, '--live.address', address];
     expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['live.address: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(
@@ -240,7 +240,7 @@ describe('an object store', () => {
     expect(found(...withStore('--objectStore.pathStyle', 'yes'))).toContain('auto, true, false');
   });
 
-  test('rejects S3 options unless its URL is an s3:// URL', () => {
+  test('rejects S3-specific options unless objectStore.url is an s3:// URL', () => {
     for (const url of ['file:///var/objects', '']) {
       const argv = [...needed, '--objectStore.url', url, '--objectStore.region', 'eu-central-1'];
       expect(problems({ argv })).toEqual([expect.stringMatching(/^objectStore\.region: .*s3:\/\/BUCKET/)]);
@@ -323,7 +323,7 @@ test('an API on a non-loopback address requires tokens', () => {
   expect(problems({ argv: [...argv, '--auth.tokensFile', 'tokens'] })).toEqual([]);
 });
 
-test("no option's variable resembles a Kubernetes Service variable", () => {
+test("no option's environment variable resembles a variable that Kubernetes injects for a Service", () => {
   const link = /_(?:SERVICE_HOST|SERVICE_PORT|PORT)(?:_|$)/;
   expect(
     Object.keys(options)
@@ -333,7 +333,7 @@ test("no option's variable resembles a Kubernetes Service variable", () => {
 });
 
 describe('an ambiguous config file', () => {
-  test('warns about a string that YAML parses as a different number, and keeps the value', () => {
+  test('causes a warning if YAML parses an unquoted string as a number and changes its text, as with 1.10', () => {
     expect(load({ yaml: 'node: { zone: 1.10 }' })).toMatchObject({
       config: { node: { zone: '1.1' } },
       warnings: ['config.yaml: node.zone: 1.10 is parsed as 1.1; write "1.1" or "1.10" to say which you mean'],
@@ -342,7 +342,7 @@ describe('an ambiguous config file', () => {
       expect(load({ yaml })).toMatchObject({ warnings: [] });
   });
 
-  test('warns about a duplicate option, and uses the last value', () => {
+  test('causes a warning if it sets an option twice, and the last value is used', () => {
     expect(load({ yaml: 'redirect.status: 301\nredirect: { status: 307 }' })).toMatchObject({
       config: { redirect: { status: 307 } },
       warnings: ['config.yaml: redirect.status: is specified more than once; using the last value'],
@@ -357,7 +357,7 @@ test('accepts internationalized host names and subdomain wildcards', () => {
   expect([...ownHostSet(links.ownHosts), ...live.origins]).toEqual(['xn--bcher-kva.example', 'https://*.example.com']);
 });
 
-test('treats an empty variable as unset, unless empty is a valid value', () => {
+test('treats an empty environment variable as unset, unless the option accepts an empty value', () => {
   expect(accepted({ env: { SHORTLINK_LOG_LEVEL: '', SHORTLINK_API_ADDRESS: '' } })).toEqual(accepted({}));
   expect(accepted({ env: { SHORTLINK_LIVE_ORIGINS: '' } }).live.origins).toEqual([]);
 });

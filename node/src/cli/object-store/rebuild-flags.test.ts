@@ -50,7 +50,7 @@ it.each<[Partial<Flags>, RegExp]>([
   [{ adopt: true, copy: true }, /--adopt cannot be combined/],
   [{ copy: true }, /--copy requires an objectStore.url/],
   [{ backup: 'b' }, /--backup requires an objectStore.url/],
-])('rejects %j if --from is the new cluster’s own object store', (flags, message) => {
+])('rejects the flags %j if --from is the new cluster’s own object store', (flags, message) => {
   expect(() => choose(flags, 's3://live/a/')).toThrow(message);
 });
 

@@ -27,7 +27,7 @@ async function start() {
   return { env, write };
 }
 
-test('waiting for output to drain leaks no listeners, and ends when the pipe closes', async () => {
+test('waiting for output to drain does not leak listeners, and the wait ends when the pipe closes', async () => {
   const stdout = new PassThrough({ highWaterMark: 1 });
   const io = ioOf({ stdout, stderr: new PassThrough(), env: {}, once: () => undefined });
   const before = stdout.listenerCount('error');
@@ -43,7 +43,7 @@ test('waiting for output to drain leaks no listeners, and ends when the pipe clo
   expect(io.isOutputGone()).toBe(true);
 });
 
-test.each([[follow], [['watch', '--key', 'news']]])('%j respects output backpressure', async (args) => {
+test.each([[follow], [['watch', '--key', 'news']]])('the command %j respects output backpressure', async (args) => {
   const { env, write } = await start();
   await write('first');
   const taken = Promise.withResolvers<void>();
@@ -61,7 +61,7 @@ test.each([[follow], [['watch', '--key', 'news']]])('%j respects output backpres
 
 test('Ctrl-C ends a command whose output is blocked', { tags: ['slow'] }, async () => {
   const { env, write } = await start();
-  // Each character is printed as five, so the output exceeds the pipe buffer.
+  // Each control character is printed as a five-character escape, so the output exceeds the pipe buffer.
   await write('\u0001'.repeat(200_000));
   const program = spawn(process.execPath, [main, ...follow], { env, stdio: ['ignore', 'pipe', 'ignore'] });
   onTestFinished(() => void program.kill('SIGKILL'));

@@ -40,8 +40,8 @@ async function start() {
 }
 
 /**
- * Exports a site from a fake API that returns the given pages. They may contain links that a current cluster cannot
- * create.
+ * Exports a site from a fake API that returns the given pages. The pages may contain links that a current cluster
+ * cannot create.
  */
 async function exportFrom(site: string, ...responses: Parameters<typeof startFakeApi>[0]) {
   const api = await startFakeApi([domains, ...responses]);
@@ -113,7 +113,7 @@ test("a repeated export removes the pages of purged links, and keeps the user's 
 });
 
 test.each(['photos/2020/cat.jpg', 'about/index.html', 'a/notes.txt', 'work/.git/HEAD'])(
-  'a repeated export fails instead of deleting %s, which no export created',
+  "a repeated export fails instead of deleting the user's own file %s",
   async (name) => {
     const site = newSite();
     const page = { status: 200, body: { links: [{ code: 'a', url }] } };

@@ -10,7 +10,7 @@ export interface CliResult {
   readonly err: string;
 }
 
-/** Runs the command line inside the test. */
+/** Runs the CLI in the test's own process. */
 export async function runCli(
   argv: readonly string[],
   env: Io['env'] = {},

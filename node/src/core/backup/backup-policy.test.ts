@@ -24,7 +24,7 @@ function withFailure(state: BackupState, atMs: number, message: string): BackupS
   return withJobChanged(queued, queued.jobs.at(-1)?.id ?? 0, { state: 'failed', endedAtMs: atMs, message });
 }
 
-it('retries a failed backup after a delay, and reports a problem immediately if no backup has ever succeeded', () => {
+it('if the first backup fails, reports the failure immediately and retries after a delay', () => {
   const state = withFailure(empty, 0, 'access denied');
   expect(dueJob(state, policy, 60_000)).toBeUndefined();
   expect(dueJob(state, policy, 300_000)).toMatchObject({ kind: 'create' });
@@ -33,7 +33,7 @@ it('retries a failed backup after a delay, and reports a problem immediately if 
   );
 });
 
-it('reports a scheduled backup or verification as overdue once it is late by half of its interval', () => {
+it('reports a scheduled backup or verification as overdue once it is late by half the configured interval', () => {
   const state = { ...empty, last, verification };
   expect(backupProblem(state, policy, 36 * hourMs)).toBeUndefined();
   expect(backupProblem(state, policy, 37 * hourMs)?.reason).toBe('BackupOverdue');
@@ -56,7 +56,7 @@ it('after damage is found, verifies the next backup without waiting for the inte
   expect(dueJob(state, policy, hourMs)).toEqual({ kind: 'verify', backup: 'b' });
 });
 
-it('after a damaged backup is deleted, stops reporting it and immediately verifies the latest backup', () => {
+it('after a damaged backup is deleted, clears the reported problem and immediately verifies the latest backup', () => {
   const queued = withJob({ ...empty, last }, { kind: 'verify', backup: 'deleted' }, 0);
   const state = withJobChanged(queued, 1, { state: 'failed', endedAtMs: 1, message: 'backup deleted is damaged' });
   expect(backupProblem(state, policy, 2)).toBeUndefined();

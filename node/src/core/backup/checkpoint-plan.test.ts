@@ -22,7 +22,7 @@ function part(index: number, fields: Partial<CheckpointPart> = {}, sizeBytes = 1
 
 const names = (parts: readonly CheckpointPart[]): string[] => parts.map(({ object }) => object.name);
 
-it("keeps a checkpoint part and all later parts while the part's generation or an older generation is hot", () => {
+it('keeps a checkpoint part while its generation or an older generation is still hot', () => {
   const parts = [part(10), part(20, { generation: 2 }), part(30, { generation: 3 })];
   const facts = (oldest: number) => ({ timeMs: 99, generations: [{ id: 3 }, { id: oldest }], idempotencyEpochs: [] });
   expect(names(neededParts(parts, facts(1)))).toEqual(['rows-10', 'rows-20', 'rows-30']);
@@ -38,7 +38,7 @@ it('keeps a part while its idempotency records are still live', () => {
   expect(holdsHotRows(part(20), facts), 'its links are already in chunks').toBe(false);
 });
 
-it('writes a full checkpoint when the changes are too many or too large', () => {
+it('writes a full checkpoint when the incremental parts are too many or too large', () => {
   const many = Array.from({ length: 100 }, (_, i) => part(i));
   expect(isFullDue(many)).toBe(true);
   expect(isFullDue(many.slice(1))).toBe(false);
@@ -91,7 +91,7 @@ it("deletes garbage after its minimum age, even if the shard's clock does not ad
   expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 100 })).toEqual(['old']);
 });
 
-it('shortens the rewrite and garbage ages of checkpoints only if the erasure deadline requires it', () => {
+it('shortens the rewrite interval and the garbage grace period only if the erasure deadline requires it', () => {
   expect(checkpointAgesWithin(15 * 24 * 60 * 60_000, 1000)).toEqual(defaultCheckpointAges);
   expect(checkpointAgesWithin(2000, 1000)).toEqual({ rewriteAfterMs: 1000, garbageMinAgeMs: 1400 });
 });

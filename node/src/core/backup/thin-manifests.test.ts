@@ -5,7 +5,7 @@ import { thinManifests } from './thin-manifests.ts';
 const hourMs = 60 * 60_000;
 const manifests = Array.from({ length: 72 }, (_, i) => ({ name: `m${i}`, sequence: i, modifiedMs: i * hourMs }));
 
-it('keeps the newest manifests, and the last of each earlier day', () => {
+it('keeps the 16 newest manifests, and the last manifest of each earlier day', () => {
   const deleted = new Set(thinManifests(manifests, 1000 * hourMs));
   const kept = manifests.map(({ name }) => name).filter((name) => !deleted.has(name));
   const newest = manifests.slice(-16).map(({ name }) => name);

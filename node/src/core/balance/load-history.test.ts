@@ -41,7 +41,9 @@ class LoadedCluster {
 }
 
 describe('balancing by load (P-I16)', () => {
-  /** Returns a cluster after one minute of balancing, in which two busy shards were initially led by the same node. */
+  /**
+   * Starts with two busy shards that are led by the same node, and returns the cluster after one minute of balancing.
+   */
   function separated(): { cluster: LoadedCluster; busy: number[]; load: (shard: number) => number } {
     const cluster = new LoadedCluster(3, 9);
     const busy = cluster.ledBy('n0').slice(0, 2);
@@ -50,13 +52,13 @@ describe('balancing by load (P-I16)', () => {
     return { cluster, busy, load };
   }
 
-  it("moves each busy shard's leader to a node that leads no other shard, and then stops", () => {
+  it('gives each busy shard a leader node that leads no other shard, and then makes no further moves', () => {
     const { cluster, busy, load } = separated();
     for (const shard of busy) expect(cluster.ledBy(cluster.groups.leaderNode(shard) ?? '')).toEqual([shard]);
     expect(cluster.run(120, load)).toBe(0);
   });
 
-  it('moves nothing during incomplete measurements, an idle night, or after the meta group leader changes', () => {
+  it('moves nothing while measurements are incomplete, while the cluster is idle, or after the load history is reset', () => {
     const { cluster, load } = separated();
     expect(cluster.run(90, () => 0, false)).toBe(0);
     expect(cluster.run(12 * 60, () => 0)).toBe(0);
@@ -92,7 +94,7 @@ describe('balancing by load (P-I16)', () => {
     expect(counts).toEqual([1, 1, 1, 1, 1, 1]);
   });
 
-  it('moves no replica while a node is held', () => {
+  it('moves no replica while any node is on hold', () => {
     const groups = new FakeGroups(formed({ nodes: 3, shards: 3 }));
     groups.settle();
     groups.state = run(groups.state, { type: 'putNode', node: nodeInfo('n3') });
@@ -101,7 +103,7 @@ describe('balancing by load (P-I16)', () => {
     expect(groups.plan()).toHaveLength(1);
   });
 
-  it('converges for any loads on 10 nodes and 64 shards, until no leader transfer would improve the balance', () => {
+  it('balances any load on 10 nodes and 64 shards until no further leader transfer would improve the balance', () => {
     const loads = fc.array(fc.oneof(fc.nat(200), fc.nat(6000)), { minLength: 64, maxLength: 64 });
     fc.assert(
       fc.property(loads, (writes) => {

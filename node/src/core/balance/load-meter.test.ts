@@ -8,7 +8,10 @@ import { LoadMeter } from './load-meter.ts';
 
 const windowMs = 8000;
 
-/** Returns the meter of a replica that has been the leader for `forMs`, with 10 writes and 1000 bytes every 10 ms. */
+/**
+ * Returns the meter of a replica that has been the leader for `forMs`, and has recorded 10 writes and 1000 bytes every
+ * 10 ms.
+ */
 function meterOf(keyOf: (i: number) => string, forMs = 20_000): LoadMeter {
   const meter = new LoadMeter(windowMs);
   meter.setLeading(true, 0);
@@ -64,11 +67,11 @@ describe('LoadMeter', () => {
 describe('bestCut', () => {
   const sampleOf = (...keys: string[]) => keys.map((key) => ({ key: utf8(key), weight: 1 }));
 
-  it('returns the shortest key at the median', () => {
+  it('returns the shortest key that splits the sample at its median', () => {
     expect(bestCut(sampleOf('apple', 'melon', 'mango', 'plum'))).toEqual({ at: utf8('me'), smallerPercent: 50 });
   });
 
-  it('finds no split point within a single key, and reports the imbalance of a split next to a hot key', () => {
+  it('returns no split point if all sampled keys are equal, and reports an uneven split next to a hot key', () => {
     expect(bestCut(sampleOf('hot', 'hot'))).toBeUndefined();
     expect(bestCut([{ key: utf8('hot'), weight: 9 }, ...sampleOf('z')])?.smallerPercent).toBe(10);
   });

@@ -27,14 +27,14 @@ function candidatesAfter(
 }
 
 describe('automatic splits', () => {
-  it('are triggered by sustained load in writes or bytes, but not by a burst', () => {
+  it('are triggered by a sustained write rate or byte rate, but not by a short burst', () => {
     const busy = (shard: number) => (shard === 2 ? { writesPerSecond: 3100 } : { bytesPerSecond: 20e6 });
     expect(candidatesAfter(4, busy)).toEqual([]);
     expect(candidatesAfter(5, busy)).toEqual(['split 1 load', 'split 2 load']);
     expect(candidatesAfter(60, (shard, minute) => (minute % 4 === 1 ? {} : busy(shard)))).toEqual([]);
   });
 
-  it('are triggered by chunk size, or by hot data size without an object store, until maxShards is reached', () => {
+  it('are triggered by the size of chunks (or of hot data, without an object store) until maxShards is reached', () => {
     const large = (shard: number) => (shard === 1 ? { hotBytes: 3 * gib } : { chunkBytes: 2.1 * gib });
     expect(candidatesAfter(0, large)).toEqual(['split 2 size']);
     expect(candidatesAfter(0, large, { hasObjectStore: false })).toEqual(['split 1 size']);
@@ -45,7 +45,7 @@ describe('automatic splits', () => {
 describe('automatic merges', () => {
   const week = 7 * dayMinutes;
 
-  it('wait for a week of low load, and one busy period restarts the wait', () => {
+  it('require a week of low load, and a single busy minute restarts that period', () => {
     expect(candidatesAfter(week - 1, () => ({}))).toEqual([]);
     expect(candidatesAfter(week, () => ({ writesPerSecond: 300 }))).toEqual(['merge 1 2']);
     expect(candidatesAfter(week, (_, minute) => ({ writesPerSecond: minute === dayMinutes ? 400 : 0 }))).toEqual([]);

@@ -33,7 +33,7 @@ function flipped(original: Uint8Array, at: number, by: number): Uint8Array {
   return copy;
 }
 
-/** Returns a copy in which one part overwrites another part. */
+/** Returns a copy in which the bytes at `from` overwrite the bytes at `to`. */
 function spliced(original: Uint8Array, from: number, to: number, length: number): Uint8Array {
   const copy = original.slice();
   copy.set(original.subarray(from, from + Math.min(length, original.length - to)), to);
@@ -58,7 +58,7 @@ function section(name: 'model' | 'filter' | 'index' | 'properties'): Uint8Array 
 }
 
 describe('a chunk with changed bytes', () => {
-  it('is valid before the change, and has blocks of each kind', async () => {
+  it('is valid before any byte is changed, and has blocks in all four namespaces', async () => {
     await expect(verifyBytes(bytes)).resolves.toBeUndefined();
     expect(tail.properties.namespaces.map((one) => one.namespace)).toEqual([0x10, 0x11, 0x12, 0x20]);
     expect(tail.index.blockCount).toBeGreaterThan(8);
@@ -73,7 +73,7 @@ describe('a chunk with changed bytes', () => {
     }
   });
 
-  it('never returns a wrong value', async () => {
+  it('either returns the correct value for a key or throws ChunkCorruptError', async () => {
     const dataBytes = bytes.length - summary.tailBytes;
     for (let at = 0; at < dataBytes; at += 11) {
       const reader = await openBytes(flipped(bytes, at, 0x10));
@@ -103,7 +103,7 @@ describe('a chunk with changed bytes', () => {
     ).rejects.toThrow(ChunkCorruptError);
   });
 
-  it('is rejected if some of its bytes or a whole block are moved', async () => {
+  it('is rejected if a byte range or a whole block is copied to another position', async () => {
     const place = fc.nat({ max: bytes.length - 1 });
     await fc.assert(
       fc.asyncProperty(place, place, fc.integer({ min: 1, max: 300 }), async (from, to, length) => {
@@ -127,7 +127,7 @@ describe('a chunk with changed bytes', () => {
   });
 });
 
-describe('decoders without the protection of a checksum', () => {
+describe('decoders that receive damaged bytes without a checksum check', () => {
   type Decode = (bytes: Uint8Array) => unknown;
 
   /**
@@ -192,7 +192,7 @@ describe('decoders without the protection of a checksum', () => {
   });
 });
 
-describe('lengths that exceed the data', () => {
+describe('declared lengths that exceed the data', () => {
   const huge = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f];
 
   it.each([

@@ -39,7 +39,7 @@ describe('a chunk of many links', () => {
     await verifyBytes(bytes);
   });
 
-  it('has a model that was trained with its first links', async () => {
+  it('has a compression model that was trained on the first links', async () => {
     const { links: model } = (await openBytes(bytes)).tail.model;
     expect(model.dictionary?.length).toBeGreaterThan(1000);
     expect(model.timeline.count).toBeGreaterThan(50);
@@ -60,7 +60,7 @@ describe('a chunk of many links', () => {
 });
 
 describe('reading a chunk', () => {
-  it('needs one read to open, one read of at most 32 KiB per row, and no read for most absent keys', async () => {
+  it('takes one read to open the chunk, one read of at most 32 KiB per row, and usually none for an absent key', async () => {
     const source = new BytesSource(bytes);
     const reader = await openBytes(bytes, { source, tailBytes: summary.tailBytes });
     expect(source.reads).toEqual([{ offset: bytes.length - summary.tailBytes, length: summary.tailBytes }]);

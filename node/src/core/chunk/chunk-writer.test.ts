@@ -9,18 +9,22 @@ import type { ChunkOrigin } from './tail/chunk-properties.ts';
 import { buildChunk, codec, openBytes, smallBlocks, testOrigin, verifyBytes } from './testing/chunks.ts';
 import { kvRow } from './testing/state-rows.ts';
 
-it("ends a block at the reader's row limit, regardless of the size limit", { tags: ['slow'] }, async () => {
-  const rows = Array.from({ length: chunkLimits.blockMaxRows + 1 }, (_, i) =>
-    kvRow(Uint8Array.of(i >> 16, i >> 8, i), undefined, 1),
-  );
-  const parameters = { ...smallBlocks, blockMaxBytes: 4 * 1024 * 1024, compressionLevel: 1, dictionaryMaxBytes: 0 };
-  const { bytes } = buildChunk(rows, parameters);
-  const { index } = (await openBytes(bytes)).tail;
-  expect([index.entry(0).rowCount, index.entry(1).rowCount]).toEqual([chunkLimits.blockMaxRows, 1]);
-  await verifyBytes(bytes);
-});
+it(
+  'ends a block at the maximum row count that readers accept, even if the size limit is not reached',
+  { tags: ['slow'] },
+  async () => {
+    const rows = Array.from({ length: chunkLimits.blockMaxRows + 1 }, (_, i) =>
+      kvRow(Uint8Array.of(i >> 16, i >> 8, i), undefined, 1),
+    );
+    const parameters = { ...smallBlocks, blockMaxBytes: 4 * 1024 * 1024, compressionLevel: 1, dictionaryMaxBytes: 0 };
+    const { bytes } = buildChunk(rows, parameters);
+    const { index } = (await openBytes(bytes)).tail;
+    expect([index.entry(0).rowCount, index.entry(1).rowCount]).toEqual([chunkLimits.blockMaxRows, 1]);
+    await verifyBytes(bytes);
+  },
+);
 
-it('never writes a list that a reader would reject', () => {
+it('refuses to write a generation or input list that is longer than readers accept', () => {
   const write = (origin: Partial<ChunkOrigin>) => () => {
     const options = { codec, describe: describeStateRow, emit: () => {} };
     const writer = new ChunkWriter({ ...options, origin: { ...testOrigin, ...origin } });

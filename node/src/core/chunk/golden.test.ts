@@ -37,7 +37,8 @@ describe('the golden chunk', () => {
 
   it('is reproduced byte for byte by the current writer', () => {
     const { bytes } = goldenChunk();
-    // Another version of zstd may compress differently; then only the lengths of its frames may differ.
+    // Another version of zstd may compress differently. In that case, the test checks only that the total size is
+    // within 5%.
     if (process.versions['zstd'] === goldenZstd) expect(toHex(bytes)).toBe(toHex(golden));
     else expect(Math.abs(bytes.length - golden.length)).toBeLessThan(golden.length / 20);
   });

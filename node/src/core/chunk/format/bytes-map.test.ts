@@ -15,7 +15,7 @@ describe('a map of bytes', () => {
     expect([...map.entries()]).toHaveLength(keys.length);
   });
 
-  it('uses only the first bytes if a length is given, and copies them', () => {
+  it('uses a copy of the first `length` bytes as the key if a length is given', () => {
     const map = new BytesMap<string>();
     const bytes = utf8('https://example.com/');
     map.set(bytes, 'scheme', 8);

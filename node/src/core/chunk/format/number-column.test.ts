@@ -9,7 +9,7 @@ const numbers = fc.array(fc.oneof(fc.nat({ max: 3 }), fc.nat({ max: 5000 }), fc.
 });
 
 describe('a number column', () => {
-  it('returns the written values, all at once and one by one', () => {
+  it('returns the written values, both when decoded in bulk and by random access', () => {
     fc.assert(
       fc.property(numbers, (values) => {
         const bytes = encodeNumbers(values);

@@ -12,12 +12,12 @@ import { Timeline } from './timeline.ts';
 import { chooseUrlPrefixes, UrlPrefixes } from './url-prefixes.ts';
 
 describe('the value of a link row', () => {
-  it('is split into the same fields that the state machine decodes, and can be joined again', () => {
+  it('is split into the same fields that the state machine decodes, and joining them restores the original bytes', () => {
     fc.assert(
       fc.property(linkRows, (rows) => {
         for (const { value } of rows) {
           const parts = splitLinkValue(value);
-          // Undefined only if the row has invalid times.
+          // `parts` is undefined only if the row has invalid timestamps.
           if (parts === undefined) continue;
           expect(joinLinkValue(parts)).toEqual(value);
           const row = decodeLinkRow('x', value);
@@ -102,7 +102,7 @@ describe('a timeline', () => {
     expect(timeline.timeOf(revision)).toBe(timeMs);
   });
 
-  it('estimates 0 if it has no knots', () => {
+  it('estimates the time as 0 if the timeline has no interpolation points', () => {
     expect(new Timeline([]).timeOf(5)).toBe(0);
   });
 });

@@ -28,7 +28,7 @@ describe('describeStateRow', () => {
       { revision: undefined, tombstone: false },
     ],
     ['a removed expiry index row', { key: byExpiry, value: indexTombstone }, { tombstone: true }],
-  ])('%s', (_, row, facts) => {
+  ])('describes %s', (_, row, facts) => {
     expect(describeStateRow(row.key, row.value)).toMatchObject(facts);
   });
 

@@ -53,7 +53,7 @@ const link = (code: string, revision: number): ChunkRow => {
 };
 
 describe('a merge', () => {
-  it('buffers only a few mebibytes of large rows, including those that it drops', async () => {
+  it('limits each output batch to a few MiB of rows, and counts dropped rows toward that limit', async () => {
     const { value } = kvRow(key('a'), new Uint8Array(1024 * 1024), 1);
     const small = Array.from({ length: 10 }, (_, i) => pair(`k${i}`, 'new', 2));
     const large = small.map((row) => ({ key: row.key, value }));
@@ -106,7 +106,7 @@ describe('a merge', () => {
     expect(merged).toEqual({ rows: [dead], dropped: [link('gone', 3)] });
   });
 
-  it('accounts for every row: the row sum of the input equals that of the output plus the dropped rows', async () => {
+  it('loses no rows: the row sum of the input equals the row sum of the output plus the dropped rows', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(stateRows, { maxLength: 5 }), fc.boolean(), async (sources, isOldest) => {
         const { rows, dropped } = await merge(sources, () => isOldest);

@@ -44,7 +44,7 @@ describe('retention of stream rows in a merge', () => {
     ).toBe(part);
   });
 
-  it('keeps all rows of a stream whose head is not in the merge', () => {
+  it('keeps all rows of a stream whose head row is not among the merged rows', () => {
     const rows = [batchRow('s', 1, 'a'), headRow('other', { first: 50 }), batchRow('s2', 1, 'a'), producer('s2', 1)];
     expect(remainders(9_000_000, ...rows)).toEqual(rows);
   });
@@ -54,12 +54,12 @@ describe('retention of stream rows in a merge', () => {
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, undefined]);
   });
 
-  it('drops the producers of earlier streams with the same name', () => {
+  it('drops the producer rows of an earlier incarnation of the stream', () => {
     const rows = [headRow('s', {}), producer('s', 1), producer('s', 2)];
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, rows[2]]);
   });
 
-  it('evaluates age limits and TTLs at the latest time for which the merge has all stream heads', () => {
+  it("evaluates age limits and TTLs at the merge's as-of time", () => {
     const retention = { ...keepAll, seconds: 10 };
     const marks = [{ number: 3, timeMs: 1000, bytes: 9 }];
     const rows = [headRow('s', { retention, marks }), batchRow('s', 1, 'a', 'b'), batchRow('s', 3, 'c')];

@@ -30,7 +30,7 @@ describe('MurmurHash3', () => {
 });
 
 describe('a fuse filter', () => {
-  it('contains each key, for any number of keys, also after encoding and decoding', () => {
+  it('contains every key that it was built from, both before and after an encoding round trip', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.uint8Array({ maxLength: 12 }), { minLength: 1, maxLength: 300 }), (keys) => {
         const filter = filterOf(keys);
@@ -55,7 +55,8 @@ describe('a fuse filter', () => {
     const absent = Array.from({ length: 50_000 }, (_, i) => hashKey(utf8(`absent-${i}`)));
     const passed = absent.filter((hash) => filters[0]?.mayContain(hash)).length;
     expect(passed / absent.length).toBeLessThanOrEqual(0.01);
-    // About one in 256 absent keys should be a false positive. A much lower rate would mean that keys are missing.
+    // About one in 256 absent keys should be a false positive. A much lower rate would mean that the filter is missing
+    // keys.
     expect(passed / absent.length).toBeGreaterThan(0.002);
   });
 
@@ -72,7 +73,7 @@ describe('a fuse filter', () => {
     expect([...twins].every((word) => filter.mayContain({ first: word, second: word }))).toBe(true);
   });
 
-  it('is rejected if its length does not match its shape', () => {
+  it('is rejected on decoding if bytes are missing or appended', () => {
     const bytes = filterOf([utf8('a'), utf8('b')]).encode();
     expect(() => FuseFilter.decode(bytes.subarray(1))).toThrow(DecodeError);
     expect(() => FuseFilter.decode(bytes.subarray(0, -1))).toThrow(DecodeError);

@@ -16,8 +16,8 @@ export function longKeyRows(count: number): ChunkRow[] {
 }
 
 /**
- * Returns each index limit with the value at which `blocks` blocks of long-key rows fill the index. The first block's
- * separator is empty.
+ * Returns both index limits, each with the value at which exactly `blocks` blocks of long-key rows fill the index. The
+ * first block's separator is empty.
  */
 export function limitsFullAt(blocks: number) {
   const keyBytes = longKeyRows(1)[0]?.key.length ?? 0;

@@ -32,7 +32,7 @@ export function kvRow(key: Uint8Array, value: Uint8Array | undefined, revision: 
   };
 }
 
-/** Returns all rows of links, with their index rows, as a shard stores them. */
+/** Returns the link rows and index rows that a shard stores for these links. */
 export function rowsOfLinks(links: readonly Link[]): ChunkRow[] {
   return sortedRows(
     links.flatMap((link) => {
