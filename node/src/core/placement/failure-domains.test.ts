@@ -33,7 +33,7 @@ it('adding a node moves copies only to that node, even when nodes share machines
   );
 });
 
-it('moves no copies when nodes start to report their machines and no two nodes share a machine (P-I1)', () => {
+it('if no two nodes share a machine, no copies move when the nodes start to report their machines (P-I1)', () => {
   fc.assert(
     fc.property(clusters, fc.string(), copyCounts, (members, chunk, copies) => {
       const ring = (isKnown: boolean) =>

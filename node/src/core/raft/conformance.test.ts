@@ -37,7 +37,7 @@ describe.skipIf(!existsSync(etcdScripts))('the scripts of etcd-io/raft (skipped 
 
 describe('the script runner', () => {
   it.each(findScripts(ownScripts).map((path) => [basename(path), path]))(
-    'fails %s when one character of the last expected line is changed',
+    'reports a failure for %s if one character is changed in the last line of the expected output',
     (_name, path) => {
       const changed = readFileSync(path, 'utf8').replace(/.\n*$/, '#\n');
       expect(runScript(changed).ok).toBe(false);
@@ -59,7 +59,7 @@ describe('the script runner', () => {
     expect(runScript('log-level none\n----\nok\n').ok).toBe(true);
   });
 
-  it('accepts blank lines in an output between double separators', () => {
+  it('accepts an output block that is enclosed in double separators', () => {
     const fenced = 'simple\nv1\n----\n----\nvoters=(1)\n1: StateProbe match=0 next=1\n----\n----\n\n';
     expect(runScript(fenced).ok).toBe(true);
   });
@@ -70,7 +70,7 @@ describe('the script runner', () => {
     ['a command without a separator', 'log-level none\n'],
     ['an unclosed fence', 'log-level none\n----\n----\nok\n'],
     ['unbalanced parentheses', 'vote cfg=(1 votes=(y)\n----\nVoteWon\n'],
-  ])('fails a script with %s', (_what, script) => {
+  ])('reports a failure if a script has %s', (_what, script) => {
     expect(runScript(script).ok).toBe(false);
   });
 });

@@ -9,7 +9,7 @@ import { RawNode } from './raw-node.ts';
 import { bytes, emptyStorage, Member, Network, testConfig, votersOnly } from './testing/network.ts';
 
 describe('proposals', () => {
-  it('from one call are appended together and in order', () => {
+  it('are appended together and in order if they are made in one call', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     expect(leader.node.propose([bytes('a'), bytes('b'), bytes('c')])).toBe('ok');
@@ -46,12 +46,12 @@ describe('proposals', () => {
     expect(leader.node.propose([payload])).toBe('ok');
   });
 
-  it('of any size are accepted while there are no uncommitted entries', () => {
+  it('are accepted regardless of their size if there are no uncommitted entries', () => {
     const network = new Network([1, 2, 3], { maxUncommittedEntriesSizeBytes: 100 });
     expect(network.elect(1).node.propose([new Uint8Array(5_000)])).toBe('ok');
   });
 
-  it('with a malformed configuration change are dropped', () => {
+  it('are dropped if they contain a malformed configuration change', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     const message = newMessage('MsgProp', 1);
@@ -115,7 +115,7 @@ describe('a read index', () => {
     expect(leader.node.basicStatus().role).toBe('follower');
   });
 
-  it('requested on a follower is obtained from the leader and returned to the follower', () => {
+  it('is obtained from the leader if a follower requests it', () => {
     const network = new Network([1, 2, 3]);
     network.elect(1);
     network.get(3).node.readIndex(bytes('ctx'));
@@ -241,7 +241,7 @@ describe('leadership', () => {
     }
   });
 
-  it('can be won by a candidate immediately after forgetLeader() is called on a follower', () => {
+  it('can pass to a candidate without delay once a follower has called forgetLeader()', () => {
     const network = new Network([1, 2, 3], { checkQuorum: true });
     network.elect(1);
     network.isolate(1);
@@ -287,7 +287,7 @@ describe('a joint configuration', () => {
 });
 
 describe('several ticks in one call', () => {
-  it("make a leader send one heartbeat, and advance a follower's timeout like single ticks", () => {
+  it("cause only one heartbeat on a leader, but count in full towards a follower's timeout", () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     network.settle();

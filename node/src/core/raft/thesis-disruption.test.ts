@@ -61,7 +61,7 @@ describe('§9.6 a pre-vote', () => {
     expect(sent(member, 'MsgVote').map(({ to }) => to)).toEqual([2, 3]);
   });
 
-  it('returns the server to the follower role with its term unchanged if a majority rejects it', () => {
+  it('returns the server to the follower role in the same term if a majority rejects the pre-vote', () => {
     const member = loneMember({ log: [2], config: { preVote: true } });
     member.node.campaign();
     member.drain();
@@ -107,13 +107,13 @@ describe('§9.6 a pre-vote', () => {
     }
   });
 
-  it('request with a stale term is rejected with the current term', () => {
+  it('is rejected if its term is stale, and the rejection contains the current term', () => {
     const member = winElection(loneMember({ log: [4], config: { preVote: true } }), 2);
     member.node.step(messageFrom(3, 'MsgPreVote', { term: 3, index: 1, logTerm: 2 }));
     expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 3, term: 5, reject: true }]);
   });
 
-  it('response that arrives after the real election has started does not count as a vote', () => {
+  it('does not count as a vote if it is granted after the real election has started', () => {
     const member = loneMember({ voters: [1, 2, 3, 4, 5], config: { preVote: true } });
     member.node.campaign();
     member.drain();

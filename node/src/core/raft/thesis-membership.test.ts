@@ -163,7 +163,7 @@ describe('§4.3 joint consensus', () => {
     { acks: [2, 4], commits: true },
     { acks: [3, 5], commits: true },
   ])(
-    'commits only with both the old and the new majority (acknowledgements from $acks commit: $commits)',
+    'commits an entry only with both the old and the new majority (acknowledged by: $acks, commits: $commits)',
     ({ acks, commits }) => {
       const member = jointLeader();
       const before = member.node.basicStatus().hardState.commit;
@@ -178,7 +178,7 @@ describe('§4.3 joint consensus', () => {
     { votes: [4, 5], wins: false },
     { votes: [2, 5], wins: true },
   ])(
-    'elects a leader only with both the old and the new majority (votes from $votes win: $wins)',
+    'elects a leader only with both the old and the new majority (votes from: $votes, wins: $wins)',
     ({ votes, wins }) => {
       const joint = { ...votersOnly([1, 4, 5]), votersOutgoing: [1, 2, 3] };
       const member = winElection(new Member(1, emptyStorage(joint)), ...votes);

@@ -24,7 +24,7 @@ function acknowledgeHeartbeats(member: Member, ...from: readonly number[]): void
 }
 
 describe('§6.4 a read-only query', () => {
-  it('uses the commit index at its arrival as read index', () => {
+  it('uses as its read index the commit index that was current when the query arrived', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('ctx'));
     const heartbeats = sent(member, 'MsgHeartbeat');
@@ -209,7 +209,7 @@ describe("§6.4 a forwarded read in which the follower vouches for the leader's 
     expect(sent(member, 'MsgReadIndexResp')).toMatchObject([{ to: 2, index: 1 }]);
   });
 
-  it("keeps the original sender's term when a former leader forwards it to the current leader", () => {
+  it("keeps the original sender's term when a former leader forwards the read to the current leader", () => {
     const network = new Network([1, 2, 3], config);
     network.elect(1);
     network.get(2).node.step(readFrom(3, 7));

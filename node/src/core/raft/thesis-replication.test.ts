@@ -31,7 +31,7 @@ describe('§3.5 a leader', () => {
     { voters: 5, acks: 1, commits: false },
     { voters: 5, acks: 2, commits: true },
   ])(
-    'of $voters servers commits an entry that $acks followers have acknowledged: $commits',
+    'commits an entry only with a majority (voters: $voters, acknowledging followers: $acks, commits: $commits)',
     ({ voters, acks, commits }) => {
       const ids = Array.from({ length: voters }, (_, at) => at + 1);
       const member = winElection(loneMember({ voters: ids }), ...ids.slice(1));
@@ -109,7 +109,7 @@ describe('§3.5 the consistency check', () => {
     { name: 'another term at the index', index: 2, logTerm: 3, reject: true },
     { name: 'an index beyond the log', index: 5, logTerm: 3, reject: true },
   ])(
-    'rejects an append only if its previous entry does not match (with $name, rejected: $reject)',
+    'rejects an append only if the preceding entry does not match (case: $name, rejected: $reject)',
     ({ index, logTerm, reject }) => {
       const member = loneMember({ log: [1, 2] });
       member.node.step(messageFrom(2, 'MsgApp', { term: 3, index, logTerm, entries: entriesOf(index + 1, 3) }));

@@ -16,7 +16,7 @@ describe('§3.6.1 a voter', () => {
     { voter: [2], candidate: [1, 1], grants: false },
     { voter: [], candidate: [], grants: true },
   ])(
-    'with the log $voter grants its vote to a candidate with the log $candidate: $grants',
+    "grants its vote only if the candidate's log is up to date (voter: $voter, candidate: $candidate, grants: $grants)",
     ({ voter, candidate, grants }) => {
       const member = loneMember({ log: voter });
       const log = { index: candidate.length, logTerm: candidate.at(-1) ?? 0 };

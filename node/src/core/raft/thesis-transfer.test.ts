@@ -62,7 +62,7 @@ describe('§3.10 leadership transfer', () => {
     expect(member.node.propose([bytes('x')])).toBe('ok');
   });
 
-  it('replaces a pending transfer to a different target, but repeating the same target does not reset the timeout', () => {
+  it('is replaced by a request for a different target, but keeps its timeout if the same target is requested again', () => {
     const member = winElection(loneMember(), 2);
     member.node.transferLeader(2);
     tickTimes(member, testConfig.electionTicks - 1);

@@ -96,7 +96,7 @@ describe('the state hash check', () => {
     expect(shard.state.stateHash).toBe(before);
   });
 
-  it('can use the last 64 hash samples, including those taken at no-op entries and configuration changes', () => {
+  it('can use the last 64 hash samples, including samples taken at no-op entries and configuration changes', () => {
     const shard = new TestShard();
     const tx = new StateTx(shard.memory, shard.scope);
     for (let index = 1; index <= 65 * 64; index++) {

@@ -110,7 +110,7 @@ describe('an entry', () => {
       expect(() => decodeCommand(bytes)).toThrow(DecodeError);
   });
 
-  it('cannot be encoded if it contains a create command whose code has not been generated yet', () => {
+  it('cannot be encoded if one of its create commands has no code yet', () => {
     for (const command of [
       createLink('x', { code: undefined, generated: true }),
       createLinks(['aaaa1111'], { codes: undefined }),

@@ -49,7 +49,7 @@ describe('the wire format of configuration changes', () => {
     );
   });
 
-  it('reports each malformed input as malformed instead of throwing', () => {
+  it('reports malformed input without throwing an error', () => {
     const decoded = (data: Uint8Array): unknown[] => [decodeConfChange(data), decodeConfChangeV2(data)];
     fc.assert(fc.property(bytes, (data) => decoded(data).every((change) => change !== undefined)));
     expect(decoded(Uint8Array.of(0x08))).toEqual(['malformed', 'malformed']);
@@ -63,7 +63,7 @@ describe('the wire format of configuration changes', () => {
     expect(leavesJoint(leaveJointChange)).toBe(true);
   });
 
-  it('sets the entry type by the version of the change', () => {
+  it('derives the entry type from the version of the change', () => {
     expect(encodeConfChangeEntry(confChangeV1('addNode', 1)).type).toBe('confChange');
     expect(encodeConfChangeEntry(confChangeV2([])).type).toBe('confChangeV2');
     expect(decodeConfChangeEntry({ term: 1, index: 1, type: 'normal', data: new Uint8Array(3) })).toBeUndefined();

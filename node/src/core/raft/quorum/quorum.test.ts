@@ -28,7 +28,7 @@ describe('the committed index of a majority', () => {
     );
   });
 
-  it("is the smaller of the incoming and outgoing voters' committed indexes in a joint configuration", () => {
+  it("in a joint configuration is the lower of the two majorities' committed indexes", () => {
     fc.assert(
       fc.property(voters, voters, acks, (incoming, outgoing, known) => {
         const halves = [incoming, outgoing].map((config) => majorityCommittedIndex(config, lookup(known)));

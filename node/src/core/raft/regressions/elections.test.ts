@@ -39,7 +39,7 @@ describe('servers with pre-vote and different terms (etcd#8243, etcd#8501, openr
   });
 
   it.each(['MsgApp', 'MsgHeartbeat'] as const)(
-    'a stale leader learns the current term from the response to its %s',
+    'if a stale leader sends %s, it learns the current term from the response',
     (type) => {
       const member = loneMember({ log: [5], config: { preVote: true } });
       member.node.step(messageFrom(2, type, { term: 3, index: 1, logTerm: 5 }));
@@ -95,7 +95,7 @@ describe('a server does not vote twice in one term (CCF pre_vote_double_leader)'
   });
 });
 
-it('a leader that only one follower can reach does not block a connected majority (openraft#2080)', () => {
+it('if only one follower can reach the leader, a connected majority can still elect a new one (openraft#2080)', () => {
   for (const preVote of [false, true]) {
     const network = new Network([1, 2, 3, 4, 5], { checkQuorum: true, preVote, random: seededRandom(11) });
     network.elect(1);

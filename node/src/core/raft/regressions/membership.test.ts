@@ -39,7 +39,7 @@ describe('a leader that is removed or demoted (etcd#11038, raft#77, raft-rs#584,
   });
 });
 
-describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', () => {
+describe('when the leader of a two-member group is removed (etcd#10563, redpanda#3055)', () => {
   const commitsNewEntries = (message: Message): boolean => message.type === 'MsgApp' && message.entries.length === 0;
 
   it('the remaining replica learns of the removal if the removed leader does not step down', () => {
@@ -56,7 +56,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
     expect(network.elect(2).node.basicStatus().role).toBe('leader');
   });
 
-  it('the remaining replica is elected with the vote of the removed leader, if that leader steps down', () => {
+  it("the remaining replica is elected with the removed leader's vote if that leader steps down", () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true, preVote: true, checkQuorum: true });
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -86,7 +86,7 @@ describe('a group of two whose leader is removed (etcd#10563, redpanda#3055)', (
 });
 
 describe('configuration changes across leaders (copycat#23, camunda#60086, camunda#62837)', () => {
-  it('are rejected until a new leader has committed in its term and applied its log', () => {
+  it('are rejected until a new leader has committed an entry in its term and has applied its log', () => {
     const member = winElection(loneMember({ log: [1, 1] }), 2);
     member.node.proposeConfChange(confChangeV1('addNode', 4));
     member.drain();
@@ -101,7 +101,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
     expect(member.node.status().confState.voters).toEqual([1, 2, 3, 4]);
   });
 
-  it('a new leader exits an inherited joint configuration only after it has committed an entry in its own term', () => {
+  it('include leaving a joint configuration, which a new leader does only after the first commit of its term', () => {
     const joint = { ...votersOnly([1, 2, 4]), votersOutgoing: [1, 2, 3], autoLeave: true };
     const storage = emptyStorage(joint);
     storage.append(entriesOf(1, 1, 1, 1));
@@ -123,7 +123,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
     expect(member.node.status().confState).toEqual(votersOnly([1, 2, 4]));
   });
 
-  it('are applied before the server campaigns if they were committed before a restart', () => {
+  it('must be applied before a restarted server campaigns, if they are already committed', () => {
     const storage = emptyStorage(votersOnly([1, 2, 3]));
     storage.append([{ ...encodeConfChangeEntry(confChangeV1('removeNode', 3)), term: 1, index: 1 }]);
     storage.setHardState({ term: 1, vote: 0, commit: 1 });
@@ -136,7 +136,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
   });
 });
 
-it('the checker detects a replica ID reused with an empty disk (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
+it('the checker detects an empty disk that reuses a replica ID (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
   // The engine never reuses a replica ID (node/src/engine/regressions/replica-ids-are-not-reused.test.ts). This test
   // shows that reuse would violate safety.
   const mutant = mutants.find(({ name }) => name.includes('empty disk'));

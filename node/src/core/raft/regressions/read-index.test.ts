@@ -46,13 +46,14 @@ it('the target of a leadership transfer serves no read before its first commit (
   expect(network.get(3).readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it('a repeated read request is not confirmed by heartbeats sent before the repeat (raft#397, etcd#20418)', () => {
+it('if a read request is repeated, earlier heartbeats do not confirm the repeat (raft#397, etcd#20418)', () => {
   const network = new Network([1, 2, 3]);
   const leader = network.elect(1);
   leader.node.readIndex(bytes('first'));
   const heartbeats = leader.drain().filter((message) => message.type === 'MsgHeartbeat');
   const early = responses(network, heartbeats);
-  // The heartbeats for the second request are lost. The responses for the first arrive after the second request.
+  // The heartbeats for the second request are lost. The responses to the first request's heartbeats arrive after the
+  // second request has been made.
   leader.node.readIndex(bytes('second'));
   leader.node.readIndex(bytes('first'));
   leader.drain();
@@ -103,7 +104,7 @@ it('the leader of a single-member group serves no read before the first commit o
   expect(after.readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it("a removed leader does not confirm reads on its own when the group's only voter is another replica", () => {
+it("if the group's only voter is another replica, a removed leader does not confirm reads on its own", () => {
   const network = new Network([1, 2]);
   const old = network.elect(1);
   old.node.proposeConfChange(confChangeV2([{ type: 'removeNode', nodeId: 1 }]));
@@ -118,7 +119,7 @@ it("a removed leader does not confirm reads on its own when the group's only vot
   expect(old.readStates).toEqual([]);
 });
 
-/** Returns the responses of the other members to these messages. */
+/** Delivers these messages to the other members and returns their responses. */
 function responses(network: Network, messages: readonly Message[]): readonly Message[] {
   return messages.flatMap((message) => {
     const member = network.get(message.to);

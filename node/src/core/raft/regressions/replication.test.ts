@@ -92,7 +92,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
     );
   });
 
-  it('is not lost when an append is delivered twice: the duplicate does not truncate the log', () => {
+  it('is preserved if an append is delivered twice, because the duplicate does not truncate the log', () => {
     const member = loneMember({ log: [1, 1, 1] });
     const all = entriesOf(2, 1, 1, 2, 2);
     member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 1, entries: all, commit: 5 }));
@@ -109,7 +109,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
   });
 });
 
-it('removing a voter commits the entries that a majority of the remaining voters has stored (etcd#4246)', () => {
+it('after a voter is removed, an entry is committed if a majority of the remaining voters has it (etcd#4246)', () => {
   const member = winElection(loneMember({ voters: [1, 2, 3, 4] }), 2, 3);
   for (const from of [2, 3, 4]) member.node.step(messageFrom(from, 'MsgAppResp', { term: 1, index: 1 }));
   member.drain();

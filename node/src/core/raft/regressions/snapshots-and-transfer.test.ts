@@ -70,7 +70,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(applied).toEqual([6]);
   });
 
-  it('is acknowledged separately from a newer snapshot that arrives before the first is durable', () => {
+  it('is acknowledged on its own if a newer snapshot arrives while it is being written', () => {
     const storage = emptyStorage(voters);
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const step = (message: Message): Message | undefined => {
@@ -206,7 +206,7 @@ describe('a leader whose transfer is interrupted (hashicorp#487, hashicorp#696)'
     expect(leader.node.propose([bytes('x')])).toBe('ok');
   });
 
-  it('abandons the transfer after an election timeout, even if it is requested repeatedly for the same target', () => {
+  it('abandons the transfer after an election timeout, even if the same transfer is requested repeatedly', () => {
     const member = winElection(loneMember(), 2);
     for (let tick = 0; tick < electionTicks; tick++) {
       member.node.transferLeader(2);

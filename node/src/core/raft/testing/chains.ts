@@ -55,7 +55,10 @@ export class LogMirror {
     return this.#terms[index - this.baseIndex];
   }
 
-  /** Returns true if the prefix that ends at `index` matches this log, or is covered by the snapshot before the log. */
+  /**
+   * Returns true if the prefix that ends at `index` matches this log. Also returns true if the log's snapshot covers
+   * that prefix.
+   */
   holds(index: LogIndex, chain: Chain): boolean {
     return index < this.baseIndex || this.chainAt(index) === chain;
   }

@@ -38,7 +38,7 @@ export function loneMember({ voters = [1, 2, 3], log = [], config = {} }: LoneOp
   return new Member(1, storageWithLog(voters, ...log), config);
 }
 
-/** Elects replica 1 with votes from the replicas in `votes`, and discards the messages that it sends. */
+/** Elects replica 1 with votes from the replicas in `votes`, and discards replica 1's outgoing messages. */
 export function winElection(member: Member, ...votes: readonly ReplicaId[]): Member {
   member.node.campaign();
   const request = member.drain().find(({ type }) => type === 'MsgVote' || type === 'MsgPreVote');

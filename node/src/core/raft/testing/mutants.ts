@@ -98,8 +98,8 @@ function figure37(cluster: Cluster): void {
     settle(cluster, withoutOwnEntries);
   }
   cluster.node(1).crash(0);
-  // (d) Replica 5 is elected again by replicas whose logs are less up to date than its own, and overwrites the entry of
-  // term 2.
+  // (d) Replica 5 is elected again, because the voters' logs are less up to date than its own. It then overwrites the
+  // entry of term 2.
   cluster.node(5).start();
   while (!cluster.node(5).leads && cluster.violations.length === 0) elect(cluster, 5, among(2, 3, 4, 5));
   settle(cluster, among(2, 3, 4, 5));
@@ -136,8 +136,8 @@ function campaignTwiceInOneTerm(cluster: Cluster): void {
 }
 
 /**
- * Delays the heartbeat responses for a first read until a new leader has been elected and a second read is waiting at
- * the old leader.
+ * Delays the responses to the heartbeats of a first read. They are delivered once a new leader has been elected and a
+ * second read is waiting at the old leader.
  */
 function lateHeartbeatResponses(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
@@ -151,7 +151,9 @@ function lateHeartbeatResponses(cluster: Cluster): void {
   for (const message of late) cluster.node(1).input((raw) => raw.step(message));
 }
 
-/** Replica 3 sends a read to replica 1, which has not noticed that replica 2 has replaced it as leader. */
+/**
+ * Replica 2 has replaced replica 1 as leader, but replica 1 has not noticed. Replica 3 then sends a read to replica 1.
+ */
 function readBesideDeposedLeader(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   elect(cluster, 2, among(2, 3));

@@ -37,7 +37,10 @@ export class SafetyChecker {
   readonly violations: string[] = [];
   readonly #leaderByTerm = new Map<Term, ReplicaId>();
   readonly #leaderSince = new Map<ReplicaId, Term>();
-  /** For each (index, term), the log prefix first seen to end in that entry. Log matching permits no other prefix. */
+  /**
+   * Maps each (index, term) to the first observed log prefix that ends in that entry. The log matching property permits
+   * no other prefix.
+   */
   readonly #prefixes = new Map<string, Chain>();
   readonly #committed = new Map<LogIndex, Committed>();
   readonly #commits = new Map<ReplicaId, LogIndex>();

@@ -109,8 +109,8 @@ export class SimDisk implements Storage {
   }
 
   /**
-   * Saves the applied state as the checkpoint, unless it is ahead of the durable commit index, because a restart
-   * resumes from that commit index.
+   * Saves the applied state as the checkpoint. Does nothing if that state is ahead of the durable commit index, because
+   * a restart resumes from that index.
    */
   save(): void {
     const { applied } = this.machine;

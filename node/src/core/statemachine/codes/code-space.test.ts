@@ -9,8 +9,8 @@ import { routingPoint } from './routing-point.ts';
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const allOfTwo = [...digits].flatMap((a) => [...digits].map((b) => a + b));
 /**
- * Generates range bounds from bytes inside, between and outside the ranges of code characters. A bound may be shorter
- * or longer than a code.
+ * Generates range bounds. Their bytes may be code characters, or may lie between or outside the ranges of code
+ * characters. A bound may be shorter or longer than a code.
  */
 const bound = fc
   .array(fc.oneof(fc.constantFrom(...utf8('0589:AZ`abyz{')), fc.integer({ min: 0, max: 255 })), { maxLength: 4 })
@@ -84,7 +84,7 @@ describe('the codes in a key range', () => {
 });
 
 describe('routingPoint', () => {
-  it('multiplies the hash, as a fraction, by the number of codes, with the same result in every release', () => {
+  it('scales the hash to the number of codes, and returns the same result in every release', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 16 }), fc.integer({ min: 1, max: 64 }), (hash, length) => {
         const product = (BigInt(`0x${toHex(hash)}`) * 36n ** BigInt(length)) >> BigInt(hash.length * 8);

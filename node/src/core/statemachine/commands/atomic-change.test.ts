@@ -113,7 +113,7 @@ describe.each([
     ['the producer has skipped a batch', sent(3), { verdict: 'gap', sequence: 1 }],
     ['the producer has sent the batch before', sent(0), { verdict: 'repeated' }],
     ['stream not found', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
-  ])('has no effect when %s', (_why, rejected, reason) => {
+  ])('has no effect if one part is rejected: %s', (_why, rejected, reason) => {
     const shard = filled(isCold);
     const before = rowsOf(shard);
     const command = change(appendStream('{hello}.new', ['half']), rejected, appendStream('{hello}.new', ['half']));
@@ -165,7 +165,7 @@ it('a transaction requires the same routing key in all parts, and an explicit co
   expect(problemOf()).toBe('a transaction must have 1 to 100 parts, got 0');
 });
 
-it('links changed by a transaction are reported to redirect caches and to watches that filter by creator', () => {
+it('if a transaction changes links, the changes are reported to redirect caches and to watches on a creator', () => {
   const shard = filled(false);
   const command = change(kvPut('hello', ''), deleteLink('hello'));
   expect(changedLinks(shard.entry(command).data)).toEqual(['hello']);
