@@ -85,8 +85,8 @@ interface Report {
 }
 
 /**
- * Runs a workload that renders its own report. Returns undefined if the workload cannot run, in which case it has
- * printed the reason.
+ * Runs a workload that renders its own report. If the workload cannot run, it prints the reason, and this function
+ * returns undefined.
  */
 async function reportOf(
   workload: Exclude<Invocation['workload'], Compared>,

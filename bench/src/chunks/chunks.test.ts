@@ -15,7 +15,7 @@ afterAll(() => {
 });
 
 describe('benchmark links', () => {
-  it('have unique codes, many creators, and a year of timestamps in revision order', () => {
+  it('have unique codes, many creators, and creation times that span a year', () => {
     expect(links.every((link, i) => i === 0 || link.createdAtMs >= (links[i - 1]?.createdAtMs ?? 0))).toBe(true);
     expect(links.map((link) => link.createRevision)).toEqual(links.map((_, i) => i + 1));
     const [first, last] = [links[0]?.createdAtMs ?? 0, links.at(-1)?.createdAtMs ?? 0];

@@ -19,7 +19,7 @@ import { linkKey, sortedRows } from './link-rows.ts';
 export interface ChunkSizes {
   readonly links: number;
   readonly urlBytes: number;
-  /** The size of the data blocks. This field, `filter`, `index`, `model` and `secondary` are in bytes per link. */
+  /** The size of the data blocks, in bytes per link. The next four fields use the same unit. */
   readonly data: number;
   readonly filter: number;
   readonly index: number;

@@ -28,7 +28,7 @@ const schema = `
     created_at timestamptz NOT NULL, updated_at timestamptz NOT NULL, expires_at timestamptz,
     create_revision bigint NOT NULL, revision bigint NOT NULL, disabled boolean NOT NULL
   );`;
-/** The indexes are created after the rows are loaded, so that the indexes are as compact as possible. */
+/** The indexes are created after the rows are loaded, which makes them as compact as possible. */
 const indexes = `
   ALTER TABLE links ADD PRIMARY KEY (code);
   CREATE INDEX links_by_creator ON links (creator_id, create_revision);

@@ -12,8 +12,8 @@ const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const codeLength = 8;
 
 /**
- * Returns the distinct URLs in the npm package of repository URLs, or an evenly spaced sample if there are more than
- * `count`.
+ * Returns the distinct repository URLs that the npm package contains. If there are more than `count`, returns an evenly
+ * spaced sample.
  */
 export async function realUrls(directory: string, count: number): Promise<readonly string[]> {
   const spec = packageFiles.repositories;
@@ -25,8 +25,8 @@ export async function realUrls(directory: string, count: number): Promise<readon
 }
 
 /**
- * Returns one link per URL, modelling a year-old shard: random codes, 10,000 creators, and random creation times with
- * increasing revisions. The result is deterministic and sorted by creation time.
+ * Returns one link per URL, to model a year-old shard. The links have random codes, 10,000 creators and random creation
+ * times. The result is deterministic, and it is sorted by both creation time and revision.
  */
 export function linksOf(urls: readonly string[]): Link[] {
   const random = seededRandom(seed);

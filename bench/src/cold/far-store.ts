@@ -20,7 +20,8 @@ export function whyNoFarStore(): string | undefined {
 }
 
 /**
- * Starts a real S3 server behind a proxy that delays all bytes by `delayMs` in each direction and records the requests.
+ * Starts a real S3 server behind a proxy. The proxy records the requests, and delays all bytes by `delayMs` in each
+ * direction.
  */
 export async function farStore(delayMs: number): Promise<FarStore> {
   const store = await s3Store();

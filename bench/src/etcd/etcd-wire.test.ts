@@ -8,12 +8,12 @@ describe('etcd wire format', () => {
     expect(toHex(encodePut('ab', 'xyz'))).toBe('0a026162120378797a');
   });
 
-  test('decodes the revision of a put response, skipping the header fields that precede it', () => {
+  test('decodes the revision of a put response, and skips the preceding header fields', () => {
     // header { cluster_id: 5, member_id: 2^64 - 1, revision: 300, raft_term: 2 }
     expect(decodePutRevision(fromHex('0a12080510ffffffffffffffffff0118ac022002'))).toBe(300n);
   });
 
-  test('decodes the member and leader IDs of a status, with 0 for an unknown leader', () => {
+  test('decodes the member ID and the leader ID of a status response, and returns 0 if the leader is unknown', () => {
     expect(decodeStatus(fromHex('0a04080510071206332e342e32331880102009'))).toEqual({
       memberId: 7n,
       leaderId: 9n,

@@ -3,7 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { noteFailure } from './failures.ts';
 import { LatencyHistogram } from './latency.ts';
 
-/** Sends one request for the given zero-based client index. Resolves on success and rejects on failure. */
+/**
+ * Sends one request on behalf of the client with the given zero-based index. Resolves on success and rejects on
+ * failure.
+ */
 export type Operation = (client: number) => Promise<void>;
 
 export interface LoadPlan {
@@ -20,7 +23,7 @@ export interface LoadResult {
   readonly operations: number;
   readonly seconds: number;
   readonly latency: LatencyHistogram;
-  /** Failures of the whole run, by message. */
+  /** The number of failures during the whole run, for each error message. */
   readonly failures: ReadonlyMap<string, number>;
   /** CPU cores used by the load generator, and therefore unavailable to the servers. */
   readonly clientCores: number;

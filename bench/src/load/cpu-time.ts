@@ -39,7 +39,8 @@ export function nameIn(stat: string): string {
 }
 
 /**
- * Returns utime + stime of proc_pid_stat(5): the 12th and 13th field after the name, which may contain any characters.
+ * Returns utime + stime from a line in the format of proc_pid_stat(5). They are the 12th and 13th fields after the
+ * name. The name itself may contain any characters.
  */
 export function ticksIn(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

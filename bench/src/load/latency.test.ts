@@ -9,7 +9,7 @@ function exactPercentile(latenciesMs: readonly number[], percent: number): numbe
 }
 
 describe('the latency histogram', () => {
-  test('reports each percentile at most one bucket width above its exact value', () => {
+  test('reports percentiles that exceed the exact values by at most one bucket width', () => {
     const latencies = fc.array(fc.double({ min: 0, max: 60_000, noNaN: true }), { minLength: 1, maxLength: 300 });
     fc.assert(
       fc.property(latencies, fc.integer({ min: 1, max: 100 }), (values, percent) => {
@@ -23,7 +23,7 @@ describe('the latency histogram', () => {
     );
   });
 
-  test('gives the same percentiles after a merge as after recording all values directly', () => {
+  test('gives the same percentiles whether the values are recorded directly or merged from two histograms', () => {
     const [a, b, both] = [new LatencyHistogram(), new LatencyHistogram(), new LatencyHistogram()];
     for (let i = 0; i < 1000; i++) {
       (i % 3 === 0 ? a : b).record(i / 7);

@@ -30,7 +30,7 @@ export class LatencyHistogram {
     this.#total += other.#total;
   }
 
-  /** Returns the latency in ms that `percent` of the values do not exceed; 0 when nothing was recorded. */
+  /** Returns the latency in ms at the percentile `percent`, or 0 if nothing was recorded. */
   percentileMs(percent: number): number {
     assert(percent > 0 && percent <= 100, `percentile ${percent} is out of range`);
     let left = Math.ceil((this.#total * percent) / 100);

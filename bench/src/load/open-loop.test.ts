@@ -20,7 +20,8 @@ describe('the open loop', () => {
       if (++inFlight === 150) allSent.resolve();
       await allSent.promise;
     }, plan);
-    // No request completes until the last request is sent, which is scheduled 198 ms after the first measured request.
+    // No request completes until the last request is sent. The last request is scheduled 198 ms after the first
+    // measured request.
     expect(result.latency.percentileMs(100)).toBeGreaterThan(190);
     expect(result.latency.percentileMs(50)).toBeGreaterThan(90);
   });

@@ -16,7 +16,7 @@ export interface OpenLoadResult {
   readonly operations: number;
   /** Latency is measured from a request's scheduled time, not its send time, so it includes queueing delay. */
   readonly latency: LatencyHistogram;
-  /** Failures of the whole run, by message. */
+  /** The number of failures during the whole run, for each error message. */
   readonly failures: ReadonlyMap<string, number>;
 }
 

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 
-/**
- * Draws ranks from 0 to `count` - 1 according to Zipf's law: the frequency of the n-th rank is 1/n of the frequency of
- * the first.
- */
+/** Draws ranks from 0 to `count` - 1 according to Zipf's law: the frequency of the n-th rank is proportional to 1/n. */
 export function zipfRanks(count: number, seed: number): () => number {
   const random = seededRandom(seed);
   let total = 0;

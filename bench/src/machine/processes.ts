@@ -10,7 +10,7 @@ export interface ProgramToStart {
   readonly args: readonly string[];
   /** File for standard output and standard error. */
   readonly logFile: string;
-  /** Added to the environment of this process. */
+  /** Environment variables that the program receives in addition to those of the current process. */
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -33,8 +33,8 @@ export class Processes {
 
   start(program: ProgramToStart): ChildProcess {
     const log = openSync(program.logFile, 'w');
-    // Give each program its own session, as `shortlink dev` does, because Linux divides CPU time among sessions before
-    // it divides a session's share among processes.
+    // Give each program its own session, as `shortlink dev` does. Linux divides CPU time first among sessions, and then
+    // among the processes of each session.
     const child = spawn(program.command, program.args, {
       stdio: ['ignore', log, log],
       detached: true,
@@ -70,7 +70,10 @@ export function isRunning(child: ChildProcess): boolean {
   return child.pid !== undefined && child.exitCode === null && child.signalCode === null;
 }
 
-/** Waits until `ready` returns true. @throws Error with the log's tail if the program exits or times out. */
+/**
+ * Waits until `ready` returns true.
+ * @throws Error if the program exits or the wait times out. The message includes the end of the program's log.
+ */
 export async function waitUntilReady(
   child: ChildProcess,
   program: ProgramToStart,
@@ -88,7 +91,7 @@ export async function waitUntilReady(
   }
 }
 
-/** Directories in which distributions install servers, and which are often missing from a non-root PATH. */
+/** Distributions install servers in these directories, but the PATH of a non-root user often omits them. */
 const systemDirectories = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 /** Returns the path of a program; undefined when it is not installed. */

@@ -14,7 +14,8 @@ interface Waiting {
 const requestTimeoutMs = 10_000;
 
 /**
- * A NATS client connection. Each request has its own reply subject, and requests from one tick share a socket write.
+ * A NATS client connection. Each request has its own reply subject. Requests that are made in the same tick are sent in
+ * one socket write.
  */
 export class NatsConnection {
   readonly #socket: Socket;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows links over keep-alive connections with the headers that browsers send through a proxy.
+// Follows links over keep-alive connections. The requests have the headers that a server receives from browsers behind
+// a proxy.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';

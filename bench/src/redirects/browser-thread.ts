@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The client thread of capture-cost.ts. It sends one round of requests for each message from its parent, and drains the
-// visit queue as the clicks thread does.
+// The client thread of capture-cost.ts. For each message from its parent, it sends one round of requests. It also
+// drains the visit queue, as the clicks thread does.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';

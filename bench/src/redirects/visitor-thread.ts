@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Repeatedly requests one link over one connection. Replies to each message from `Visitor` with the statistics since
-// the previous message.
+// Repeatedly requests one link over one connection. When `Visitor` sends a message, this thread replies with the
+// statistics that it has collected since the previous message.
 import { Agent, get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -49,7 +49,10 @@ function request()
 end
 `;
 
-/** Writes the script and code list that make wrk request these codes in order, with the headers of browsers. */
+/**
+ * Writes the script and the code list for wrk. With these files, wrk requests the codes in order and sends browser
+ * headers.
+ */
 export function writeWrkFiles(directory: string, codes: readonly string[]): Pick<WrkPlan, 'script' | 'codes'> {
   const files = { script: join(directory, 'codes.lua'), codes: join(directory, 'codes.txt') };
   writeFileSync(files.script, wrkScript);

@@ -9,7 +9,7 @@ import { root, shortlink } from '../../../e2e/harness/program.ts';
 export interface Build {
   readonly program: string;
   readonly name: string;
-  /** Whether the build predates the option `events.keepDays`. */
+  /** Whether the build is older than the option `events.keepDays`. */
   readonly lacksAuditLog?: boolean;
 }
 
@@ -17,7 +17,10 @@ const directory = join(root, '.data', 'bench-package');
 const inputs = ['{api,bin,client,common,console,node,proto,tools}/**', 'package.json', 'package-lock.json'];
 let current: Build | undefined;
 
-/** Returns `E2E_PROGRAM` if it is set, and otherwise the npm package, which is rebuilt if a source file has changed. */
+/**
+ * Returns `E2E_PROGRAM` if that variable is set. Otherwise, returns the npm package, and first rebuilds it if a source
+ * file has changed.
+ */
 export function defaultBuild(): Build {
   current ??= process.env['E2E_PROGRAM'] === undefined ? bundledBuild() : { program: shortlink, name: shortlink };
   return current;

@@ -45,8 +45,8 @@ export function unaryCreateTarget(cluster: TestCluster, seed: number): Target {
 }
 
 /**
- * Creates links with `POST /api/v1/links` to the first node. With `hasKeys`, each request has an idempotency key of 32
- * random hex digits, like the requests of the typed client.
+ * Creates links by sending `POST /api/v1/links` to the first node. If `hasKeys` is true, each request has an
+ * idempotency key of 32 random hex digits, as the requests of the typed client do.
  */
 export function httpCreateTarget(
   cluster: Pick<TestCluster, 'nodes' | 'pids'>,
@@ -92,7 +92,7 @@ interface HttpConnection {
 
 /**
  * Opens a minimal HTTP/1.1 client connection. The `node:http` client would use as much CPU time per request as the
- * nodes do, on the same cores.
+ * nodes do, and it would compete with them for the same cores.
  */
 async function openConnection({ hostname: host, port }: URL): Promise<HttpConnection> {
   const socket = connect({ host, port: Number(port), noDelay: true }).setEncoding('latin1');

@@ -20,7 +20,10 @@ interface ClusterPlan extends Omit<Launch, 'program'> {
 /** `shortlink dev` would enable the audit log, which is off by default in `shortlink node` and in the operator. */
 const auditLogOff = 'events.keepDays=0';
 
-/** Starts a cluster that stops together with the other processes of a workload, and records its setup for the report. */
+/**
+ * Starts a cluster and records its setup for the report. The cluster stops together with the other processes of the
+ * workload.
+ */
 export async function startCluster(
   processes: Processes,
   { directory, settings, build, ...plan }: ClusterPlan,

@@ -56,8 +56,8 @@ export async function uploadOnce(node: TestNode): Promise<void> {
 }
 
 /**
- * Waits until all sealed generations are retired. The metric is updated at least once a second, so the function first
- * sleeps for two update intervals to ensure that the metric includes a newly sealed generation.
+ * Waits until all sealed generations are retired. The function polls a metric that is updated at least once a second.
+ * It first sleeps for two update intervals, so that the metric includes a newly sealed generation.
  */
 export async function untilRetired(node: TestNode): Promise<void> {
   let lowest = { waiting: Infinity, atMs: 0 };

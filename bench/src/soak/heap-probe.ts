@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The `soak` workload preloads this module into every thread of a node. On SIGUSR2, each thread runs a full garbage
-// collection, and writes its live heap size and the process's live malloc size to a file.
+// collection and writes a report file. The report contains the thread's live heap size and the process's live malloc
+// size.
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -17,7 +18,7 @@ let collections = 0;
 function collect(): void {
   setFlagsFromString('--expose-gc');
   const gc = runInNewContext('globalThis.gc') as (options: object) => void;
-  // Other collection flavors leave free pages in a V8 pool outside the heap, which would look like a native leak.
+  // Other collection flavors leave free pages in a V8 pool outside the heap. Those pages would look like a native leak.
   gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
   collections++;
   write(getHeapStatistics().used_heap_size);

@@ -39,8 +39,8 @@ const wave = 250;
 const received = Buffer.alloc(2 ** 20);
 
 /**
- * Appends batches at a steady rate while consumers on all nodes read them. Latency runs from sending a batch until a
- * consumer receives it. Every consumer must receive every message of its stream.
+ * Appends batches at a steady rate while consumers on all nodes read them. Latency is measured from the time a batch is
+ * sent until a consumer receives it. Every consumer must receive every message of its stream.
  */
 export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad): Promise<Round> {
   const sentMs: number[] = [];
@@ -88,8 +88,8 @@ export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad)
 }
 
 /**
- * Returns a function that appends the batch with the given number, or creates that batch's stream. A producer's batches
- * are applied in order.
+ * Returns a function that takes a batch number, and either appends that batch or creates its stream. A producer's
+ * batches are applied in order.
  */
 function producerOf(
   connection: Http2Connection,

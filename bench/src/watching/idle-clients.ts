@@ -54,7 +54,10 @@ export class IdleClients {
     return performance.now() - startMs;
   }
 
-  /** Makes a change, and returns the time from the change's response until every client has been notified. */
+  /**
+   * Makes a change, and returns how long it takes to notify every client. The time is measured from the response to the
+   * change request.
+   */
   async fanOut(change: () => Promise<void>): Promise<number> {
     for (const client of this.#clients) client.changes = 0;
     await change();

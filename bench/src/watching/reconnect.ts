@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the impact on a node and its redirects when all watch clients reconnect at once.
+// Measures how a node and its redirects are affected when all watch clients reconnect at once.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
@@ -25,10 +25,14 @@ export interface ReconnectTimes {
 export interface Reconnects {
   readonly onSharedCores: ReconnectTimes;
   /**
-   * The times with a core reserved for the redirect threads and the visitor, or undefined if no core can be reserved.
+   * The times that are measured while one core is reserved for the redirect threads and the visitor. Undefined if no
+   * core can be reserved.
    */
   readonly onOwnCore: ReconnectTimes | undefined;
-  /** The node's memory after an idle minute, before the first reconnect and after the last. */
+  /**
+   * The node's memory before the first reconnect. `bytesAfter` is its memory after the last reconnect. Each is measured
+   * after an idle minute.
+   */
   readonly bytesBefore: number;
   readonly bytesAfter: number;
 }
