@@ -5,8 +5,8 @@ import { loadConfig } from './config/load.ts';
 import { shutDown } from './shutdown.ts';
 
 /**
- * Shuts down a node with stub components. `fatal` collects all `onFatal` messages, and `whileServing` returns the
- * messages reported before the engine was drained.
+ * Shuts down a node with stub components. `fatal` collects all `onFatal` messages. `whileServing` returns only the
+ * messages that were reported before the engine was drained.
  */
 function stop(shutdown: Readonly<Record<string, number>>, parts = new AsyncDisposableStack()) {
   const options = { 'node.name': 'a', 'data.dir': '/data', 'cluster.initialNodes': 'a=127.0.0.1:8083', ...shutdown };

@@ -61,7 +61,7 @@ function setUp() {
   return { shards, time, dependencies, links, create, put };
 }
 
-it('a listing restarts with the new cluster map if a shard is replaced while it runs', async () => {
+it('if a shard is replaced during a listing, the listing restarts with the new cluster map', async () => {
   const { shards, dependencies, links, create, put } = setUp();
   for (const name of ['a', 'z']) await Promise.all([put(name), create(name)]);
   await links.delete('z', options);

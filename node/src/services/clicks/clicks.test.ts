@@ -49,7 +49,7 @@ function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
 
 const ones = (count: number): number[] => Array.from({ length: count }, () => 1);
 
-test('for a tag with more links than the limit, counts the most clicked links and reports the omission', async () => {
+test('if a tag has more links than the limit, counts the most-clicked links and reports that links were omitted', async () => {
   const query = { tag: 'a', interval: 'day' } as const;
   expect((await serviceWith(ones(selectionLimits.links)).stats(query, options)).caveats).toEqual([]);
   expect(await serviceWith([...ones(selectionLimits.links), 500]).stats(query, options)).toMatchObject({
@@ -58,14 +58,14 @@ test('for a tag with more links than the limit, counts the most clicked links an
   });
 });
 
-test('reports the top links as incomplete only if a link that was not read could rank among the top links', async () => {
+test('reports the top links as incomplete only if an unread link could be one of them', async () => {
   const service = serviceWith([...ones(selectionLimits.links + 5), 500, 8]);
   const top = async (count: number) => service.stats({ top: count, interval: 'day' }, options);
   expect(await top(2)).toMatchObject({ topLinks: [{ clicks: 500 }, { clicks: 8 }], caveats: [] });
   expect((await top(3)).caveats).toEqual(['topLinksIncomplete']);
 });
 
-test('adds a caveat for a period that exceeds the retention, and omits a previous period that exceeds the retention', async () => {
+test('if a period exceeds the retention, adds a caveat for the current period or omits the previous period', async () => {
   const stats = async (days: number) => {
     const from = { ms: todayMs - (days - 1) * dayMs, isDate: true };
     return serviceWith([1], 9).stats({ from, interval: 'day', includePrevious: true }, options);

@@ -114,7 +114,7 @@ function startWithoutQuorum(maxBytes?: number) {
   return { tally: start({ buffer }).tally, stored, counted };
 }
 
-test('if the buffer fills up, the overviews match the accepted links and the other clicks count as dropped', () => {
+test('if the buffer fills up, the overviews count only the accepted clicks, and other clicks count as dropped', () => {
   const { tally, stored, counted } = startWithoutQuorum(20_000);
   const links = Array.from({ length: 300 }, (_, i) => linkOf(i));
   for (const [i, link] of links.entries()) {
@@ -129,7 +129,7 @@ test('if the buffer fills up, the overviews match the accepted links and the oth
   expect(counted.bytes).toBeLessThan(25_000);
 });
 
-test.each([60, 800])('a frequent referrer keeps its count after %i rare ones', (rare) => {
+test.each([60, 800])('a frequent referrer keeps its count after visits from %i rare referrers', (rare) => {
   const { tally, stored } = startWithoutQuorum();
   const visit = (code: number, referrerHost: string) =>
     tally.add(linkOf(code), { ...person, hasReferrer: true, referrerHost }, 0);

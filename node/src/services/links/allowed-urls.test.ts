@@ -105,6 +105,6 @@ describe.skipIf(!existsSync(file))(
   },
 );
 
-test("the public URL's host counts as the service's own, unless the URL has a path", () => {
+test('treats the host of the public URL as the service itself, unless that URL has a path', () => {
   expect(['', 'https://go:8443/', 'https://example.com/s'].map(publicHosts)).toEqual([[], ['go:8443'], []]);
 });

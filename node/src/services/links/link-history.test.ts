@@ -114,7 +114,7 @@ it.each([1, 7, 1000])('lists the trash of all shards, latest first, with page si
   await expect(trashed({ limit, cursor: 'not-a-cursor' })).rejects.toMatchObject({ field: 'cursor' });
 });
 
-it('restores an expired link with a revision that was read before the link was garbage collected', async () => {
+it('when an expired link is restored, accepts a revision from before the link was garbage collected', async () => {
   const expiresAtMs = shards.nowMs + 1;
   await create('a', { expiresAtMs });
   shards.nowMs++;

@@ -109,8 +109,7 @@ describe('create', () => {
     };
     expect(await kindOf(links.create({ url }, options))).toBe('unavailable');
     expect(calls).toBe(9);
-    // Each retry needs a new generated idempotency key, because the shard remembers that the previous attempt created
-    // nothing.
+    // The shard remembers that the previous attempt created nothing, so each retry must generate a new idempotency key.
     expect(keys.size).toBe(9);
     expect(await kindOf(links.create({ url }, { ...options, idempotencyKey: 'mine' }))).toBe('unavailable');
     expect(calls).toBe(18);

@@ -3,7 +3,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { pastedCode } from './pasted-code.ts';
 
-/** Returns, in order, the fallback codes that are tried when `path` and all earlier fallbacks match no link. */
+/**
+ * Returns the fallback codes for `path` in order. Each code is tried only if `path` and the earlier codes match no
+ * link.
+ */
 function candidates(path: string): string[] {
   const code = pastedCode(path);
   return code === undefined ? [] : [code, ...candidates(code)];

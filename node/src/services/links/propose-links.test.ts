@@ -50,7 +50,7 @@ test('rows of one shard share a proposal but have independent outcomes', async (
   ]);
 });
 
-test("links created together share a command that records each link's actor", async () => {
+test("if links are created together, they share one command, which records each link's actor", async () => {
   const sent: Command[] = [];
   const write = shards.write.bind(shards);
   shards.write = async (shard, commands, callOptions) => {
@@ -65,7 +65,7 @@ test("links created together share a command that records each link's actor", as
   expect([0, 1, 2, 3].map((place) => command && actorAt(command, place))).toEqual(['ann', 'ann', 'bo', undefined]);
 });
 
-test('a batched create returns the result of an earlier single create with the same idempotency key', async () => {
+test('if a single create is retried as part of a batch, its idempotency key returns the original result', async () => {
   const links = newLinksService(fakeDependencies(shards), policy);
   const first = await links.create({ url }, { ...options, idempotencyKey: 'k' });
   const other = { link: { url: 'https://example.org/b' }, idempotencyKey: 'k' };

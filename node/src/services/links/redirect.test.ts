@@ -161,7 +161,7 @@ describe('without quorum', () => {
     expect(responded).toHaveBeenCalledWith([stale]);
   });
 
-  test('reports "unavailable" rather than a stale miss if a lookup is slow but the shard has a quorum', async () => {
+  test('if a lookup is slow but the shard has a quorum, reports "unavailable" rather than a stale miss', async () => {
     const responded = outage(async () => [never]).follow('none');
     await vi.advanceTimersByTimeAsync(3000);
     expect(await responded).toEqual([unavailable]);

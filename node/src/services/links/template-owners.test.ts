@@ -23,7 +23,7 @@ async function withTemplates(goLinkDomains: readonly string[] = []) {
   return { links, importLinks, changes: newChangeService(dependencies, policy) };
 }
 
-it('every way of creating a link rejects a code beneath another owner’s template link', async () => {
+it('a code beneath another owner’s template link is rejected, regardless of how the link is created', async () => {
   const { links, changes, importLinks } = await withTemplates();
   const [link, other, bob] = [{ url, code: 'jira/a/b' }, { url, code: 'plain/a' }, asOwner('bob')];
   await expect(links.create(link, bob)).rejects.toMatchObject(forbidden);
@@ -36,14 +36,14 @@ it('every way of creating a link rejects a code beneath another owner’s templa
   expect(results[0]?.message).toContain('"jira" has another owner');
 });
 
-it('allows the owner of a template link, and callers who may change any link, to create codes beneath the template', async () => {
+it('allows a code beneath a template link if the caller owns the template or may change any link', async () => {
   const { links } = await withTemplates();
   await expect(links.create({ url, code: 'jira/a' }, asOwner('ann'))).resolves.toBeDefined();
   await expect(links.create({ url, code: 'jira/b' }, { timeoutMs, actor: { name: 'eve' } })).resolves.toBeDefined();
 });
 
 it.each(['JIRA/a', 'Jira'])(
-  'on go-link domains only, rejects %s because it matches another owner’s template case-insensitively',
+  'rejects %s only on go-link domains, where it matches another owner’s template case-insensitively',
   async (code) => {
     const [plain, go] = [await withTemplates(), await withTemplates(['default'])];
     await expect(plain.links.create({ url, code }, asOwner('bob'))).resolves.toMatchObject({ code });

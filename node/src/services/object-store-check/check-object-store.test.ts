@@ -264,7 +264,7 @@ describe('the check detects a violated guarantee:', () => {
   });
 });
 
-it('rates a store as safe if it discards a multipart upload that lost a race', async () => {
+it('does not flag a store that discards a multipart upload when the upload loses a race', async () => {
   const store = changedUpload(conforming().store, (upload) => ({
     complete: async (options) => {
       const outcome = await upload.complete(options);

@@ -106,7 +106,7 @@ describe('RM-I1: message loss', () => {
     expect(lines).toEqual(['subscribed', 'interrupted incomplete', 'interrupted']);
   });
 
-  it('caused by a full queue is reported only to the affected subscribers, even if no later message is published', async () => {
+  it('is reported only to the affected subscribers if a queue is full, even if no later message is published', async () => {
     const { network, a, b } = await start();
     const busy = await b.join({ patterns: ['bu*'] });
     const quiet = await b.join({ rooms: ['quiet'] });
@@ -119,7 +119,7 @@ describe('RM-I1: message loss', () => {
 });
 
 describe('room members', () => {
-  it("are included in a node's subscriber count by the time the node announces that they joined", async () => {
+  it("are included in a node's subscriber count before the node announces that they joined", async () => {
     const { a, b } = await start();
     const counts: Promise<ReadonlyMap<string, number>>[] = [];
     const request = { rooms: ['r'], patterns: [] };

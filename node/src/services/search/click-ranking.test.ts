@@ -30,7 +30,7 @@ test('copies the click total of every link to the index, across pages and shards
   expect(new Set(setClicks.mock.calls.flatMap(([totals]) => totals.map(({ code }) => code))).size).toBe(1200);
 });
 
-test('pauses between scans for ten times the duration of the previous scan', async () => {
+test('after each scan, pauses for ten times as long as the scan took', async () => {
   const { time, ranking, setClicks } = await rankingOf(1);
   const clock = vi.spyOn(time, 'monotonicMs').mockReturnValue(0);
   setClicks.mockImplementationOnce(() => void clock.mockReturnValue(100));

@@ -111,7 +111,7 @@ test('an expired link disappears from results and tag counts, even though its ex
 });
 
 test.each(['before', 'after'])(
-  "an index built %s a link's expiry lists the link as expired until its history retention ends",
+  'if the index is built %s a link expires, it lists the link as expired until the history retention ends',
   async (when) => {
     const { create, find, search, shards } = setUp();
     await create('a', { title: 'Spring', tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });

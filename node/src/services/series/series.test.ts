@@ -269,7 +269,7 @@ describe('a series reader', () => {
   });
 });
 
-it('commits an addition with an idempotency key once, even if the retry arrives in another minute', async () => {
+it('if an addition has an idempotency key, commits it only once, even if the retry arrives in a later minute', async () => {
   const keyed = async (amount: number) =>
     series.add('a', { sums: [['n', amount]] }, { ...options, idempotencyKey: 'k' });
   expect(await keyed(3)).toBe('committed');

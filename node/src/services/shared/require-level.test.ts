@@ -25,7 +25,7 @@ async function rejected(formedAgoMs: number, level: Partial<LevelReport>): Promi
   );
 }
 
-it('a new cluster returns a retryable error until it reaches the feature level for streams', async () => {
+it('a new cluster returns a retryable error until it reaches the feature level that streams require', async () => {
   const soon = { kind: 'unavailable', retryAfterMs: 1000, message: expect.stringContaining('new') };
   expect(await rejected(2000, { behind: [{ nodeId: 'a', level: undefined }] })).toMatchObject(soon);
   expect(await rejected(2000, { possible: 3 })).toMatchObject(soon);

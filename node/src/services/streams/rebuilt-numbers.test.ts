@@ -37,7 +37,7 @@ it('message numbers jump by 2^40 for each restore since the stream was last writ
   expect((await append()).first).toBe(4 + 5 * jump);
 });
 
-it('message numbers assigned between two restores are treated as lost, and do not count toward retention', async () => {
+it('if message numbers were assigned between two restores, they count as lost and do not affect retention', async () => {
   const { streams, append } = await afterRebuilds(2);
   await append();
   expect((await readUpdate(streams, 'a', 3 + jump, options)).gone?.rewoundTo).toBe(2);
@@ -58,13 +58,13 @@ it('a stream stays readable but rejects appends if its message numbers would exc
   expect((await append({}, 'new')).first).toBe(1);
 });
 
-it('after a restore, a conditional close with the new message number succeeds and can be retried', async () => {
+it('after a restore, a conditional close succeeds with the new message number and can be retried', async () => {
   const { append } = await afterRebuilds(1);
   const close = async (expected: number) => (await append({ messages: [], closes: true, expected })).verdict;
   expect([await close(3), await close(2 + jump), await close(2 + jump)]).toEqual(['expected', 'done', 'done']);
 });
 
-it('after a restore, a consumer that starts at the next message number is not rewound', async () => {
+it('after a restore, a consumer is not rewound if it starts at the next message number', async () => {
   const { streams, append } = await afterRebuilds(2);
   const read = async (from: number) => streams.read('a', from, options);
   const followed = {

@@ -9,7 +9,7 @@ import { newStreamService } from './streams.ts';
 
 const options = { timeoutMs: 600_000, consistency: 'linearizable' } as const;
 const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
-/** The encoding overhead of a batch with one message whose value has 128 bytes to 16 KiB. */
+/** The encoding overhead of a single-message batch, if the value is between 128 bytes and 16 KiB long. */
 const framingBytes = 5;
 
 /** Creates a stream and appends `count` messages, one per second. */

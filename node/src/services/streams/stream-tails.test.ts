@@ -64,7 +64,7 @@ it('100 readers share reads and receive every message once', async () => {
   expect(shards.calls.length - reads).toBeLessThanOrEqual(40);
 });
 
-it('readers that start at different offsets of a busy stream share notifications and reads', async () => {
+it('if readers start at different offsets of a busy stream, they still share notifications and reads', async () => {
   await append('1', '2', '3');
   const all = Array.from({ length: 100 }, (): string[] => []);
   for (const [i, got] of all.entries()) follow(got, 1 + (i % 3)).catch(() => {});
@@ -107,7 +107,7 @@ it('a reader of an idle stream sees messages expire', async () => {
   followed.close();
 });
 
-it('readers of an idle stream with time-based retention share reads', async () => {
+it('if an idle stream has time-based retention, its readers still share reads', async () => {
   await append('a');
   const retention = { messages: undefined, seconds: 60, bytes: undefined };
   await streams.change('news', { action: 'keep', retention }, { timeoutMs: 1000 });

@@ -103,7 +103,7 @@ it(
   },
 );
 
-it('a scan for missed deletions still completes, and new messages still arrive, while more messages are deleted', async () => {
+it('while messages keep being deleted, a scan for missed deletions completes and new messages still arrive', async () => {
   const { append, erase, read } = await streamWith(100);
   for (let i = 0; i < 2; i++) await append(1);
   let received = await read();
@@ -134,7 +134,7 @@ it('a consumer of a closed stream completes its scan for missed deletions before
   expect(received).toEqual([range(2, 9), range(11, 8)]);
 });
 
-it('a reader whose position was lost in a restore is rewound to the end of the backup, even after a new append', async () => {
+it("if a restore loses a reader's position, the reader is rewound to the end of the backup, even after an append", async () => {
   const { position } = await (await streamWith(5)).read();
   const { shards, append, change, read } = await streamWith(3);
   shards.clusterId = 'new';
@@ -152,7 +152,7 @@ it('a reader whose position was lost in a restore is rewound to the end of the b
   expect((await read(received.position)).gone?.areSomeMissed).toBe(false);
 });
 
-it('a reader of a stream that was lost in a restore and then recreated is rewound to the first message', async () => {
+it('if a stream is lost in a restore and then recreated, its reader is rewound to the first message', async () => {
   const { position } = await (await streamWith(2)).read();
   const { read } = await streamWith(3, 'new');
   const received = await read(position);
@@ -160,14 +160,14 @@ it('a reader of a stream that was lost in a restore and then recreated is rewoun
   expect(await read(received.position)).toMatchObject({ numbers: [1, 2, 3], gone: undefined });
 });
 
-it('a deletion that was lost in a restore is not confused with a different deletion after the restore', async () => {
+it('if a restore loses one deletion and another message is then deleted, the reader sees the new deletion', async () => {
   const [lost, rebuilt] = [await streamWith(3), await streamWith(3)];
   await lost.change({ action: 'erase', number: 1 });
   await rebuilt.change({ action: 'erase', number: 2 });
   expect((await rebuilt.read((await lost.read()).position)).gone?.deleted).toEqual([2]);
 });
 
-it("a consumer ignores a shared page that was read before the consumer's last update", async () => {
+it("a consumer ignores a shared page if the page is older than the consumer's last update", async () => {
   const { append, change, read } = await streamWith(2);
   const older = await read(3);
   await change({ action: 'erase', number: 1 });

@@ -73,7 +73,7 @@ it('trimming a full stream frees the trimmed bytes, to within 1/16 of the limit'
   expect(await append(500 - 1000 / 16 - 50)).toBe('done');
 });
 
-it('a stream whose byte retention is at most streams.maxBytes never becomes full', async () => {
+it('a stream never becomes full if its byte retention limit is at most streams.maxBytes', async () => {
   const append = async (bytes: number) => {
     const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
     return (await streams.append('log', request, options)).verdict;
@@ -88,7 +88,7 @@ it('a stream whose byte retention is at most streams.maxBytes never becomes full
   expect((await streams.head('log', { ...options, consistency: 'linearizable' }))?.first).toBeGreaterThan(30);
 });
 
-it('an append can use the space of the messages that it pushes out of count-based retention', async () => {
+it('if an append pushes messages out of count-based retention, it can reuse their space', async () => {
   const append = async (bytes: number) => {
     const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
     return (await streams.append('log', request, options)).verdict;
@@ -105,7 +105,7 @@ it('an append can use the space of the messages that it pushes out of count-base
   expect(await streams.head('log', { ...options, consistency: 'linearizable' })).toMatchObject({ first: 4, next: 6 });
 });
 
-it('a retried append returns the original response, even through a node with a different stream size limit', async () => {
+it('a retried append returns the original response, even on a node that has a different stream size limit', async () => {
   const shards = new FakeShards();
   const through = async (streamMaxBytes: number, text: string) =>
     newStreamService({ ...fakeDependencies(shards), streamMaxBytes }).append(

@@ -107,7 +107,7 @@ test.each([
   expect(referrerHost(header)).toBe(host);
 });
 
-test('browser names and referrer hosts are short and free of special characters for any header value', () => {
+test('for any header value, browser names and referrer hosts are short and contain no special characters', () => {
   const text = fc.stringMatching(/^(?:Mozilla\/5\.0 \(|https:\/\/)?[ -~\u00A0-\u00FF]{0,400}$/, { size: 'large' });
   fc.assert(
     fc.property(text, (value) => {

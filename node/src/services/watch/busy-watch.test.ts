@@ -38,7 +38,7 @@ function newWorld(readMs = 20) {
   return { shards, time, dependencies, requests, watches: newWatchService({ ...dependencies, shards: slow }) };
 }
 
-/** Every 5 ms (four times per simulated read), updates one key and adds a new key in each shard. Returns the writes. */
+/** Updates one key and adds a new key in each shard every 5 ms (four times per simulated read). Returns the writes. */
 async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWorld>, ms: number) {
   const kv = newKvService(dependencies);
   const written: { shard: number; index: number; key: string; value: string }[] = [];
@@ -91,7 +91,7 @@ it('watchers of a busy key share bookmark reads and receive no other keys', asyn
   expect(world.requests.filter((type) => type === 'changedRows').length).toBeLessThan(5);
 });
 
-it('a long initial listing without matches sends empty events as progress, so the client does not need to restart it', async () => {
+it('if a long initial listing finds no matches, it sends empty events to report progress', async () => {
   const { time, dependencies, watches, requests } = newWorld(600);
   const streams = newStreamService(dependencies);
   for (let i = 0; i < 4000; i++) await streams.append(`a${i}.other`, { create, messages: [] }, options);
@@ -105,7 +105,7 @@ it('a long initial listing without matches sends empty events as progress, so th
   await time.pass(20_000);
   client.close();
   expect([...client.known.keys()].sort()).toEqual(['stream b.errors', 'stream z.errors']);
-  // Five pages of the first shard and one of the second.
+  // The listing reads five pages from the first shard and one page from the second.
   expect(requests.filter((type) => type === 'streams')).toHaveLength(6);
 });
 
@@ -155,7 +155,7 @@ it('a watch of a busy stream receives bookmarks, even though appends also write 
   expect(client.events.map(({ type }) => type)).toContain('mark');
 });
 
-it('a watch of a stream name with a leading byte order mark does not match the name without that mark', async () => {
+it('if a watched stream name starts with a byte order mark, it does not match the name without that mark', async () => {
   const { time, dependencies, watches } = newWorld();
   await newStreamService(dependencies).append('x', { create, messages: [] }, options);
   const client = new WatchingClient();

@@ -28,7 +28,7 @@ async function newWorld() {
   return { shards, client, connect, write };
 }
 
-it("rejected changes to other creators' links send no events (W-I2)", async () => {
+it("if a change to another creator's link is rejected, the watcher receives no event (W-I2)", async () => {
   const { client, write } = await newWorld();
   await write(createLink('secret', { creatorId: 'bob' }));
   await write(createLink('secret', { creatorId: 'ann', generated: true }));

@@ -29,7 +29,7 @@ function newWorld(...splits: string[]) {
   return { shards, time, put, remove, hash, client, marks, newNode: () => newWatchService(dependencies) };
 }
 
-it('bookmarks never go backwards when a client moves to a lagging node (W-I1)', async () => {
+it('when a client moves to a lagging node, its bookmarks never go backwards (W-I1)', async () => {
   const { shards, time, put, client, marks, newNode } = newWorld();
   const [ahead, behind] = [newNode(), newNode()];
   // The nodes have no replicas, so they poll for changes.
@@ -95,7 +95,7 @@ it('a hung chunk read does not block other links or keys', async () => {
   other.close();
 });
 
-it("a client that received a key before any listing page is notified of the key's deletion after reconnecting", async () => {
+it("if a client receives a key before the first listing page and disconnects, it still learns of the key's deletion", async () => {
   const { shards, time, put, remove, client, newNode } = newWorld();
   await put('old', 'cold');
   const unavailable = Promise.reject(new ServiceError('unavailable', 'the chunk is unavailable'));
@@ -172,7 +172,7 @@ it('one hung client among 1,000 does not delay the other clients or cause extra 
   expect(faulty.reads).toBe(healthy.reads);
 });
 
-it('a client that resumes with a token from before a shard split is reset, and so drops deleted keys', async () => {
+it('if a resume token predates a shard split, the client is reset and drops the deleted keys', async () => {
   const before = newWorld('m');
   const after = newWorld('g', 'm');
   const everything = { ...interest, keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
@@ -181,8 +181,8 @@ it('a client that resumes with a token from before a shard split is reset, and s
   await before.time.pass(100);
   before.client.close();
   expect(before.client.known.size).toBe(3);
-  // The same cluster after the first shard was split and one of its keys was deleted. Every log extends beyond the
-  // token's position.
+  // This simulates the same cluster after the first shard was split and one of its keys was deleted. Every log extends
+  // beyond the token's position.
   for (const key of ['a', 'i', 'z']) for (let i = 0; i < 5; i++) await after.put('new', key);
   before.client.connect(after.newNode(), everything);
   await after.time.pass(100);
@@ -216,7 +216,7 @@ it('a bookmark immediately follows a reset, even with nothing to list', async ()
   expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
 });
 
-it('a burst of writes after a long idle period does not reset a client that kept receiving bookmarks', async () => {
+it('if a client kept receiving bookmarks during a long idle period, a burst of writes does not reset it', async () => {
   const { shards, time, put, client, newNode } = newWorld();
   shards.logOf(1).pageEntries = 2000;
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] });
@@ -250,7 +250,7 @@ it('the initial listing continues past a long run of deleted keys', { tags: ['sl
 });
 
 it.each([false, true])(
-  'a client that disconnects during the first page of a delayed shard later drops deleted keys (resumed: %s)',
+  "if a client disconnects during a delayed shard's first page, it still learns of deletions (resumed: %s)",
   async (resumes) => {
     const { shards, time, put, remove, client, newNode } = newWorld('m');
     const all = { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };

@@ -198,7 +198,7 @@ test.each([
   ['gone', () => (respond = () => 410)],
   ['restored', () => (shards.rebuilt = { origin: 'other', count: 1 })],
   ['manual', async (id: string) => webhooks.update(id, { paused: true }, options)],
-])('a webhook that is paused with reason "%s" keeps its position until it is resumed', async (pauseReason, cause) => {
+])('if a webhook is paused with reason "%s", it keeps its position until it is resumed', async (pauseReason, cause) => {
   const id = await newWebhook();
   await cause(id);
   await create('a');
@@ -229,7 +229,7 @@ test('sends events.missed once if undelivered events expired, but not if the web
   expect(sent()).toEqual(['events.missed', 'link.created kept']);
 });
 
-test('does not send an event that was created after a pause, even if the deliverer has not yet noticed the pause', async () => {
+test('if an event is created after a pause, it is not sent, even if the deliverer has not yet noticed the pause', async () => {
   const id = await newWebhook();
   await create('a', 'b');
   respond = async () => {
@@ -272,7 +272,7 @@ test('does not resend events while the delivery position cannot be stored, and r
   expect(sent()).toEqual(['link.created b']);
 });
 
-test('a slow receiver is notified of every gap that is caused by events expiring before delivery', async () => {
+test('if events expire before they reach a slow receiver, the receiver is notified of every gap', async () => {
   await newWebhook();
   // Three events expire during each request.
   for (let i = 0; i < 330; i++) await create(`a${i}`).then(() => (shards.nowMs += 333));

@@ -101,7 +101,7 @@ async function makeCopy(files: DiskChunkFiles, content: Uint8Array): Promise<voi
   await file.finish();
 }
 
-it('the cold thread responds while another thread is blocked building chunks', { tags: ['slow'] }, async () => {
+it('the cold thread responds even while chunk building blocks another thread', { tags: ['slow'] }, async () => {
   await makeCopy(await DiskChunkFiles.open(dataDirPaths(directory).chunks), bytes);
   // Because a chunk copy exists, the cold thread starts immediately. A later start would be impossible, because the
   // test's thread is then blocked.

@@ -24,7 +24,7 @@ const longWait = { timeout: 20_000 };
 const day = 86_400_000;
 const maxMessageBytes = 4 * mib;
 const create = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
-/** The number of bytes that stream heads and stored idempotency results may occupy when no parts are stored. */
+/** The maximum number of bytes that stream heads and idempotency results may occupy when no parts are stored. */
 const smallBytes = 20_000;
 
 let shards: FakeShards;
@@ -47,7 +47,7 @@ beforeEach(async () => {
   await streams.append('a', { create, messages: [] }, options);
 });
 
-/** Yields pieces as a network would, with a size different from the part size. */
+/** Yields pieces as a network would. The piece size differs from the part size. */
 async function* pieces(bytes: number, byte = 7): Pieces {
   for (let sent = 0; sent < bytes; sent += 100_000) yield new Uint8Array(Math.min(100_000, bytes - sent)).fill(byte);
 }
@@ -120,7 +120,7 @@ it('an interrupted upload leaves no data', async () => {
   await expect.poll(() => shards.storedBytes, longWait).toBeLessThan(smallBytes);
 });
 
-it('frees the parts uploaded by a crashed node after an hour', async () => {
+it('if a node crashes during an upload, the uploaded parts are freed after an hour', async () => {
   void appendTo(
     'a',
     (async function* () {
@@ -189,7 +189,7 @@ it.each([
   ['with', { create }, options],
   ['without', {}, { ...options, idempotencyKey: 'k' }],
 ])(
-  'does not append a large message to a JSON stream that is created during the upload (%s the create option)',
+  'rejects a large message (%s the create option) if the stream is created as a JSON stream during the upload',
   async (_, request, how) => {
     async function* overtaken(): Pieces {
       yield* pieces(mib);

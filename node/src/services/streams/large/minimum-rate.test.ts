@@ -58,7 +58,7 @@ it('times out an upload that trickles data, but accepts one that sends at least 
   expect(await countOf(withMinimumRate(writer(time, 64 * 1024, 14_000), time))).toBe(100);
 });
 
-it("does not count time spent waiting for the cluster against the upload's minimum rate", async () => {
+it('when checking the minimum upload rate, excludes the time spent waiting for the cluster', async () => {
   const time = new Time();
   const advanceTime = (): void => void (time.nowMs += 50_000);
   expect(await countOf(withMinimumRate(writer(time, 64 * 1024, 1000), time), advanceTime)).toBe(100);
