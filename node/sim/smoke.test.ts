@@ -46,7 +46,7 @@ function startCluster(seed: number) {
 }
 
 describe('three nodes in one process', () => {
-  it('form a cluster in which every node can read a link that was created through one node', async () => {
+  it('form a cluster, and every node can read a link that one node created', async () => {
     const { world, nodes, defects } = startCluster(1);
     const isReady = (): boolean => nodes.every((node) => node.process?.engine.health().ready === true);
     await world.run(20_000_000, () => isReady() || defects.length > 0);

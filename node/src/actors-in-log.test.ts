@@ -250,7 +250,7 @@ it.each([
   },
 );
 
-it('records the administrator who raises the cluster to the feature level that introduces actors', async () => {
+it('records which administrator raised the cluster to the first feature level that supports actors', async () => {
   const levelSoakMs = 3_600_000;
   const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1, levelSoakMs });
   await levelOfShard(cluster, actorLevel - 1);

@@ -51,7 +51,7 @@ export interface RegionProfile {
 }
 
 export interface Profile {
-  /** If set, the initial nodes are in region eu, and the spares run from the start in region us. */
+  /** If set, the initial nodes are in region eu. The spare nodes are in region us, and run from the start. */
   readonly regions?: RegionProfile | undefined;
   readonly founders: number;
   /** Number of additional nodes, which may join later. */
@@ -102,11 +102,11 @@ export interface Profile {
   /** Number of clients that watch links and keys. */
   readonly watchers: number;
   /**
-   * True if an older release forms the cluster: each initial node supports the newest feature level only after a
-   * restart.
+   * True if an older release forms the cluster. Each initial node then needs a restart to support the newest feature
+   * level.
    */
   readonly isUpgraded: boolean;
-  /** True if housekeeping runs at production intervals instead of the shorter ones that brief runs need. */
+  /** True if housekeeping runs at production intervals. Brief runs need shorter intervals. */
   readonly hasProductionTicks: boolean;
   /** The time limit of clients' requests. */
   readonly callTimeoutMs: number;
@@ -114,7 +114,7 @@ export interface Profile {
   readonly isScrubbed: boolean;
   /** True if all machines are lost at the end, and the cluster is restored from the object store. */
   readonly isRebuilt: boolean;
-  /** True if, in a run with `isRebuilt`, one of three machines survives and its data is salvaged. */
+  /** True if one of three machines survives and its data is salvaged. Applies only to runs with `isRebuilt`. */
   readonly isSalvaged: boolean;
   /** True if a run with `isRebuilt` restores from a backup instead of the cluster's object store. */
   readonly isBackedUp: boolean;

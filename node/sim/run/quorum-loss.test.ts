@@ -10,7 +10,7 @@ import { productionProfileOf } from './production-profile.ts';
 
 const second = 1_000_000;
 const outageUs = 10 * second;
-/** Allows for clock drift, and for the round trip of a stale read from a node without a replica. */
+/** Allows for clock drift, and for the round trip that a node without a replica needs for a stale read. */
 const slackMs = 150;
 
 const faults = {

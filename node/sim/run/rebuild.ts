@@ -15,7 +15,9 @@ import type { ClusterOptions } from './cluster.ts';
 import { canBeSalvaged, loseMajorityAndSalvage } from './salvage.ts';
 import type { Workload } from './workload.ts';
 
-/** Creates the final links of a run, which survive the loss of all machines only if they reach the object store. */
+/**
+ * Creates the final links of a run. These links survive the loss of all machines only if they reach the object store.
+ */
 type LastWriter = Pick<Workload, 'generated' | 'createOne'>;
 
 const second = 1_000_000;
@@ -28,9 +30,9 @@ const lastLinks = 6;
 const lastRounds = 2;
 
 /**
- * Destroys all machines at once and restores the cluster from the object store onto new disks. Before the restore, it
- * checks that empty machines with the same names do not form a new cluster. `beforeLoss` writes data that might not
- * reach the object store in time.
+ * Destroys all machines at once, and restores the cluster from the object store onto new disks. Before the restore, the
+ * function checks that empty machines with the same names do not form a new cluster. `beforeLoss` writes data that
+ * might not reach the object store in time.
  * @returns the new cluster, whose nodes have started.
  */
 export async function loseAndRebuild(

@@ -22,8 +22,8 @@ const url = 'https://example.com/';
 const slow = { tags: ['slow'], timeout: 300_000 };
 
 /**
- * Starts three nodes in eu and three in us. Each shard has two readers, so one node outside its home region has no
- * replica of the shard.
+ * Starts three nodes in eu and three in us. Each shard has only two readers, so one node in the other region has no
+ * replica of that shard.
  */
 async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
   const world = new World({ seed: 1 });
@@ -164,36 +164,40 @@ it(
   },
 );
 
-it("during a partition, both home regions stay writable and serve each other's links as stale", slow, async () => {
-  const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
-  const { cluster, finish, pass, gatewayOf, timed, visit } = run;
-  const [eu = '', us = ''] = await finish(
-    Promise.all([0, 3].map(async (i) => gatewayOf(cluster.nodes[i]).create({ url }, undefined))),
-  );
-  await pass(2 * second);
-  run.cut();
-  for (let round = 0; round < 20; round++) {
-    const work = cluster.nodes.map(async (node, i) => {
-      const [own, foreign] = i < 3 ? [eu, us] : [us, eu];
-      const gateway = gatewayOf(node);
-      const foreignVisit = visit(node, foreign);
-      await gateway.create({ url }, `${round} ${i}`, gateway.routingHint());
-      expect((await timed(async () => gateway.updateLink(own, url + i, undefined))).ms).toBeLessThan(3000);
-      expect((await visit(node, own)).value).toBe('found');
-      expect((await foreignVisit).value).toBe(round === 0 ? 'found' : 'stale');
-      expect(node.process?.engine.health()).toMatchObject({ ready: true });
-    });
-    await finish(Promise.all([...work, cluster.world.sleep(3 * second)]));
-  }
-  expect(cluster.newestMap()?.nodes.filter(({ isOut }) => isOut)).toEqual([]);
-  cluster.network.heal();
-  await pass(10 * second);
-  for (const node of cluster.nodes)
-    for (const code of [eu, us]) expect((await finish(visit(node, code))).value).toBe('found');
-  expect(run.violations.found).toEqual([]);
-});
+it(
+  "during a partition, each home region stays writable and serves stale reads of the other region's links",
+  slow,
+  async () => {
+    const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
+    const { cluster, finish, pass, gatewayOf, timed, visit } = run;
+    const [eu = '', us = ''] = await finish(
+      Promise.all([0, 3].map(async (i) => gatewayOf(cluster.nodes[i]).create({ url }, undefined))),
+    );
+    await pass(2 * second);
+    run.cut();
+    for (let round = 0; round < 20; round++) {
+      const work = cluster.nodes.map(async (node, i) => {
+        const [own, foreign] = i < 3 ? [eu, us] : [us, eu];
+        const gateway = gatewayOf(node);
+        const foreignVisit = visit(node, foreign);
+        await gateway.create({ url }, `${round} ${i}`, gateway.routingHint());
+        expect((await timed(async () => gateway.updateLink(own, url + i, undefined))).ms).toBeLessThan(3000);
+        expect((await visit(node, own)).value).toBe('found');
+        expect((await foreignVisit).value).toBe(round === 0 ? 'found' : 'stale');
+        expect(node.process?.engine.health()).toMatchObject({ ready: true });
+      });
+      await finish(Promise.all([...work, cluster.world.sleep(3 * second)]));
+    }
+    expect(cluster.newestMap()?.nodes.filter(({ isOut }) => isOut)).toEqual([]);
+    cluster.network.heal();
+    await pass(10 * second);
+    for (const node of cluster.nodes)
+      for (const code of [eu, us]) expect((await finish(visit(node, code))).value).toBe('found');
+    expect(run.violations.found).toEqual([]);
+  },
+);
 
-it('an unreachable home region can be removed before its nodes are marked DOWN, but not afterwards', slow, async () => {
+it('an unreachable home region can be removed only before its nodes are marked DOWN', slow, async () => {
   const { cluster, finish, pass, gatewayOf, cut, admin } = await startRegions({
     roundTripUs: 80_000,
     hasTwoHomes: true,
@@ -216,7 +220,7 @@ it('an unreachable home region can be removed before its nodes are marked DOWN, 
 });
 
 it(
-  'a shard in the second home region splits while links are being created, at a round trip of 300 ms',
+  'with a round trip of 300 ms, links can be created while a shard in the second home region splits',
   slow,
   async () => {
     const run = await startRegions({ roundTripUs: 300_000, hasTwoHomes: true });

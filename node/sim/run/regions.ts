@@ -20,8 +20,8 @@ export async function addRegion(cluster: Cluster, { hasTwoHomes }: RegionProfile
 }
 
 /**
- * Returns whether all nodes have joined, and every shard has three voters in its home region and its readers in the
- * other region.
+ * Returns whether all nodes have joined and all replicas are placed. Each shard needs three voters in its home region,
+ * and readers in the other region.
  */
 export function isPlaced(cluster: Cluster, { hasTwoHomes }: RegionProfile): boolean {
   const map = cluster.newestMap();
@@ -46,7 +46,7 @@ export function moveShard(cluster: Cluster, random: SimRandom): boolean {
   return true;
 }
 
-/** Returns the node that leads a random shard, and the nodes of the other region, which host that shard's readers. */
+/** Picks a random shard. Returns its leader's node and the nodes of the other region, where the shard's readers run. */
 export function leaderAndReaders(cluster: Cluster, random: SimRandom): readonly SimNode[] {
   const shard = random.pick(cluster.newestMap()?.shards ?? []);
   const leader = cluster.live.find(({ process }) => process?.engine.replicas.leads(shard.id) === true);

@@ -19,7 +19,7 @@ export interface SalvageRun {
 
 const second = 1_000_000;
 const electionUs = 10 * second;
-/** Exceeds the number of entries that the next leader appends, so that the deposed leader has the longest log. */
+/** The next leader appends fewer entries than this, so the deposed leader has the longest log. */
 const uncommittedLinks = 30;
 
 /** Returns whether three nodes are running, each with a replica of every shard. */

@@ -44,15 +44,12 @@ import { Watchers } from './watchers.ts';
 import { Workload } from './workload.ts';
 
 const second = 1_000_000;
-/**
- * The maximum time, after the faults are healed, for all groups to elect leaders, replicas to catch up and membership
- * changes to finish.
- */
+/** Once the faults are healed, elections, replica catch-up and membership changes must finish within this time. */
 const healingUs = 120 * second;
 
 /**
- * The maximum time for a new cluster to start serving with read leases. The object store may drop responses to the
- * formation guard, and each lost response costs a 10 s timeout.
+ * A new cluster must start serving with read leases within this time. The object store may drop the responses that the
+ * formation guard waits for, and each lost response costs a 10 s timeout.
  */
 const formationUs = 60 * second;
 
@@ -87,7 +84,7 @@ export interface SimulationReport {
   readonly leased: number;
   /** Number of generations that became chunks. */
   readonly retired: number;
-  /** Number of events of each kind in the chunk work of all nodes. */
+  /** How often each kind of chunk event occurred, summed over all nodes. */
   readonly chunkEvents: ReadonlyMap<ChunkEvent, number>;
   readonly faults: ReadonlyMap<FaultName, number>;
   /** How often each branch with a coverage mark was taken. */
@@ -96,8 +93,8 @@ export interface SimulationReport {
 }
 
 /**
- * Runs one simulation, in which clients work while faults occur, and then checks that all acknowledged data exists. The
- * run depends only on its seed. All faults are repaired before the last checks.
+ * Runs one simulation, which depends only on its seed. Clients work while faults occur. The simulation then repairs all
+ * faults and checks that all acknowledged data exists.
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationReport> {
   const world = new World(options);
@@ -177,7 +174,7 @@ function drawProfile(options: SimulationOptions, world: World): Profile {
 
 /** Clients of one kind. */
 interface Users {
-  /** False while requests are in flight that the final checks must wait for. */
+  /** False while the final checks must wait for in-flight requests. */
   readonly isIdle?: boolean;
   start(): void;
   stop(): void;

@@ -20,8 +20,8 @@ export interface SplitterOptions {
 const second = 1_000_000;
 const shardsMax = 5;
 /**
- * Split points that fall between generated codes, between streams, and between the keys that `KeyWriters` write
- * together.
+ * Split points. They fall between generated codes, between streams, or between keys that `KeyWriters` writes in one
+ * request.
  */
 const fixedKeys = ['5', 'C', 'S', 'b', 'h', 'k', 'r', 's', 'z', '\u00014', '\u00018', '\u0001c', '\u0002'];
 

@@ -18,7 +18,7 @@ const readEveryUs = 500_000;
  * nodes.
  */
 const errorUs = 1_000_000;
-/** An age is measured by a clock that may run slow by this fraction. */
+/** The clock that measures an age may run slow by this fraction. */
 const clockErrorPart = 0.01;
 
 /**

@@ -82,7 +82,7 @@ export class StreamClient {
   }
 
   /**
-   * Retries an append with one idempotency key until a node responds. `mayReject` decides which rejections are
+   * Retries an append with the same idempotency key until a node responds. `mayReject` decides which rejections are
    * justified.
    */
   async appendOnce(
@@ -98,7 +98,7 @@ export class StreamClient {
     return result;
   }
 
-  /** Retries a stream change with one idempotency key until a node responds. */
+  /** Retries a stream change with the same idempotency key until a node responds. */
   async change(change: StreamChange, random: SimRandom): Promise<StreamResult> {
     const idempotencyKey = `${this.name} change ${++this.#requests}`;
     return this.#retry(random, async () =>
@@ -150,7 +150,7 @@ export class StreamClient {
     return false;
   }
 
-  /** Switches to a restored cluster, which must contain at least the messages known in `observation`. */
+  /** Switches to a restored cluster. That cluster must contain at least the messages that `observation` records. */
   resume(nodes: readonly SimNode[], observation: Observation): void {
     this.#nodes = nodes;
     this.checker.rewound(observation);

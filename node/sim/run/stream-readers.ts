@@ -68,7 +68,7 @@ export class StreamReaders {
     const { coverage } = this.#connections;
     const followed = await gateway.streamTails.open(name);
     try {
-      // Only the first page must be linearizable, because later pages are shared with other readers.
+      // Only the first page must be linearizable, because this reader shares later pages with other readers.
       let observation = isDone() ? undefined : checker.observe();
       while (!isDone()) {
         const from = this.#places[reader] ?? 1;

@@ -40,7 +40,10 @@ export class StreamUsers {
   readonly #options: StreamUsersOptions;
   readonly #clients: readonly StreamClient[];
   #running = 0;
-  /** For each stream, what the clients had observed at the last time when all its messages were in the object store. */
+  /**
+   * The clients' observations of each stream, taken before the final appends. All observed messages are in the object
+   * store.
+   */
   #secured: readonly Observation[] = [];
 
   constructor(options: StreamUsersOptions) {

@@ -47,7 +47,7 @@ interface Completion<T> {
  * Simulates clients that create, change, delete and read the same few links and keys through the production services.
  */
 export class Workload {
-  /** Links with a generated code and their destinations, which must never change. */
+  /** The destination of each link that has a generated code. These destinations must never change. */
   readonly generated = new Map<string, string>();
   readonly #options: WorkloadOptions;
   readonly #batches: Batch[] = [];
@@ -198,7 +198,7 @@ export class Workload {
     return this.#options.history.call('kv', client, input);
   }
 
-  /** Creates a link outside the client loops. It has a generated code and is never changed. */
+  /** Creates a link outside the client loops. The link has a generated code and is never changed. */
   async createOne(node: SimNode, random: SimRandom): Promise<void> {
     this.#started++;
     await this.#createGenerated(node, random);
@@ -248,8 +248,8 @@ export class Workload {
   }
 
   /**
-   * Creates a batch of links in one request. If the batch has an idempotency key, the client resends it through a
-   * random node, as if the first response had been lost. Batches that got no response are checked at the end of the
+   * Creates a batch of links in one request. If the batch has an idempotency key, the client resends the batch through
+   * a random node, as if the first response had been lost. Batches that got no response are checked at the end of the
    * run.
    */
   async #createBatch(node: SimNode, random: SimRandom): Promise<boolean> {

@@ -64,8 +64,8 @@ export async function runSeed(
 }
 
 /**
- * Enables splits and makes upgrades rarer. In most runs with an upgrade, the cluster reaches the feature level that
- * splits require too late to exercise them.
+ * Enables splits and makes upgrades rarer. Splits require a newer feature level, and most upgrades finish too late for
+ * the run to exercise splits.
  */
 function withSplits(profile: Profile, random: SimRandom): Profile {
   return { ...profile, hasSplits: true, isUpgraded: profile.isUpgraded && random.split('few upgrades').chance(0.3) };

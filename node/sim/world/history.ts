@@ -5,12 +5,13 @@ import type { World } from './world.ts';
 export type OperationInput =
   | { readonly f: 'get'; readonly key: string }
   | { readonly f: 'delete'; readonly key: string }
-  /** Links only. It fails if the code was ever used. */
+  /** Links only. The operation fails if the code was ever used. */
   | { readonly f: 'create'; readonly key: string; readonly value: string }
-  /** Links only. It fails unless the link exists. */
+  /** Links only. The operation fails unless the link exists. */
   | { readonly f: 'update'; readonly key: string; readonly value: string }
   /**
-   * Links only. It undoes the last update or deletion. `value` is the destination that the link had before that change.
+   * Links only. The operation undoes the last update or deletion. `value` is the destination that the link had before
+   * that change.
    */
   | { readonly f: 'restore'; readonly key: string; readonly value: string }
   | { readonly f: 'put'; readonly key: string; readonly value: string }
@@ -84,7 +85,7 @@ export class History {
     return this.#events.length - 0.5 + ++this.#ticks / 1_000_000;
   }
 
-  /** Adds a completed read of a link, which was not recorded when it started. */
+  /** Adds a completed link read whose start was not recorded. */
   addRead({ process, key, output, called, returned }: LaterRead): void {
     const input: OperationInput = { f: 'get', key };
     this.operations.push({ kind: 'link', process, input, output, calledAt: called, returnedAt: returned });

@@ -43,7 +43,7 @@ export class SimTimers implements Timers {
   readonly #owner: Owner | undefined;
   readonly #rate: number;
 
-  /** Without an owner the timers always fire. */
+  /** If there is no owner, the timers always fire. */
   constructor(world: World, owner: Owner | undefined, rate = 1) {
     this.#world = world;
     this.#owner = owner;

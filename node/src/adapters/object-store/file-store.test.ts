@@ -56,7 +56,7 @@ describe('the directory of a file store', () => {
     expect(readdirSync(root())).toEqual(['.uploads']);
   });
 
-  it('rejects nested object names and keeps the existing object', async () => {
+  it("keeps an existing object, and rejects a name that is a parent or child of that object's name", async () => {
     await store.put('a/b', utf8('x'), call);
     for (const name of ['a', 'a/b/c']) {
       await expect(store.put(name, utf8('y'), call)).rejects.toMatchObject({ kind: 'invalid' });
@@ -75,7 +75,7 @@ describe('the directory of a file store', () => {
     await expect(store.get('../../secret', get)).rejects.toMatchObject({ kind: 'invalid' });
   });
 
-  it('makes calls fail as unavailable when it is missing, instead of appearing empty', async () => {
+  it('is not treated as empty if it is missing, so calls fail as unavailable', async () => {
     await store.put('a', utf8('x'), call);
     renameSync(root(), join(directory, 'elsewhere'));
     const unavailable = { kind: 'unavailable' };
@@ -86,7 +86,7 @@ describe('the directory of a file store', () => {
     expect(existsSync(root())).toBe(false);
   });
 
-  it('makes calls fail as unavailable when it is replaced by an empty mount point', async () => {
+  it('is reported as unavailable if an empty mount point replaces it', async () => {
     await store.put('a/b', utf8('x'), call);
     renameSync(root(), join(directory, 'elsewhere'));
     mkdirSync(root());
@@ -98,7 +98,7 @@ describe('the directory of a file store', () => {
     expect(await store.put('c', utf8('x'), call)).toBe('created');
   });
 
-  it('is cleared of temporary files older than a day when the store opens, and keeps all other files', async () => {
+  it('is cleared only of temporary files older than a day when the store opens', async () => {
     const left = join(root(), '.uploads', 'left');
     const young = join(root(), '.uploads', 'young');
     mkdirSync(join(root(), '.uploads', 'busy'));

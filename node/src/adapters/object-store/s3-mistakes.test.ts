@@ -101,7 +101,7 @@ describe('an S3 configuration error', () => {
   });
 });
 
-describe('an error that occurs without an HTTP response', () => {
+describe('an error without an HTTP response', () => {
   it.each<[string, ObjectStoreErrorKind, string]>([
     ['SELF_SIGNED_CERT_IN_CHAIN', 'denied', 'NODE_EXTRA_CA_CERTS'],
     ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'denied', 'NODE_EXTRA_CA_CERTS'],
@@ -110,7 +110,7 @@ describe('an error that occurs without an HTTP response', () => {
     ['ECONNREFUSED', 'unavailable', 'objectStore.endpoint'],
     ['ECONNRESET', 'unavailable', 'ECONNRESET'],
     ['ETIMEDOUT', 'unavailable', 'ETIMEDOUT'],
-  ])('with the code %s maps to the error kind %s', (code, kind, words) => {
+  ])('is mapped from the code %s to the error kind %s', (code, kind, words) => {
     const error = Object.assign(new Error('the words of Node.js'), { code, $metadata: { attempts: 1 } });
     expect(fromS3Error('put a', error)).toMatchObject({ kind, message: expect.stringContaining(words) });
   });
@@ -160,7 +160,7 @@ it('object-store check rejects a server that overwrites objects, and names Googl
   expect(result.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
 });
 
-it('the message for an error from Google Cloud Storage says that the service is not supported', () => {
+it('if an error comes from Google Cloud Storage, the message says that the service is not supported', () => {
   const rejected = Object.assign(new Error('Invalid argument'), {
     name: 'SignatureDoesNotMatch',
     $metadata: { httpStatusCode: 403 },

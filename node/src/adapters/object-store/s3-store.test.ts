@@ -38,8 +38,8 @@ async function uploadOfOnePart(): Promise<ObjectUpload> {
   return upload;
 }
 
-describe('an S3 request', () => {
-  it('for a put carries the precondition and CRC-32, and is sent once', async () => {
+describe('S3 requests', () => {
+  it('a put carries the precondition and the CRC-32, and is sent once', async () => {
     stub.script(reply(200));
     expect(await store.put('a/b', body, call)).toBe('created');
     expect(stub.requests).toHaveLength(1);
@@ -54,13 +54,13 @@ describe('an S3 request', () => {
     expect(request?.body.toString()).toBe('123456789');
   });
 
-  it("for a put carries the caller's checksum instead of a recomputed one", async () => {
+  it("a put carries the caller's checksum instead of a recomputed one", async () => {
     stub.script(errorResponse(400, 'BadDigest'));
     await expect(store.put('a', body, { ...call, crc32: 1 })).rejects.toMatchObject({ kind: 'corrupt' });
     expect(stub.requests[0]?.headers['x-amz-checksum-crc32']).toBe('AAAAAQ==');
   });
 
-  it('for a multipart upload carries the checksum algorithm, the part checksums and the precondition', async () => {
+  it('a multipart upload carries the checksum algorithm, the part checksums and the precondition', async () => {
     const upload = await uploadOfOnePart();
     stub.script(reply(200, '<CompleteMultipartUploadResult><ETag>"x"</ETag></CompleteMultipartUploadResult>'));
     expect(await upload.complete(call)).toBe('created');
@@ -73,7 +73,7 @@ describe('an S3 request', () => {
     expect(complete?.body.toString()).toMatch(/<ETag>(?:"|&quot;)e1(?:"|&quot;)<\/ETag>/);
   });
 
-  it('is signed with the current contents of the credentials file', async () => {
+  it('each request is signed with the current contents of the credentials file', async () => {
     stub.script(reply(200));
     const keyOfLast = (): string | undefined =>
       /Credential=([^/]+)/.exec(stub.requests.at(-1)?.headers.authorization ?? '')?.[1];
@@ -208,7 +208,7 @@ describe('handling of responses to reads', () => {
     expect(stub.requests[0]?.headers.range).toBe('bytes=0-3');
   });
 
-  it('404 to a HEAD request means that the object is missing only if the bucket exists', async () => {
+  it('if a HEAD request returns 404, the object is reported as missing only if the bucket exists', async () => {
     stub.script(reply(404), reply(200, '<ListBucketResult></ListBucketResult>'));
     expect(await store.head('a', call)).toBeUndefined();
     stub.script(reply(404), errorResponse(404, 'NoSuchBucket'));
@@ -218,7 +218,7 @@ describe('handling of responses to reads', () => {
     await expect(store.head('a', call)).rejects.toMatchObject({ kind: 'unavailable' });
   });
 
-  it('after a 404 to a HEAD request, the store checks that the bucket exists by listing only its own prefix', async () => {
+  it('if a HEAD request returns 404, the store lists only its own prefix to check that the bucket exists', async () => {
     stub.script((response, request) => {
       const isList = request.query.get('list-type') === '2' && request.query.get('prefix') === 'p/';
       if (request.path === '/chunks/p/a') reply(404)(response, request);
@@ -332,7 +332,7 @@ describe('a credentials directory, as mounted from a Secret', () => {
     expect(stub.requests.at(-1)?.headers['x-amz-security-token']).toBe('token-2');
   });
 
-  it('produces an error that names the required files if one is missing', async () => {
+  it('produces an error that names the required files if one of them is missing', async () => {
     write('', { AWS_ACCESS_KEY_ID: 'hidden-id' });
     const problem = await store.put('a', body, call).catch(String);
     expect(problem).toContain('must contain the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
@@ -350,7 +350,7 @@ it('reports an invalid credentials file without revealing its contents', async (
   expect(stub.requests).toEqual([]);
 });
 
-it('treats an object listed without a timestamp as new, so that it is not garbage-collected by age', async () => {
+it('if a listed object has no timestamp, the store treats it as new to protect it from garbage collection', async () => {
   stub.script(reply(200, '<ListBucketResult><Contents><Key>p/a</Key></Contents></ListBucketResult>'));
   const { objects } = await store.list({ prefix: '', limit: 1 }, call);
   expect(objects[0]?.modifiedMs).toBeGreaterThan(Date.UTC(2020, 0));

@@ -22,7 +22,7 @@ test('accepts public addresses, including those next to a private range', () => 
   expect(open.filter(addressPolicy([]))).toEqual(open);
 });
 
-test('accepts only the listed private networks', () => {
+test('accepts a private address only if its network is listed', () => {
   const listed = addresses('10.1.0.1 ::ffff:10.1.0.1 192.168.0.7 fd00::5');
   const others = addresses('10.2.0.1 192.168.0.8 169.254.169.254 fd01::5 ::1');
   expect([...listed, ...others].filter(addressPolicy(['10.1.0.0/16', '192.168.0.7', 'fd00::/16']))).toEqual(listed);

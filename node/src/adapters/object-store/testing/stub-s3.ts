@@ -45,7 +45,7 @@ export function hangingResponse(bytes: number): StubResponder {
   };
 }
 
-/** An HTTP server with scripted responses, for cases that a real S3 server cannot be made to produce. */
+/** An HTTP server with scripted responses. It covers cases that a test cannot trigger on a real S3 server. */
 export class StubS3 {
   readonly requests: StubRequest[] = [];
   readonly #server: Server;
