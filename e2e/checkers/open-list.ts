@@ -6,9 +6,10 @@ import type { Operation } from './models/history.ts';
 export const NONE = -1;
 
 /**
- * The operations that the search has not placed yet, in two doubly linked lists. One holds the calls and returns of
- * completed operations in history order. The other holds the calls of pending operations. Removing and restoring an
- * operation take O(1) time (Wing & Gong's algorithm, as described in Lowe, "Testing for linearizability", 2017).
+ * The operations that the search has not placed yet, in two doubly linked lists. One list holds the call and return
+ * events of completed operations in history order. The other holds the call events of pending operations. It takes O(1)
+ * time to remove or restore an operation (Wing & Gong's algorithm, as described in Lowe, "Testing for linearizability",
+ * 2017).
  *
  * Node 2·o is the call of operation o, and node 2·o + 1 is its return. The last two nodes are the list heads.
  */
@@ -17,7 +18,7 @@ export interface OpenList {
   readonly operationCount: number;
   readonly next: Int32Array;
   readonly previous: Int32Array;
-  /** The position in the history of each node. */
+  /** Each node's position in the history. */
   readonly positions: Float64Array;
   readonly completedHead: number;
   readonly pendingHead: number;
@@ -82,7 +83,10 @@ function relink(list: OpenList, node: number): void {
   list.previous[nextOf(list, node)] = node;
 }
 
-/** Returns the completed operation that returns first. Only operations called before that return can be placed next. */
+/**
+ * Returns the completed operation with the earliest return event. An operation can be placed next only if its call
+ * precedes that event.
+ */
 export function firstToReturn(list: OpenList): number {
   let node = nextOf(list, list.completedHead);
   while ((node & 1) === 0 && node !== list.completedHead) node = nextOf(list, node);
@@ -90,9 +94,9 @@ export function firstToReturn(list: OpenList): number {
 }
 
 /**
- * Returns the next candidate after `tried`, or the first candidate if `tried` is `NONE`. `deadline` is the index of an
- * operation, and the candidates are the operations that were called before it returned. Completed operations come first
- * because they must all be placed, whereas a pending operation is needed only when no completed operation is legal.
+ * Returns the next candidate after `tried`, or the first candidate if `tried` is `NONE`. An operation is a candidate if
+ * it was called before the operation with index `deadline` returned. Completed operations come first, because they must
+ * all be placed. A pending operation is needed only when no completed operation is legal.
  */
 export function nextCandidate(list: OpenList, tried: number, deadline: number): number {
   if (tried < list.completedCount) {

@@ -5,9 +5,9 @@ const FULL_WORD = 0xffffffff;
 
 /**
  * The set of operations that the search has placed, as two bitsets: one for completed operations, numbered in
- * invocation order, and one for pending operations. In `completed`, all words before `lowWord` are ones and all words
- * from `endWord` on are zeros. The visited set stores only the words in between, so an entry's size depends on the
- * concurrency rather than on the length of the history.
+ * invocation order, and one for pending operations. In `completed`, every bit is set in the words before `lowWord`, and
+ * no bit is set in `endWord` or any later word. The visited set stores only the words in between, so an entry's size
+ * depends on the concurrency rather than on the length of the history.
  */
 export interface PlacedSet {
   readonly completedCount: number;
@@ -15,7 +15,7 @@ export interface PlacedSet {
   readonly pending: Uint32Array;
   /** The first word of `completed` that is not all ones. */
   lowWord: number;
-  /** One past the last word of `completed` that is not zero, but at least `lowWord`. */
+  /** The index after the last nonzero word of `completed`. It is never less than `lowWord`. */
   endWord: number;
   /** Hash of the completed operations. Sets that differ only in pending operations have the same hash. */
   hash: number;
@@ -32,7 +32,10 @@ export function createPlacedSet(completedCount: number, pendingCount: number): P
   };
 }
 
-/** Adds or removes an operation. Completed operations have numbers below `completedCount`, pending ones follow. */
+/**
+ * Adds or removes an operation. Completed operations have numbers below `completedCount`, and pending operations have
+ * the remaining numbers.
+ */
 export function togglePlaced(set: PlacedSet, operation: number): void {
   if (operation >= set.completedCount) {
     flip(set.pending, operation - set.completedCount);

@@ -44,7 +44,10 @@ function registerVerdict(events: readonly RegisterEvent[]): string {
   return checkHistory(events, registerModel, LIMITS).verdict;
 }
 
-/** Returns one mutated history for each get that read a non-empty value, with `change` applied to that value. */
+/**
+ * For each `get` that returned a non-empty value, returns a copy of the history in which `change` is applied to that
+ * value.
+ */
 function withChangedGet(events: readonly KvEvent[], change: (value: string) => string): KvEvent[][] {
   return events.flatMap((event, index) => {
     if (event.type !== 'ok' || event.output.result !== 'ok' || !event.output.value) return [];
@@ -52,7 +55,7 @@ function withChangedGet(events: readonly KvEvent[], change: (value: string) => s
   });
 }
 
-/** Returns one mutated history for each append that some get observed, with that append removed. */
+/** For each `append` that was observed by a `get`, returns a copy of the history without that `append`. */
 function withoutReadAppend(events: readonly KvEvent[]): KvEvent[][] {
   const answers = events.flatMap((event) =>
     event.type === 'ok' && event.output.result === 'ok' ? [event.output.value ?? ''] : [],
@@ -87,13 +90,13 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     expect(accepted.length).toBeGreaterThan(0);
   });
 
-  it('get the published verdicts from this checker', () => {
+  it('receive the expected verdicts from this checker', () => {
     const found = verdicts.map(([name]) => [name, verdictOf(readPublishedHistory(name))]);
     expect(found).toEqual(verdicts);
   });
 
   it.each(KV_NAMES)(
-    'of a key-value store (%s) become non-linearizable if a read is corrupted or an append is removed',
+    'become non-linearizable if a key-value read is corrupted or an append is removed (%s)',
     (name) => {
       const events = readKv(`kv/${name}-ok.txt`);
       const invented = withChangedGet(events, (value) => `${value}x 999 0 y`);
@@ -105,7 +108,7 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     60_000,
   );
 
-  it('of a register become non-linearizable if a read or a compare-and-swap sees a value that was never written', () => {
+  it('become non-linearizable if a register operation sees a value that was never written', () => {
     const mutants = accepted.flatMap(([name]) => {
       const events = readRegister(name);
       const wrong = events.flatMap((event, index): RegisterEvent[][] => {
@@ -122,7 +125,7 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
     expect(mutants.map(registerVerdict)).toEqual(mutants.map(() => 'not linearizable'));
   });
 
-  it('of a register become non-linearizable if a stale read is appended', () => {
+  it('become non-linearizable if a stale register read is appended', () => {
     const write = (value: number): RegisterEvent[] => [
       { process: 9_999, type: 'invoke', input: { f: 'write', value } },
       { process: 9_999, type: 'ok', output: { result: 'ok' } },

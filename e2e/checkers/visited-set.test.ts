@@ -27,7 +27,7 @@ const operationSets = fc
   });
 
 describe('the visited set', () => {
-  it('treats a configuration as seen if it differs from a visited one only by additional pending operations', () => {
+  it('treats a configuration as seen if it only adds pending operations to a visited configuration', () => {
     const small = fc.array(fc.tuple(operationSets, fc.integer({ min: 0, max: 2 })), { maxLength: 60 });
     fc.assert(
       fc.property(small, (configurations) => {

@@ -14,14 +14,14 @@ import type { VisitedSet } from './visited-set.ts';
 import { createVisitedSet, visit } from './visited-set.ts';
 
 export interface SearchLimits {
-  /** The limit on operations tried plus configurations compared. */
+  /** The limit on steps. Trying an operation and comparing a configuration each count as one step. */
   readonly maxSteps: number;
   /** The memory limit for visited configurations and interned states. */
   readonly maxBytes: number;
 }
 
 export type SearchResult<Input, Output> =
-  /** `order` is the witness: executed in this order, the operations return the recorded outputs. */
+  /** `order` is the witness: if the operations are executed in this order, they return the recorded outputs. */
   | { readonly outcome: 'linearizable'; readonly order: readonly Operation<Input, Output>[] }
   | { readonly outcome: 'impossible' }
   | { readonly outcome: 'limit'; readonly limit: 'steps' | 'memory' };
@@ -42,7 +42,7 @@ interface Search<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly limits: SearchLimits;
   readonly operations: readonly Operation<Input, Output>[];
-  /** For each pending operation, the previous pending operation with the same input, or `NONE`. */
+  /** Maps each pending operation to the previous pending operation that has the same input, or to `NONE`. */
   readonly twins: readonly number[];
   readonly open: OpenList;
   readonly placed: PlacedSet;

@@ -87,7 +87,7 @@ test('a viewer has no controls that change links', async () => {
   expect(await controls.count()).toBe(0);
 });
 
-test("an editor can change another user's link, and keeps an unsaved edit after signing in again", async () => {
+test("an editor can change another user's link, and an unsaved edit is kept when the editor signs in again", async () => {
   await site.api.createLink({ body: { url, code: 'edited' } });
   const { page, id } = await openAs('editor', '/links/edited?tab=settings');
   await field(page, 'Title').fill('Unsaved');
@@ -104,7 +104,7 @@ test("an editor can change another user's link, and keeps an unsaved edit after 
   await expectText(page, 'No matching links');
 });
 
-test('the error from submitting a form after the session ended is cleared by the next sign-in', async () => {
+test('signing in again clears the form error that an ended session caused', async () => {
   const { page, id } = await openAs('editor');
   await field(page, 'Long URL').fill(url);
   // Revoke the key during the POST request, so that a background poll cannot detect the revocation first.

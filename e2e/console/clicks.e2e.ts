@@ -91,7 +91,7 @@ test("filters analytics by tag and by a date range in the browser's time zone, a
   );
 });
 
-test('a member can view and download the clicks of their links behind the documented nginx configuration', async ({
+test('behind the documented nginx configuration, a member can view and download the clicks of their links', async ({
   skip,
 }) => {
   if ('why' in program) return skip(program.why);

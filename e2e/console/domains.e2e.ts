@@ -5,7 +5,7 @@ import { choose, expectAccessible, expectCodes, expectText, field, navigate, pre
 
 const site = useSite({ authentication: false, set: ['links.publicUrl=https://go.example.com'] });
 
-test('an administrator adds a domain, creates and searches for a link on it, and removes the domain', async () => {
+test('an administrator adds a domain, creates a link on it, searches for the link and removes the domain', async () => {
   const page = await site.open();
   await site.api.createLink({ body: { code: 'café', url: 'https://example.com/default' } });
   await navigate(page, 'Domains');

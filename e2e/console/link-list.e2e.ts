@@ -30,7 +30,7 @@ async function downloaded(page: Page, item: string): Promise<string> {
   return readFileSync(await download.path(), 'utf8');
 }
 
-test('an expired link in the cold tier can be listed, exported with its clicks and restored with a new expiry', async () => {
+test('an expired link in the cold tier can be listed, exported with its clicks, and restored with a new expiry', async () => {
   const expiresAt = new Date(Date.now() + 8000).toISOString();
   await create('sale', { title: 'Spring sale', tags: ['spring'], expiresAt });
   const visits = [{ at: new Date().toISOString(), count: 37, userAgent: userAgents.chrome }];
@@ -81,7 +81,7 @@ test("ranks an exact code match first, and restores the list position when the u
   await expectText(page, '1–50 of 130');
 });
 
-test('list rows show the number of visits used, a badge for a removed domain, and right-to-left text', async () => {
+test('list rows show the number of used visits, a badge for a removed domain, and right-to-left text', async () => {
   await site.api.putDomain({ domain: 'old.example', body: {} });
   await create('orphan', { domain: 'old.example', tags: ['rows'] });
   await site.api.deleteDomain({ domain: 'old.example' });
@@ -103,7 +103,7 @@ test('list rows show the number of visits used, a badge for a removed domain, an
   await expectCodes(page, ['orphan']);
 });
 
-test('a bulk delete can be stopped and undone, and the results of a trash search can be restored in bulk', async () => {
+test('a bulk delete can be stopped and undone, and links found in the trash can be restored in bulk', async () => {
   await createMany('mass', 60);
   await create('bystander');
   const page = await site.open('/?tag=mass');

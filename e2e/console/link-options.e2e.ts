@@ -76,7 +76,7 @@ test('creates a link with a password and a visit limit in one step', async () =>
 });
 
 test.each(['cleared', 'unsupported'])(
-  'creates a link with a visit limit but no visit confirmation if the confirmation option is %s',
+  'if the "Confirm visits" option is %s, creates a link that has a visit limit but needs no confirmation',
   async (code) => {
     const page = await site.open();
     await signIn(page, adminToken);

@@ -45,7 +45,7 @@ test('asks for confirmation before restoring a version that has no password', as
   await expect.poll(async () => site.visit('versions')).toBe(url);
 });
 
-test('previews a link with a visit limit without consuming a visit, and shows the number of visits used', async () => {
+test('previewing a link does not count toward its visit limit, and the page shows the number of used visits', async () => {
   await create('twice', { maxVisits: 2 });
   const page = await site.open('/links/twice');
   await expectText(page, '0 of 2 visits');
@@ -57,7 +57,7 @@ test('previews a link with a visit limit without consuming a visit, and shows th
   await expectText(page, 'Used up');
 });
 
-test('an expired link keeps its statistics, and restoring the link or an old version asks for a new expiry', async () => {
+test('an expired link keeps its statistics, and can be restored with a new expiry', async () => {
   const { revision } = await create('over', { expiresAt: new Date(Date.now() + 3000).toISOString() });
   await site.api.importClicks({ body: { code: 'over', visits: [{ at: new Date().toISOString(), count: 7 }] } });
   await expect.poll(async () => site.visit('over'), { timeout: 30_000 }).toBe(410);
@@ -78,7 +78,7 @@ test('an expired link keeps its statistics, and restoring the link or an old ver
 });
 
 test.each([1280, 390])(
-  'Edit opens the form with the destination field focused and visible, at a viewport width of %i',
+  'the Edit action focuses the destination field and makes it visible when the viewport is %i pixels wide',
   async (width) => {
     const code = `edit${width}`;
     await create(code);

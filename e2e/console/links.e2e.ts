@@ -104,7 +104,7 @@ test('tags, disables and deletes in bulk, and restores from the trash', async ()
 });
 
 test.each(['Disable', 'Delete'])(
-  'undoing "%s" skips a link that another user changed in the meantime',
+  'undoing "%s" skips a link if another user has changed it in the meantime',
   async (action) => {
     const [mine, theirs] = [`${action}1`, `${action}2`];
     for (const code of [mine, theirs]) await create(code);
@@ -120,7 +120,7 @@ test.each(['Disable', 'Delete'])(
   },
 );
 
-test('merges concurrent edits, and asks which value to keep for each field that both users changed', async () => {
+test('merges concurrent edits, and asks which value to keep if both users changed the same field', async () => {
   await create('shared');
   const page = await site.open('/links/shared?tab=settings');
   await field(page, 'Title').fill('My title');

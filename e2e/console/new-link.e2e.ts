@@ -83,7 +83,7 @@ test('warns about a short URL with a loopback address wherever the URL can be co
   await expectText(await site.open('/links/local'), warning);
 });
 
-test('offers to restore a deleted link with the new destination when its code is entered in the form', async () => {
+test('if the user enters the code of a deleted link, the form offers to restore the link with the new destination', async () => {
   await site.api.createLink({ body: { url: `${url}old`, code: 'offer', title: 'Kept', maxVisits: 9 } });
   await site.api.deleteLink({ code: 'offer' });
   const page = await site.open();
@@ -97,7 +97,7 @@ test('offers to restore a deleted link with the new destination when its code is
   expect(await site.api.getLink({ code: 'offer' })).toMatchObject({ url: `${url}new`, title: 'Kept', maxVisits: 9 });
 });
 
-test('asks for a new expiry before restoring an expired link whose code is entered in the form', async () => {
+test('if the user enters the code of an expired link, the form asks for a new expiry before restoring the link', async () => {
   await site.api.createLink({ body: { url, code: 'lapsed', expiresAt: new Date(Date.now() + 2000).toISOString() } });
   const page = await site.open();
   await expect.poll(async () => site.visit('lapsed'), { timeout: 30_000 }).toBe(410);

@@ -26,7 +26,7 @@ test('Undo does not restore a deleted link whose expiry has passed', async () =>
   expect(await site.visit('flash')).toBe(410);
 });
 
-test('asks for confirmation before restoring a version with an earlier password or a higher visit limit', async () => {
+test('asks for confirmation before restoring a version that has an earlier password or a higher visit limit', async () => {
   const { revision } = await site.api.createLink({ body: { url, code: 'rotated', password: 'leaked', maxVisits: 9 } });
   await site.api.updateLink({ code: 'rotated', body: { password: 'new', maxVisits: 2 } });
   await site.api.updateLink({ code: 'rotated', body: { title: 'Rotated' } });
@@ -59,7 +59,7 @@ test('a comparison still shows the remaining links after one of its links is del
   await page.waitForURL(/\?compare=kept$/);
 });
 
-test('signing out during an import requires confirmation, and an import interrupted by session expiry is reported', async () => {
+test('during an import, the console asks for confirmation before signing out and reports an expired session', async () => {
   const page = await open('/transfer');
   const buffer = Buffer.from(`code,url\nimported,${url}`);
   await page.locator('input[type=file]').setInputFiles({ name: 'links.csv', mimeType: 'text/csv', buffer });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks every screen at two widths in both themes, and saves screenshots to .reports/console. The tests share one `dev
-// --demo` cluster, so their order matters. The first test takes the manual's screenshots while the sample data is
-// unchanged, and the last test stops the nodes.
+// Checks every screen at two widths in both themes, and saves screenshots to .reports/console. The tests share one demo
+// cluster (`dev --demo`), so their order matters. The first test takes the manual's screenshots while the sample data
+// is unchanged, and the last test stops the nodes.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -48,7 +48,9 @@ const site = useSite({
 });
 beforeEach(async () => eventually('the sample data', () => /^ready$/m.test(site.cluster.output), timeout), timeout);
 
-/** Signs in on a second tab, because the test fails if the first tab requests anything outside the console's origin. */
+/**
+ * Uses a second tab to sign in, because the test fails if the first tab requests anything outside the console's origin.
+ */
 async function openAs(account: keyof typeof accounts, route = '/'): Promise<Page> {
   const page = await site.open(route);
   const tab = await page.context().newPage();
@@ -170,7 +172,7 @@ test('the import, bulk selection and trash screens pass the accessibility checks
 });
 
 test(
-  'the cluster screen and the error states during an outage pass the accessibility checks',
+  'during an outage, the cluster screen and the error states pass the accessibility checks',
   { timeout },
   async () => {
     await site.api.uploadShards();

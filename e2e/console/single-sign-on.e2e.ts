@@ -31,7 +31,7 @@ const accounts = {
   guest: { name: 'Guest', email: 'guest@example.com', groups: ['contractors'] },
 };
 
-/** Starts nodes without a static token, with the manual's options except for addresses and paths. */
+/** Starts nodes without a static token. The nodes use the options from the manual, except for addresses and paths. */
 async function startCluster(
   { publicUrl, issuer }: { readonly publicUrl: string; readonly issuer: string },
   options: { readonly data: string; readonly basePort: number; readonly nodes: number },
@@ -67,7 +67,7 @@ async function createKey(page: Page): Promise<readonly string[]> {
 }
 
 test(
-  'sign-in behind nginx completes even if the first node stops, and disabling the user revokes all access',
+  'a sign-in behind nginx survives the shutdown of the node that began it, and a disabled user loses all access',
   { timeout },
   async ({ skip }) => {
     if ('why' in nginxProgram) return skip(nginxProgram.why);

@@ -55,7 +55,7 @@ test('the import screen reports ignored columns and omitted passwords, and impor
   await field(page, 'Ignored columns').fill('Access');
   await expectText(page, 'https://example.com/deck');
 
-  // The `color` field first appears after the rows that the preview reads.
+  // The preview reads only the first rows, and the `color` field appears only in later rows.
   const links = Array.from({ length: 1500 }, (_, i) => ({
     slug: `n${i}`,
     url: 'https://example.com/',

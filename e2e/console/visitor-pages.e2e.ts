@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks every page that visitors see at two widths in both themes, and saves screenshots to .reports/visitors.
+// Checks every visitor page at two widths in both themes, and saves screenshots to .reports/visitors.
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { userAgents } from '../harness/user-agents.ts';

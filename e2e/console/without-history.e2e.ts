@@ -5,7 +5,7 @@ import { expectText, press } from './testing/steps.ts';
 
 const site = useSite({ authentication: false, set: ['links.historyDays=0'] });
 
-test('asks for confirmation before deleting a link, and offers no Undo, when history is disabled', async () => {
+test('if history is disabled, the console asks for confirmation before deleting a link and offers no Undo', async () => {
   const url = 'https://example.com/';
   for (const code of ['kept', 'deleted']) await site.api.createLink({ body: { url, code } });
   const page = await site.open();

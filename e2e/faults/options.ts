@@ -40,7 +40,7 @@ export function usage(): string {
   return [
     'usage: npm run -s faults -- [flags]',
     '',
-    'Starts real nodes, injects faults one at a time while clients create, update and read data. After each fault, checks that the history is',
+    'Starts real nodes and injects one fault at a time while clients create, update and read data. After each fault, checks that the history is',
     'linearizable, that no acknowledged write is lost, and that the cluster accepts writes again.',
     '',
     flagsHelp(flags),

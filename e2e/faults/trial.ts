@@ -39,8 +39,8 @@ export interface Histories {
 }
 
 /**
- * Runs one trial. It also verifies the links that earlier trials recorded in `known`, and then adds its own links to
- * `known`.
+ * Runs one trial. Earlier trials have recorded their links in `known`. This trial verifies those links and then adds
+ * its own.
  */
 export async function tryFault(
   fault: Fault,
@@ -94,7 +94,7 @@ async function writesEverywhere(nodes: readonly TestNode[]): Promise<void> {
   await Promise.all(each);
 }
 
-/** Checks the history of the links, and reads them all back. */
+/** Checks the workload's history, and reads back all of its links. */
 async function lossesOf(cluster: FaultyCluster, links: Workload, known: KnownLinks): Promise<readonly string[]> {
   await cluster.ready();
   const losses: string[] = [];

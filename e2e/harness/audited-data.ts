@@ -5,7 +5,7 @@ import { eventually } from './wait.ts';
 import { startReceiver } from './webhook-receiver.ts';
 import type { Receiver } from './webhook-receiver.ts';
 
-/** The node options that `AuditedData` needs, including in a restored cluster. */
+/** The node options that `AuditedData` needs. A restored cluster needs them too. */
 export const auditSettings = ['events.keepDays=1', 'webhooks.allowedNetworks=127.0.0.1'];
 
 const url = 'https://example.com/';

@@ -37,7 +37,7 @@ export class BrowserWatch {
     return this.events.filter((event) => event.type === type).length;
   }
 
-  /** Makes the page exchange a bearer token for a cookie with the given grants. */
+  /** Makes the page exchange a bearer token for a cookie that carries the given grants. */
   async renew(token: string, grants: readonly string[]): Promise<void> {
     const request = {
       url: new URL('/api/v1/tokens', this.#url).href,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts Chromium. The executable is taken from the CHROMIUM variable or the PATH, and otherwise downloaded as a
-// package of the Linux distribution.
+// Starts Chromium. The executable is located through the CHROMIUM variable or the PATH. If it is not found, the Linux
+// distribution's package is downloaded.
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';

@@ -2,7 +2,7 @@
 import type { TestCluster } from './test-cluster.ts';
 import { eventually } from './wait.ts';
 
-/** Waits until every shard has a checkpoint with all writes that were acknowledged before the call. */
+/** Waits until each shard's checkpoint includes all writes that were acknowledged before the call. */
 export async function checkpointed(cluster: TestCluster, shards = 1): Promise<void> {
   const startMs = performance.now();
   await eventually('a checkpoint', async () => {

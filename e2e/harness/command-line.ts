@@ -13,7 +13,7 @@ export interface CommandTarget {
   readonly nodes: readonly { readonly api: string }[];
 }
 
-/** Runs `shortlink` as users do; SHORTLINK_API names the nodes of the cluster. */
+/** Runs `shortlink` as a user would, with SHORTLINK_API set to the addresses of the cluster's nodes. */
 export async function cli(cluster: CommandTarget, ...args: readonly string[]): Promise<CommandResult> {
   const env = { ...process.env, SHORTLINK_API: cluster.nodes.map((node) => node.api).join(',') };
   return new Promise((resolve) => {

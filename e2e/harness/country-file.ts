@@ -15,8 +15,8 @@ const separatorBytes = 16;
 const metadataMarker = Buffer.from('\u00AB\u00CD\u00EFMaxMind.com', 'latin1');
 
 /**
- * Builds a database that maps disjoint CIDR ranges to records. A record given as a string is a country code, and is
- * stored in the GeoLite2 layout.
+ * Builds a database that maps disjoint CIDR ranges to records. If a record is a string, it is treated as a country code
+ * and stored in the GeoLite2 layout.
  */
 export function countryFile(ranges: Readonly<Record<string, string | Fields>>): Buffer {
   const nodes: Branch[] = [{ children: [] }];

@@ -41,7 +41,10 @@ export async function unpackPackage(name: string): Promise<{ readonly folder: st
   }
 }
 
-/** Downloads with the machine's package lists, and retries with fresh lists if they are missing or outdated. */
+/**
+ * Downloads a package using the machine's package lists. If those lists are missing or outdated, retries with fresh
+ * lists.
+ */
 async function download(name: string, folder: string): Promise<void> {
   const apt = async (...args: readonly string[]): Promise<string> =>
     (await run('apt-get', ['--quiet', ...args], { cwd: folder, timeout: downloadTimeoutMs })).stdout;

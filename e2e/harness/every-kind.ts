@@ -16,8 +16,8 @@ const timeoutMs = 60_000;
 const largeText = 'large '.repeat(150_000);
 
 /**
- * Writes every kind of data at both ends of the key space, in the cold and the hot tier. A producer, stream consumers and a
- * watcher then stay active until `stop`.
+ * Writes every kind of data at both ends of the key space, in both the cold and the hot tier. A producer, stream
+ * consumers and a watcher then stay active until `stop` is called.
  */
 export class EveryKind {
   readonly #client: Shortlink;

@@ -20,7 +20,10 @@ const retryPauseMs = 200;
  */
 const operationsPerKeys = 50;
 
-/** Clients that read, put and delete the same few keys through all nodes; their history must be linearizable. */
+/**
+ * Clients that read, put and delete the same few keys through all nodes. The history of these operations must be
+ * linearizable.
+ */
 export class KeyWorkload implements AsyncDisposable {
   readonly #nodes: readonly KeysApi[];
   readonly #recorder = new Recorder<KeyInput, KvOutput>();

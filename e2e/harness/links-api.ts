@@ -5,7 +5,7 @@ import { eventually } from './wait.ts';
 const callTimeoutMs = 10_000;
 const retryTimeoutMs = 60_000;
 
-/** The reason reported for an unknown outcome when the node marks its redirect as stale. */
+/** If a node marks its redirect as stale, the outcome is unknown, and this string is reported as the reason. */
 export const staleRedirectReason = 'a redirect that is marked as stale';
 
 /** The endpoints for writing and visiting links: a node, or a proxy in front of several nodes. */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a node's metrics and returns the sum of the series whose name and labels begin with `name`. */
+/**
+ * Reads a node's metrics and returns the sum of all matching series. A series matches if its text, including the
+ * labels, begins with `name`.
+ */
 export async function metric(node: { readonly ops: string }, name: string): Promise<number> {
   const text = await (await fetch(`${node.ops}/metrics`)).text();
   const lines = text.split('\n').filter((line) => line.startsWith(name));

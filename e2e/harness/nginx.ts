@@ -49,7 +49,7 @@ export async function startNginx(
     .replace('location / {', `location ${prefix}/ {`)
     .replace('prefix "";', `prefix "${prefix}";`);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
-  // If nginx starts as root, keep its workers running as root. By default, they switch to a user that cannot read the
+  // If nginx starts as root, its workers must also run as root. By default, they switch to a user that cannot read the
   // directory.
   const user = userInfo().uid === 0 ? 'user root;' : '';
   writeFileSync(

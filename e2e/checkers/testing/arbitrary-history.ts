@@ -10,8 +10,8 @@ export interface Workload<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly inputs: fc.Arbitrary<Input>;
   /**
-   * Returns possible responses to the input, both correct and incorrect. If `state` is given, they include the correct
-   * response.
+   * Returns possible responses to the input, both correct and incorrect. If `state` is given, the result includes the
+   * correct response.
    */
   readonly outputs: (input: Input, state?: State) => readonly Output[];
 }

@@ -4,9 +4,9 @@ import type { Model } from '../models/model.ts';
 import { ILLEGAL } from '../models/model.ts';
 
 /**
- * A brute-force oracle for testing the checker. It tries every order of the completed operations, plus any subset of
- * the pending ones, that respects real time. It does not split the history into partitions. The running time is
- * factorial, so use it only for a few operations.
+ * A brute-force oracle for testing the checker. It combines the completed operations with each subset of the pending
+ * operations, and tries every order that respects real time. It does not split the history into partitions. The running
+ * time is factorial, so use it only for a few operations.
  */
 export function isLinearizableByPermutation<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],

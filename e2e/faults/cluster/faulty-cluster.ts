@@ -92,7 +92,7 @@ export class FaultyCluster implements AsyncDisposable {
 }
 
 /**
- * Starts a cluster and waits for the newest feature level. A cluster that is stopped before it raises its level might
+ * Starts a cluster and waits for the newest feature level. If a cluster is stopped before it raises its level, it might
  * not be recognized as new after the restart. It would then stay at the lower level and run without read leases.
  */
 async function startAtNewestLevel(count: number): Promise<TestCluster> {

@@ -54,8 +54,8 @@ export const lyingDisks: Fault = {
   inflict: async ({ cluster: { nodes } }, load) => {
     // Affect all files, because a flush would otherwise make the writes durable in an SST file.
     for (const { control } of nodes) control.failFiles({ files: '*', operations: ['sync'], error: 'none' });
-    // A few writes may have been synced just before the fault and acknowledged after it began. Wait for many more
-    // writes than that, so that some acknowledged writes are certainly unsynced.
+    // A few writes may have been synced just before the fault began and acknowledged just afterwards. Wait for many
+    // more writes, so that some acknowledged writes are certainly unsynced.
     await load.awaitWrites(20);
     await Promise.all(nodes.map(async (node) => node.stop()));
     for (const { control, disk } of nodes) {

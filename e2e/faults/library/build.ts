@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compiles the library that nodes load with LD_PRELOAD, with the C compiler of this machine.
+// Compiles the fault library with this machine's C compiler. Nodes load the library with LD_PRELOAD.
 import { spawnSync } from 'node:child_process';
 import { arch, platform } from 'node:os';
 import { join } from 'node:path';

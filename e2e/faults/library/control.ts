@@ -29,7 +29,7 @@ const patternBytes = 40;
 const maxRoutes = 64;
 const bytes = at.route + 4 * maxRoutes;
 
-/** The control file through which tests configure the fault library in a running process. */
+/** The control file of the fault library. Tests use it to configure faults in a running process. */
 export class Control implements Disposable {
   readonly #file: number;
 

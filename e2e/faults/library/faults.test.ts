@@ -58,7 +58,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('old');
   });
 
-  it('loses file creations, renames and removals in a power cut if their directory was not synced', () => {
+  it('loses file creations, renames and removals in a power cut if the parent directory was not synced', () => {
     run(`fs.writeFileSync('kept', 'kept'); sync('kept'); fs.mkdirSync('folder'); sync('.');
       fs.writeFileSync('folder/new', 'new'); sync('folder/new');
       fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); fs.unlinkSync('kept');`);
@@ -70,7 +70,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'kept'), 'utf8')).toBe('kept');
   });
 
-  it('keeps a file that was renamed and synced, and loses only later unsynced appends in a second power cut', () => {
+  it('keeps a file through a power cut if both its contents and its rename were synced', () => {
     run(`fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); sync('.');`);
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 0 });
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('newer');
@@ -91,7 +91,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(() => disk.cutPower(all)).toThrow(/written over/);
   });
 
-  it("gets I/O errors for files that match the fault's pattern until the fault is healed", () => {
+  it('gets I/O errors on matching files until the fault is healed', () => {
     control.failFiles({ files: '*.log', operations: ['write'], error: 'ENOSPC' });
     expect(run(`fs.writeFileSync('a.txt', 'fine'); fs.writeFileSync('1.log', 'x')`)).toMatch(/ENOSPC/);
     expect(control.hits).toBeGreaterThan(0);
@@ -102,7 +102,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(run(`fs.writeFileSync('1.log', 'x'); sync('a.txt')`)).toBe('');
   });
 
-  it('loses bytes in a power cut if the disk acknowledged their fsync without performing it', () => {
+  it('loses bytes in a power cut if the disk acknowledged an fsync without performing it', () => {
     control.failFiles({ files: 'a', operations: ['sync'], error: 'none' });
     expect(run(`fs.writeFileSync('a', 'lost'); sync('a'); sync('.')`)).toBe('');
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 4 });

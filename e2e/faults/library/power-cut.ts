@@ -41,12 +41,12 @@ export interface Loss {
 /** A node's configuration and log files, which power cuts do not affect. */
 const notData = new Set(['config.yaml', 'log']);
 
-/** Tracks how much of each file in a directory tree is durable, using the journal that faults.c writes. */
+/** Uses the journal from faults.c to track how much of each file in a directory tree is durable. */
 export class Disk {
   readonly #directory: string;
   readonly #journal: string;
   readonly #kept: string;
-  /** Sizes by inode when the journal began. */
+  /** The size of each file at the start of the journal, keyed by inode. */
   #sizes = new Map<string, number>();
 
   /** `faults` is the journal's directory. It must be on the same file system as the data directory. */
@@ -58,8 +58,8 @@ export class Disk {
   }
 
   /**
-   * Simulates a power cut after the process has exited. A random suffix of the unsynced directory changes is lost, as
-   * is a random suffix of each file's unsynced bytes.
+   * Simulates a power cut after the process has exited. It discards a random suffix of the unsynced directory changes
+   * and a random suffix of each file's unsynced bytes.
    */
   cutPower(random: () => number): Loss {
     const { changes, synced, overwritten } = this.#replay();
