@@ -16,7 +16,7 @@ it('finds no malformed input that breaks a parser', { tags: ['slow'] }, async ()
   await expect(fuzz('--runs', '150')).resolves.toContain(' 0 faults');
 });
 
-it('finds the faults injected into copies of parsers', { tags: ['slow'] }, async () => {
+it('finds the faults that were injected into copies of the parsers', { tags: ['slow'] }, async () => {
   await expect(fuzz('--mutants')).resolves.toContain(' 0 missed');
 });
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Feeds malformed inputs to a parser, and reports any that break it.
+// Feeds malformed inputs to a parser, and reports every input that breaks the parser.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { hashText, SimRandom } from '../node/sim/world/sim-random.ts';
 import type { Target } from './base/target.ts';

@@ -17,7 +17,7 @@ const patiently = { timeout: 60_000, interval: 500 };
 const summary = ({ type, subject }: Api.AuditEvent): string => `${type} ${subject}`;
 
 it(
-  'the events command keeps following after a failover, and warns if nodes disagree about events.keepDays',
+  'events --follow continues after a failover, and the CLI warns if nodes disagree about events.keepDays',
   { tags: ['smoke'] },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });

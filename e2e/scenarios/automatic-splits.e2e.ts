@@ -49,18 +49,22 @@ async function splitAndMerge(write: () => Promise<unknown>): Promise<void> {
   await eventually('the merge', async () => (await shardCount()) === 1, 90_000);
 }
 
-test('splits a shard under create load and merges the halves once they are idle', { timeout }, async () => {
-  const codes: string[] = [];
-  const body = { url: 'https://example.com/', creatorId: 'ann' };
-  await splitAndMerge(async () => codes.push((await client.api.createLink({ body })).code));
-  const listed: string[] = [];
-  for await (const { code } of client.links.list('ann')) listed.push(code);
-  expect(listed.toSorted()).toEqual(codes.toSorted());
-  await expect.poll(async () => clusterMetric('shard_code_share'), { timeout: 30_000 }).toBeCloseTo(1);
-  expect(await clusterMetric('shard_size_bytes')).toBeGreaterThan(codes.length * body.url.length);
-});
+test(
+  'splits a shard while many links are being created, and merges the halves once they are idle',
+  { timeout },
+  async () => {
+    const codes: string[] = [];
+    const body = { url: 'https://example.com/', creatorId: 'ann' };
+    await splitAndMerge(async () => codes.push((await client.api.createLink({ body })).code));
+    const listed: string[] = [];
+    for await (const { code } of client.links.list('ann')) listed.push(code);
+    expect(listed.toSorted()).toEqual(codes.toSorted());
+    await expect.poll(async () => clusterMetric('shard_code_share'), { timeout: 30_000 }).toBeCloseTo(1);
+    expect(await clusterMetric('shard_size_bytes')).toBeGreaterThan(codes.length * body.url.length);
+  },
+);
 
-test('splits a shard under writes to many series and counts each addition once', { timeout }, async () => {
+test('splits a shard while many series are being written, and counts each addition once', { timeout }, async () => {
   const names = Array.from({ length: 500 }, () => randomUUID());
   const added = new Map<string, number>();
   let next = 0;

@@ -50,7 +50,7 @@ function settings(store: TestStore): string[] {
   return [`auth.adminTokenFile=${directory}/token`, `objectStore.url=${store.url}`];
 }
 
-/** Creates links until it is stopped. `codes` lists the acknowledged links. */
+/** Creates links until `stop` is called. `codes` lists the acknowledged links. */
 function startLoad(api: Api.Methods): { readonly codes: string[]; readonly stop: () => Promise<void> } {
   const codes: string[] = [];
   const stopping = new AbortController();
@@ -81,7 +81,7 @@ async function fill(cluster: TestCluster, film: string): Promise<Api.CreatedApiK
   return key;
 }
 
-it('a backup completes under load even if the meta leader is killed, and restores all data after a total loss', async () => {
+it('if the meta group leader is killed during a backup, the backup still completes and can be restored', async () => {
   await using live = directoryStore();
   await using backups = directoryStore();
   // The rate limit makes the backup last long enough to be interrupted.
@@ -141,7 +141,7 @@ it('a backup completes under load even if the meta leader is killed, and restore
 }, 240_000);
 
 it(
-  'a point-in-time restore into a second cluster omits later changes, and the source cluster keeps uploading',
+  'a point-in-time restore omits later changes, and does not interrupt the uploads of the source cluster',
   { tags: ['smoke'], timeout: 240_000 },
   async () => {
     await using live = directoryStore();

@@ -58,8 +58,7 @@ it('an EventSource survives a node shutdown and token renewals, and closes when 
   const [first, second, third] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   const portOf = ({ live }: TestNode): number => Number(new URL(live).port);
   await using balancer = await TcpProxy.open({ host: '127.0.0.1', port: portOf(first) });
-  // Open the tabs before issuing the first token, so that the time to open them does not count against the token's
-  // lifetime.
+  // Open the tabs before issuing the first token. Otherwise, opening them would use up part of the token's lifetime.
   const [tab, otherTab] = [await site.open(browser), await site.open(browser)];
   const watch = async (page: Page, url: string) => BrowserWatch.open(page, url, { withCredentials: true });
 

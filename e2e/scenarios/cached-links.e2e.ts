@@ -24,7 +24,7 @@ async function cacheHits(nodes: readonly TestNode[]): Promise<number> {
   return (await Promise.all(hits)).reduce((sum, count) => sum + count, 0);
 }
 
-it('serves redirects from the link cache, and every node reflects a change to a link immediately', async () => {
+it('every node serves redirects from its link cache, but reflects link changes immediately', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: ['redirect.threads=2'] });
   const events: HistoryEvent<LinkInput, LinkOutput>[] = [];
   const endMs = performance.now() + loadMs;
@@ -65,8 +65,8 @@ async function statusesOf({ nodes }: TestCluster, code: string): Promise<readonl
 }
 
 /**
- * Creates a link that expires soon, and follows it through every node to cache it. If the link expires before all nodes
- * have responded, retries with a longer lifetime.
+ * Creates a link that expires soon, and visits it through every node so that each node caches it. If the link expires
+ * before all nodes have responded, this function retries with a longer lifetime.
  */
 async function cachedLink(cluster: TestCluster): Promise<{ readonly code: string; readonly expiresAtMs: number }> {
   for (const lifeMs of [3000, 10_000, 30_000]) {

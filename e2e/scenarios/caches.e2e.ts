@@ -87,7 +87,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
     await expect.poll(read, { timeout: 30_000 }).toEqual([3, 2, 1, 1, 64 * 2 ** 20]);
   });
 
-  it('a paused owner returns no stale value when it resumes after another node has taken over the cache', async () => {
+  it('returns no stale value if its owner is paused, is replaced and then resumes', async () => {
     const { owner, other } = await cacheRoles(cluster);
     using atOwner = await RespClient.connect(owner.respPort);
     using elsewhere = await RespClient.connect(other.respPort);

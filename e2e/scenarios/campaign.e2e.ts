@@ -9,7 +9,7 @@ import { userAgents } from '../harness/user-agents.ts';
 const [linkCount, days, dayMs] = [1000, 30, 86_400_000];
 
 test(
-  'sums 30 days of clicks for a tag with 1,000 links, both from the hot tier and from chunks',
+  'sums 30 days of clicks for 1,000 tagged links, whether the counts are in the hot tier or in chunks',
   { timeout: 600_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });

@@ -41,7 +41,7 @@ it(
         { appendStream: { stream: '{hello}', messages: [n], create: true } },
       ]);
       if (n === 50) await cluster.node(0).kill();
-      // Nodes cache redirects, and none may serve the previous URL after the change.
+      // Nodes cache redirects, but no node may serve the previous URL after the change.
       const survivors = n < 50 ? cluster.nodes : cluster.nodes.slice(1);
       const responses = await Promise.all(survivors.map(async (node) => visitWithRetry(node, 'hello')));
       expect(responses.map(({ location }) => location)).toEqual(survivors.map(() => url));

@@ -39,7 +39,7 @@ async function chunkStateOf(node: TestNode): Promise<string> {
   return [...lines, ...log.slice(-5)].join('\n');
 }
 
-/** Waits until every node reports at least `atLeast` retired chunks and no generation awaiting upload. */
+/** Waits until every node reports that at least `atLeast` chunks are retired and that no generation awaits upload. */
 async function retired(cluster: TestCluster, atLeast: number): Promise<void> {
   const isRetired = async (node: TestNode): Promise<boolean> =>
     (await metric(node, 'shortlink_node_chunks{state="retired"}')) >= atLeast &&

@@ -123,7 +123,7 @@ test('a node with click counting disabled redirects without counting', async () 
   await expectTotal('restart', 21);
 });
 
-test('a full click queue drops visits and reports them in a metric, while every redirect still succeeds', async () => {
+test('if the click queue is full, redirects still succeed and a metric counts the dropped visits', async () => {
   await create('flood');
   const node = cluster.node(0);
   const headers = { cookie: 'x'.repeat(7000) };

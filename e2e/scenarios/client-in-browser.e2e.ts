@@ -50,8 +50,8 @@ async function connectPage(
 }
 
 /**
- * Follows a stream in the page. Returns a function that lists the values received so far, followed by any error that
- * stopped the consumer.
+ * Makes the page follow a stream. Returns a function that lists the values received so far. If an error stopped the
+ * consumer, the list ends with that error.
  */
 async function follow(client: JSHandle<Shortlink>, stream: string) {
   const got = await client.evaluateHandle((shortlink, name) => {
@@ -121,7 +121,7 @@ it('a page gets a descriptive error when it appends an oversized message', async
   );
 });
 
-it('a page can append even if its watches and stream consumers outnumber the browser’s connection limit', async ({
+it('a page can append messages even if it has more watches and consumers than the browser has connections', async ({
   skip,
 }) => {
   await using browser = await startBrowser(skip);
@@ -144,7 +144,7 @@ it('a page can append even if its watches and stream consumers outnumber the bro
   for (const got of followers) await expect.poll(got, pollOptions).toEqual([1, 2]);
 });
 
-it('a page neither misses nor repeats a message when the node that it uses crashes', async ({ skip }) => {
+it('if a node crashes, a page that was connected to it neither misses nor repeats a message', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   const client = await connectPage(browser);
   const append = async (value: number) =>

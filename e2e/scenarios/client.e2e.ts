@@ -7,7 +7,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
 it(
-  'watches, appends and stream consumers of @shortlink/client continue when their node crashes',
+  'if a node crashes, @shortlink/client continues its watches, appends and stream consumers',
   { timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });

@@ -52,7 +52,7 @@ async function settled(members: number) {
 }
 
 it(
-  'a consumer group receives every message even if its members are killed or paused, or a node crashes',
+  'a consumer group receives every message despite killed members, paused members and a node crash',
   { timeout },
   async () => {
     using killed = worker();
@@ -111,24 +111,20 @@ it(
   },
 );
 
-it(
-  'a write with `ack: all` is visible to stale reads on every node as soon as it is acknowledged',
-  { timeout },
-  async () => {
-    const readers = cluster.nodes.map(({ api }) => connect({ nodes: [api] }).api);
-    for (let i = 0; i < 50; i++) {
-      const { revision } = await client.keys.set('mode', String(i), { ack: 'all' });
-      const found = await Promise.all(readers.map(async (api) => api.getKey({ key: 'mode', consistency: 'stale' })));
-      expect(found.map((key) => key.revision)).toEqual([revision, revision, revision]);
-    }
-    await cli('stream', 'append', 'log', 'one', '--create', '--ack', 'all');
-    expect(await cli('stream', 'append', 'log', 'two', '--ack', 'none')).toBe('accepted\n');
+it('once a write with `ack: all` is acknowledged, stale reads return it on every node', { timeout }, async () => {
+  const readers = cluster.nodes.map(({ api }) => connect({ nodes: [api] }).api);
+  for (let i = 0; i < 50; i++) {
+    const { revision } = await client.keys.set('mode', String(i), { ack: 'all' });
+    const found = await Promise.all(readers.map(async (api) => api.getKey({ key: 'mode', consistency: 'stale' })));
+    expect(found.map((key) => key.revision)).toEqual([revision, revision, revision]);
+  }
+  await cli('stream', 'append', 'log', 'one', '--create', '--ack', 'all');
+  expect(await cli('stream', 'append', 'log', 'two', '--ack', 'none')).toBe('accepted\n');
 
-    await cluster.node(2).kill();
-    await client.keys.set('mode', 'two', { ack: 2 });
-    await expect(cli('set', 'mode', 'all', '--ack', 'all')).rejects.toThrow(/committed, but only 2 of the 3/);
-    await expect(cli('link', 'create', 'https://example.com', '--ack', 'all')).rejects.toThrow(cluster.node(2).name);
-    expect((await client.keys.get('mode'))?.value).toBe('all');
-    expect(await cli('stream', 'read', 'log')).toContain('two');
-  },
-);
+  await cluster.node(2).kill();
+  await client.keys.set('mode', 'two', { ack: 2 });
+  await expect(cli('set', 'mode', 'all', '--ack', 'all')).rejects.toThrow(/committed, but only 2 of the 3/);
+  await expect(cli('link', 'create', 'https://example.com', '--ack', 'all')).rejects.toThrow(cluster.node(2).name);
+  expect((await client.keys.get('mode'))?.value).toBe('all');
+  expect(await cli('stream', 'read', 'log')).toContain('two');
+});

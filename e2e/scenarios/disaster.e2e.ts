@@ -46,7 +46,7 @@ async function metric(node: TestNode, name: string): Promise<number[]> {
   return lines.map((line) => Number(line.split(' ').at(-1)));
 }
 
-/** Waits until every node reports a retired chunk and no generation awaiting upload. */
+/** Waits until every node reports that a chunk is retired and that no generation awaits upload. */
 async function retired(cluster: TestCluster): Promise<void> {
   await eventually(
     'retired chunks, and no generation awaiting upload',
@@ -132,7 +132,7 @@ async function disaster(store: TestStore): Promise<void> {
 }
 
 /**
- * Checks that neither `dev` nor a standalone node forms a new cluster in a store that contains another cluster's
+ * Checks that neither `dev` nor a standalone node forms a new cluster if the object store contains another cluster's
  * manifests.
  */
 async function expectFormationRejected(store: TestStore, data: string): Promise<void> {
@@ -167,8 +167,8 @@ async function expectFormationRejected(store: TestStore, data: string): Promise<
 }
 
 /**
- * Starts the old cluster from the copy of its data directories. It must serve requests, report that it was superseded,
- * and write no objects.
+ * Starts the old cluster from the copy of its data directories. That cluster must serve requests, report that it was
+ * superseded, and write no objects.
  */
 async function checkOldCluster(
   store: TestStore,

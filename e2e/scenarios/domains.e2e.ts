@@ -24,7 +24,7 @@ async function visit({ redirect }: TestNode, host: string, target: string): Prom
 }
 
 it(
-  'a link with a Unicode code on a custom domain works with redirects, watches, search, uploads and restarts',
+  'a Unicode code on a custom domain can be visited, watched and searched, and survives an upload and a restart',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using store = directoryStore();

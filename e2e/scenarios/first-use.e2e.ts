@@ -26,7 +26,8 @@ beforeAll(async () => {
   const set = [`auth.adminTokenFile=${tokenFile}`, 'shutdown.lameDuckMs=0'];
   cluster = await TestCluster.start({ nodes: 1, shards: 1, data, set });
   node = cluster.node(0);
-  // Creating a link with attributes blocks until the new cluster has raised its feature level.
+  // A link with attributes requires a higher feature level, so this call blocks until the new cluster has raised its
+  // level.
   await api().createLink({ body: { code: 'a', url: 'https://example.com/', tags: ['test'] } });
 });
 afterAll(async () => cluster[Symbol.asyncDispose]());
@@ -64,7 +65,7 @@ test('the first requests on the live port succeed, even if the token file has be
   writeFileSync(tokenFile, token);
 });
 
-test('a graceful shutdown completes a request that is still waiting for the live thread to start', async () => {
+test('if a request is waiting for the live thread to start, a graceful shutdown still completes that request', async () => {
   await restart();
   const request = get(`${node.live}/streams/s0`, { headers, agent: false });
   const responded = once(request, 'response');

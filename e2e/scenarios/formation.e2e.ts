@@ -22,7 +22,7 @@ async function isUnformed(nodes: readonly TestNode[]): Promise<boolean> {
   return (await clusterIds(nodes)).every((id) => id === null);
 }
 
-/** Returns a cluster whose nodes are configured, stopped and empty, so that it must form again. */
+/** Returns a cluster that must form again. Its nodes are configured, but they are stopped and have no data. */
 async function unformed(): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: 3 });
   await Promise.all(cluster.nodes.map(async (node) => node.kill()));
@@ -61,7 +61,7 @@ it('forms one cluster when nodes are killed repeatedly during formation', async 
   expect(new Set(await clusterIds(cluster.nodes)).size).toBe(1);
 });
 
-it('forms no second cluster when two of three nodes lose their disks while the third node is down', async () => {
+it('forms no second cluster if one node is down and the other two lose their disks', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   const [first = null] = await clusterIds(cluster.nodes);
   expect(first).not.toBeNull();

@@ -54,7 +54,7 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
     expect(await shell(script)).toEqual({ stdout: 'appended 1\nhello\n', stderr: '' });
   });
 
-  it('commands explain a TLS mismatch, and warn before they send a token to a discovered plaintext port', async () => {
+  it('the commands explain a TLS mismatch, and warn before sending a token to a discovered plaintext port', async () => {
     const list = `"$SL" stream list --grpc 127.0.0.1:${grpcPort}`;
     await expect(shell(list)).rejects.toThrow('check that --grpc-tls');
     await expect(shell(`${list} --grpc-tls`)).rejects.toThrow('self-signed certificate');

@@ -42,7 +42,7 @@ async function open(browser: Browser, address = '') {
   return { clock: page.clock, shows };
 }
 
-it('an order queue worker waits for the first order', { timeout }, async () => {
+it('a worker in the order queue example waits for the first order', { timeout }, async () => {
   using worker = start('order-queue', 'work');
   await eventually('the worker', () => worker.lines.length + worker.errors.length > 0);
   expect(worker.errors).toEqual([]);
@@ -87,7 +87,7 @@ it('the shared document example rejects a change that is based on a stale revisi
 });
 
 it(
-  'the links page example hides expired and deleted links, and keeps updating after a node crashes',
+  'the example page of links hides expired and deleted links, and keeps updating after a node crash',
   { timeout },
   async ({ skip }) => {
     await using browser = await startBrowser(skip);

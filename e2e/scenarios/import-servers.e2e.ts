@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates redirect configurations whose rules overlap on a few paths, and serves them with nginx and Apache. Each
-// imported link must redirect to the same URL as the server does, for every visitor. Each rule must either be imported
-// or be listed in the import report.
+// Generates redirect configurations whose rules overlap on a few paths. nginx and Apache serve these configurations,
+// and the test also imports them. For every visitor, an imported link must redirect to the same URL as the server does.
+// Each rule must either be imported or be listed in the import report.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
@@ -45,8 +45,8 @@ async function visit(port: number, host: string, path: string, headers = {}): Pr
 }
 
 /**
- * Imports a file, compares its links with the server's redirects, and returns the number of links. `isRule` matches the
- * lines that must be imported or reported.
+ * Imports a file, compares the imported links with the server's redirects, and returns the number of links. `isRule`
+ * matches the lines that must be imported or reported.
  */
 async function compare(
   port: number,

@@ -13,7 +13,7 @@ import { eventually } from '../harness/wait.ts';
 const rows = 8000;
 
 it(
-  'an import that is killed and then rerun by two concurrent processes creates each link exactly once',
+  'if an import is killed and two processes rerun it concurrently, each link is created exactly once',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });

@@ -9,7 +9,7 @@ import { RespClient } from '../harness/resp-client.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-it('closes keep-alive connections on every port of a node that is being removed', async () => {
+it('a node closes the keep-alive connections on all its ports while it is being removed', async () => {
   // The test cancels the first removal during this notice period.
   const set = ['cluster.removalNoticeMs=30000'];
   await using cluster = await TestCluster.start({ nodes: 2, replicas: 1, shards: 1, hasResp: true, set });

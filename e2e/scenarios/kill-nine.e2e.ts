@@ -47,7 +47,7 @@ it('loses no acknowledged write when the followers are killed in turn', limit, a
   }, 4);
 });
 
-it('loses no acknowledged write when all nodes are killed and restart in varying order', limit, async () => {
+it('loses no acknowledged write when all nodes are killed and then restarted in varying order', limit, async () => {
   await underLoad(async (cluster, workload) => {
     for (const order of [
       [0, 1, 2],

@@ -154,7 +154,7 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
 }, 240_000);
 
 it(
-  'visit limits hold across a leader crash, and limits and passwords are still enforced without a quorum',
+  'visit limits survive a leader crash, and a node without a quorum still enforces limits and passwords',
   { tags: ['smoke'] },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 1 });

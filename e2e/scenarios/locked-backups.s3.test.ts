@@ -50,7 +50,7 @@ async function lockEndMs(Key: string): Promise<number> {
   return (await s3.getObjectRetention({ Bucket, Key })).Retention?.RetainUntilDate?.getTime() ?? 0;
 }
 
-/** Runs the shell block in the documentation that contains `word`. */
+/** Finds the documented shell block that contains `word`, and runs it. */
 async function runBlock(word: string): Promise<void> {
   const blocks = readFileSync(join(root, 'docs/operations/backup.md'), 'utf8').split('```sh\n').slice(1);
   const block = blocks.map((text) => text.split('\n```')[0] ?? '').find((text) => text.includes(word)) ?? 'false';
@@ -69,7 +69,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
   });
   afterAll(async () => server?.stop());
 
-  it('a backup extends the locks on objects that it shares with older backups, or warns if permission is missing', async () => {
+  it('a backup extends the locks on reused objects, or warns if it lacks permission to do so', async () => {
     await using live = directoryStore();
     const store = [`backup.url=${url}`, `backup.endpoint=${server.place('').endpoint}`];
     const credentials = `backup.credentialsFile=${await credentialsWith('GetObjectRetention')}`;
@@ -79,7 +79,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
     await eventually('the link', async () => (await createLink(cluster.node(0), { url: 'https://example.com/' })).ok);
     expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
 
-    // Lengthening the retention period simulates a day passing between the two backups.
+    // A longer retention period simulates an interval of one day between the two backups.
     await retainFor(1);
     const warning = expect.stringContaining('could not be locked, which requires s3:PutObjectRetention');
     expect(await backup('create', 'first', '--wait')).toMatchObject({ exitCode: 0 });
@@ -98,7 +98,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
     expect(await backup('status')).toMatchObject({ exitCode: 0, out: expect.stringMatching(/locked until:? +2/) });
   });
 
-  it('a restore from a nonexistent bucket fails with an error that names the backup.url option', async () => {
+  it('if the backup bucket does not exist, a restore fails with an error that names backup.url', async () => {
     const { endpoint, credentialsFile } = server.place('');
     const source = ['--from', 's3://missing', '--backup', 'latest', '--data', join(dirname(server.folder), 'missing')];
     const set = ['--set', `backup.endpoint=${endpoint}`, '--set', `backup.credentialsFile=${credentialsFile}`];

@@ -41,7 +41,7 @@ async function idOf(cluster: TestCluster, node: TestNode): Promise<string> {
   return id;
 }
 
-it('replaces a node that lost its disk with a new node of the same name, and loses no write', async () => {
+it('if a node loses its disk, a new node with the same name replaces it and no write is lost', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   await using workload = new Workload(cluster.nodes);
   await workload.awaitWrites(100);

@@ -33,7 +33,7 @@ it('adds a node and removes another under load without losing a write', async ()
   for (const node of cluster.nodes.slice(1)) expect(await workload.problems(node)).toEqual([]);
 });
 
-it('any of five nodes serves every shard, even if the node has no replica of that shard', async () => {
+it('each of five nodes serves requests for every shard, even without a replica of that shard', async () => {
   await using cluster = await TestCluster.start({ nodes: 5, shards: 4 });
   for (const [i, node] of cluster.nodes.entries()) {
     for (const first of ['0', 'a', 'k', 'z']) {

@@ -15,7 +15,7 @@ async function clusterWithLink(): Promise<TestCluster> {
   return cluster;
 }
 
-/** Assigns new ports to the `moved` nodes, and writes them to the configuration of the `informed` nodes. */
+/** Assigns new ports to the `moved` nodes, and writes those ports to the configuration of the `informed` nodes. */
 async function move(cluster: TestCluster, moved: readonly number[], informed: readonly number[]): Promise<void> {
   const basePort = await freeBasePort(3);
   const newPorts = new Map<string, string>();
@@ -43,7 +43,7 @@ async function expectHealthy(cluster: TestCluster, code: string): Promise<void> 
   }
 }
 
-it('a cluster serves its links after a restart in which two or all three nodes have new ports', async () => {
+it('a cluster still serves its links after two or all of its three nodes restart with new ports', async () => {
   await using cluster = await clusterWithLink();
   const all = [0, 1, 2];
   for (const [round, moved] of [all, [0, 1]].entries()) {

@@ -27,7 +27,7 @@ async function isFullyReplicated(survivors: readonly TestNode[]): Promise<boolea
 }
 
 it(
-  're-replicates automatically after two of five nodes are lost one after the other, and loses no write',
+  'if two of five nodes are lost in succession, the cluster recreates their replicas and loses no write',
   limit,
   async () => {
     await using cluster = await TestCluster.start({ nodes: 5, shards: 3, set: shortTimes });
@@ -69,7 +69,7 @@ it(
   },
 );
 
-it('changes the ring when a lost node is marked OUT, but not when a DOWN node returns in time', limit, async () => {
+it('changes the ring when a node is marked OUT, but not when a node is only briefly DOWN', limit, async () => {
   await using cluster = await TestCluster.start({
     nodes: 3,
     set: ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=20000'],
@@ -94,7 +94,7 @@ it('changes the ring when a lost node is marked OUT, but not when a DOWN node re
 });
 
 it(
-  'suspends ring changes while two of five nodes are DOWN, and resumes them after the ring hasten command',
+  'suspends ring changes while two of five nodes are DOWN, until the "ring hasten" command is run',
   limit,
   async () => {
     // With one shard, two nodes have no replicas, so every group keeps its quorum when they are killed.

@@ -19,8 +19,8 @@ const settings = [
 const linksMax = 20_000;
 
 /**
- * Creates a link, and retries while there is no leader or the outcome is unknown. An `overloaded` error is the only 503
- * response that is returned to the caller.
+ * Creates a link, and retries while there is no leader or the outcome is unknown. Every 503 response is retried, except
+ * for an `overloaded` error, which is returned to the caller.
  */
 async function create(cluster: TestCluster, i: number): Promise<{ readonly status: number; readonly body: unknown }> {
   const headers = { 'idempotency-key': `key-${i}` };
@@ -32,7 +32,7 @@ async function create(cluster: TestCluster, i: number): Promise<{ readonly statu
   }
 }
 
-/** Creates links until the cluster rejects one. Returns the number created and the error. */
+/** Creates links until the cluster rejects one. Returns the error and the number of created links. */
 async function fill(cluster: TestCluster): Promise<{ readonly created: number; readonly refusal: unknown }> {
   for (let i = 0; i < linksMax; i++) {
     const result = await create(cluster, i);

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createLink } from '../harness/links-api.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 
-it('exactly one of 1,000 concurrent clients on three nodes succeeds in creating the same code', async () => {
+it('if 1,000 clients create the same code concurrently through three nodes, exactly one succeeds', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   const statuses = await Promise.all(
     Array.from({ length: 1000 }, async (_, i) => {
@@ -16,7 +16,7 @@ it('exactly one of 1,000 concurrent clients on three nodes succeeds in creating 
   expect(statuses.filter((status) => status === 409)).toHaveLength(999);
 });
 
-it('retrying a create with the same idempotency key returns the same generated code on every node', async () => {
+it('if a create request is retried with the same idempotency key, every node returns the same generated code', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const responses = [];
   for (const node of cluster.nodes) {

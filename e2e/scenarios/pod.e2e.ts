@@ -59,7 +59,7 @@ async function startup(): Promise<number> {
   return (await fetch(`${node.ops}/startupz`)).status;
 }
 
-it('a node reports that it is waiting for its zone file, and exits immediately on SIGTERM while waiting', async () => {
+it('while a node waits for its zone file, it reports the reason and exits immediately on SIGTERM', async () => {
   node.start();
   await eventually(
     'the node to wait',
@@ -89,7 +89,7 @@ it('a node loads a changed zone and changed tokens without a restart', async () 
   replace('token', 'second\n');
   await eventually('the other token', async () => (await cluster('second')).status === 200);
   expect((await cluster('first')).status).toBe(401);
-  // A malformed file leaves the old tokens valid.
+  // If the token file is malformed, the old tokens remain valid.
   replace('tokens', 'nonsense\n');
   await eventually('the log to report the malformed file', () => node.log.includes('keeping the previous tokens'));
   expect((await cluster('second')).status).toBe(200);

@@ -21,7 +21,9 @@ async function readiness({ ops, redirect, api, live }: TestNode): Promise<string
   return [...statuses].join(' ');
 }
 
-it('every redirect of a known link succeeds when two of three nodes are frozen or killed', async ({ annotate }) => {
+it('if two of three nodes are frozen or killed, the third node still redirects every visit to a known link', async ({
+  annotate,
+}) => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   expect((await createLink(cluster.node(0), { url, code: 'known' })).status).toBe(201);
   expect(await cli(cluster, 'domain', 'add', 'brand.example')).toMatchObject({ exitCode: 0 });

@@ -45,7 +45,7 @@ it('redirects are served from memory under a read lease, and are marked with an 
     );
   });
   expect(Number(age)).toBeGreaterThanOrEqual(1);
-  // The node must report unready, so that traffic moves to nodes that can serve current data (docs/adr/0037).
+  // The node must report that it is not ready, so that traffic moves to nodes with current data (docs/adr/0037).
   expect((await fetch(`${last.ops}/readyz`)).status).toBe(503);
   expect(await followEverywhere([last], 'deleted')).toEqual([503]);
   expect(await followEverywhere([last], 'never-there')).toEqual([503]);

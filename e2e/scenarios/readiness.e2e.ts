@@ -31,7 +31,7 @@ async function verdicts(node: TestNode): Promise<readonly boolean[]> {
   }
 }
 
-it('a node reports not ready on every probe as soon as it receives SIGTERM', async () => {
+it('as soon as a node receives SIGTERM, every probe reports that it is not ready', async () => {
   await using cluster = await TestCluster.start({ nodes: 1, set: ['shutdown.lameDuckMs=5m'] });
   const node = cluster.node(0);
   expect(await verdicts(node)).toEqual([true]);
@@ -40,7 +40,7 @@ it('a node reports not ready on every probe as soon as it receives SIGTERM', asy
   expect(await verdicts(node)).toEqual([false]);
 });
 
-it('a node returns 503 and reports not ready while its storage engine hangs, and then recovers', async () => {
+it('while its storage engine hangs, a node returns 503 and reports that it is not ready, but it recovers afterwards', async () => {
   const set = ['node.zone=z', 'node.zoneFile=zone', 'request.timeoutMs=1s'];
   await using cluster = await TestCluster.start({ nodes: 1, set });
   const node = cluster.node(0);

@@ -22,7 +22,7 @@ import { eventually } from '../harness/wait.ts';
 const url = 'https://example.com/';
 const token = 'admin-test-token';
 const partitionMs = 1000 * Number(process.env['REGION_PARTITION_S'] ?? 300);
-/** How long a node keeps accepting an API key that it cannot revalidate, plus a margin. */
+/** The time for which a node still accepts an API key when revalidation is impossible, plus a margin. */
 const keyGraceMs = 65_000;
 const pollOptions = { timeout: 60_000, interval: 500 };
 const regionOf = ({ index }: TestNode): string => (index < 3 ? 'eu' : 'us');
@@ -60,7 +60,7 @@ async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promi
 }
 
 it(
-  'a read-only region serves reads, and its replicas can salvage the cluster after the home region is lost',
+  'a read-only region serves reads, and the cluster can be salvaged from it if the home region is lost',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 4, regions: 'eu:3,us:1', regionDelayMs: 80 });
@@ -178,7 +178,7 @@ it(
 );
 
 it(
-  'two home regions both keep serving authenticated requests during a network partition between them',
+  'if two home regions are partitioned from each other, both keep serving authenticated requests',
   { timeout: partitionMs + 400_000 },
   async () => {
     const data = mkdtempSync(join(tmpdir(), 'shortlink-regions-'));
@@ -278,7 +278,7 @@ async function expectRoomsWithinRegions(cluster: TestCluster): Promise<void> {
   expect(await received).toEqual(['eu', 'us']);
 }
 
-/** Visits with a browser's user agent, because other clients do not count as clicks. */
+/** Visits a link with a browser's user agent, because visits from other clients do not count as clicks. */
 async function visitAsBrowser(node: TestNode, code: string) {
   const response = await fetch(`${node.redirect}/${code}`, {
     redirect: 'manual',

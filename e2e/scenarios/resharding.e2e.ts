@@ -73,7 +73,7 @@ beforeAll(async () => {
   cluster = await TestCluster.start({ nodes: 3, set });
   cleanups.push(async () => cluster[Symbol.asyncDispose]());
   client = clientOf(cluster);
-  // A single upload covers both data sets, so each has hot and cold data.
+  // A single upload covers both data sets, so each data set has hot and cold data.
   audited = await AuditedData.write(client.api, async () => (data = await EveryKind.write(client, upload)));
   cleanups.push(() => audited[Symbol.dispose]());
   const headers = { authorization: `Bearer ${token}` };

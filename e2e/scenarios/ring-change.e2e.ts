@@ -30,11 +30,11 @@ async function fillShards(cluster: TestCluster, round: number): Promise<void> {
 
 interface Settled {
   readonly ring: RingView;
-  /** Number of chunk copies on each node that is not OUT, by name. */
+  /** The number of chunk copies on each node, keyed by node name. OUT nodes are omitted. */
   readonly held: ReadonlyMap<string, number>;
 }
 
-/** Waits until every chunk has two copies, which are spread over `nodes` nodes. */
+/** Waits until every chunk has two copies and the copies are spread over `nodes` nodes. */
 async function settled(cluster: TestCluster, nodes: number): Promise<Settled> {
   let found: Settled | undefined;
   await eventually(

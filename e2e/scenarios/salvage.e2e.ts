@@ -22,8 +22,8 @@ const json = { 'content-type': 'application/json' };
 const urlOf = (i: number): string => `https://example.com/${i}`;
 
 /**
- * Starts a cluster and fills it with links. Node 2 is killed before the last link is created, so that the quorum for
- * that link must include node 0.
+ * Starts a cluster and fills it with links. Node 2 is killed before the last link is created, so node 0 must be in the
+ * quorum that stores that link.
  */
 async function startWithLinks(set: readonly string[]): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['chunks.checkpointEveryMs=600000', ...set] });
@@ -47,7 +47,7 @@ async function startWithLinks(set: readonly string[]): Promise<TestCluster> {
   return cluster;
 }
 
-/** Runs the command printed by `cluster salvage`, and starts the new cluster. */
+/** Runs the command that `cluster salvage` printed, and starts the new cluster. */
 async function rebuild(old: TestCluster, printed: string): Promise<TestCluster> {
   const data = join(old.data, 'new');
   const basePort = await freeBasePort(1);
@@ -141,7 +141,7 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
   });
 
   it.skipIf(whyNoS3Servers() !== undefined)(
-    'salvages to the bucket given with --to, and rewinds a stream consumer that had read lost messages',
+    'writes to the bucket that --to names, and rewinds a stream consumer if messages that it read were lost',
     async () => {
       const server = await startS3Server('versitygw');
       await using cleanup = new AsyncDisposableStack();

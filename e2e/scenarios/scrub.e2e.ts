@@ -37,7 +37,7 @@ async function scrub(cluster: TestCluster, ...flags: readonly string[]) {
   return { exitCode: ran.exitCode, err: ran.err, findings: shards.flatMap(({ findings }) => findings) };
 }
 
-it('a scrub finds missing, corrupt and extra objects, and repairs damaged objects from the copies on nodes', async () => {
+it('a scrub finds missing, corrupt and extra objects, and uses local copies to repair the damage', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: settings });
   for (let i = 0; i < links; i++) {
     const response = await createLink(cluster.node(i % 3), { url: `https://example.com/${i}`, code: `s${i}` });

@@ -86,7 +86,7 @@ test('the first search builds the index from cold and hot links', async () => {
   await eventually('the metric to count all links', async () => (await indexed()) === existing.size);
 });
 
-test('a search through another node finds a link as soon as its creation is acknowledged', async () => {
+test('as soon as a new link is acknowledged, a search through another node finds it', async () => {
   const clients = cluster.nodes.map(async (node) => {
     for (let i = 0; i < 15; i++) {
       const title = `from${node.index}number${i}x`;

@@ -40,7 +40,7 @@ async function run(cluster: TestCluster, ...args: readonly string[]): Promise<st
   return ran.out;
 }
 
-it('both sides of a network partition accept additions to a series, and the total is exact after it heals', async () => {
+it('both sides of a network partition accept additions to a series, and the total is exact afterwards', async () => {
   await using cluster = await FaultyCluster.start(3);
   const leader = await cluster.leader();
   const index = cluster.nodes.indexOf(leader);
@@ -52,7 +52,7 @@ it('both sides of a network partition accept additions to a series, and the tota
   await addToAll(alone, { n: 1 }, true);
   await expectEventually(cluster.targets, { n: 1 });
 
-  // The proxies hold back batches and deliver them, along with their retries, once the partition heals.
+  // The proxies hold back the batches and their retries, and deliver both once the partition heals.
   const ways = cluster.proxiesOf([leader]);
   for (const way of ways) way.hold();
   expect(await addToAll(alone, { n: 10 }, true)).toEqual(['buffered', 'buffered']);

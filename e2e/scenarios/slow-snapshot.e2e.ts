@@ -5,7 +5,7 @@ import { createLink, visitWithRetry } from '../harness/links-api.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-it('a restarted node redirects new links while it is still receiving a snapshot', async () => {
+it('while a restarted node is still receiving a snapshot, it already serves redirects for new links', async () => {
   const set = ['raft.compactEntries=20', 'snapshot.bytesPerSecond=65536'];
   await using cluster = await TestCluster.start({ nodes: 3, set });
   const leader = await cluster.leader();

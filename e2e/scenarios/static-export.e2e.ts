@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Exports links in both static formats, stops the cluster, and serves them with the manual's nginx configuration.
+// Exports links in both static formats and stops the cluster. nginx then serves the exports with the configuration from
+// the manual.
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -114,7 +115,7 @@ async function compare(folder: string, destinations: ReadonlyMap<string, string 
   }
 }
 
-test('both static export formats lead to the same destinations as the cluster, even after it has stopped', async ({
+test('both static export formats keep the destination of every link, and work after the cluster has stopped', async ({
   skip,
 }) => {
   const folder = newFolder();

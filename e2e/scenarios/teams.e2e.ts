@@ -48,8 +48,8 @@ it(
     await run('shard', 'split', '1', '--at', 'm', '--force', '--wait', '--token', token);
     await run('shard', 'upload', '--all', '--wait', '--token', token);
 
-    // The former owner's index entry is now in a chunk. The transfer hides that entry with a tombstone, which exists
-    // only in the hot tier.
+    // The former owner's index entry is now in a chunk. The transfer hides that entry with a tombstone, and the
+    // tombstone exists only in the hot tier.
     for (let i = 0; i < 2; i++) {
       await links.transfer('zoo', team);
       await links.block('scam');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every webhook receiver and checked destination in this file is a loopback server that the test starts.
+// In this file, all webhook receivers and all checked destinations are loopback servers that the tests start.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -50,8 +50,8 @@ test(
     for (const code of codes) await api.createLink({ body: { code, url: 'https://example.com/' } });
     await eventually('the first events', () => healthy.deliveries.length >= codes.length, patienceMs);
 
-    // Find the delivering node, which is the only node that reports lag. The test kills this node in the middle of a page
-    // of events, while it waits for the receiver's response.
+    // Find the delivering node, which is the only node that reports lag. The test kills this node in the middle of a
+    // page of events, while the node is waiting for the receiver's response.
     const lagging = async () =>
       (await Promise.all(cluster.nodes.map(async (node) => metric(node, lag)))).findIndex((seconds) => seconds > 0);
     await eventually('the lag metric', async () => (await lagging()) !== -1, patienceMs);

@@ -26,7 +26,7 @@ describe.each([
 
   beforeAll(async () => {
     const cluster = resources.use(await TestCluster.start({ nodes: 3, shards: 2 }));
-    // The cluster raises its feature level, which streams require, only while all nodes are up.
+    // Streams require a higher feature level, and the cluster raises its level only while all nodes are up.
     await streamsReady(cluster.nodes.map(addressOf));
     for (const node of cluster.nodes.slice(0, killed)) await node.kill();
     const balancer = resources.use(await Balancer.open(cluster.nodes.slice(killed).map(addressOf)));

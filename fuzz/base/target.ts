@@ -37,8 +37,8 @@ export interface Codec<T> {
 }
 
 /**
- * Creates a target for a decoder that throws DecodeError. Every value that the decoder accepts must be unchanged after
- * it is encoded and decoded again.
+ * Creates a target for a decoder that throws DecodeError. If the decoder accepts an input, the decoded value must be
+ * unchanged after it is encoded and decoded again.
  */
 export function codecTarget<T>(name: string, { values, encode, decode }: Codec<T>, seal?: Target['seal']): Target {
   return {
