@@ -10,7 +10,7 @@ import { RingFleet, outTicks } from './testing/ring-fleet.ts';
 import { encodeChunkCopyRange } from './wire/chunk-copy-range-codec.ts';
 
 describe('the loss of a node', () => {
-  it('is repaired without an operator, twice in a row, in a cluster of five', async () => {
+  it('is repaired twice in a row without an operator in a five-node cluster', async () => {
     const fleet = await RingFleet.of(5, { initialShards: 3 });
     const { cluster } = fleet;
     for (let round = 0; round < 2; round++) {
@@ -41,7 +41,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds().filter((kind) => /node|replica/.test(kind))).toEqual([]);
   });
 
-  it('is repaired, and a node that then returns keeps its node ID but destroys its old replicas', async () => {
+  it('is repaired, and the node keeps its ID but destroys its old replicas when it returns', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.has(1)) ?? fleet.other;
@@ -63,7 +63,7 @@ describe('the loss of a node', () => {
     expect(fleet.kinds()).toEqual(expect.arrayContaining(['nodeOut', 'nodeBack']));
   });
 
-  it("in a three-node cluster does not remove the node's voting replicas, which catch up when the node returns", async () => {
+  it('does not remove any voter in a three-node cluster, and the node catches up when it returns', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const victim = fleet.other;
@@ -295,8 +295,8 @@ describe('an unhealthy node', () => {
     await cluster.until('the liveness update', () => idle.ring.isSilent(unhealthy.nodeId), outTicks);
     const response = vi.spyOn(unhealthy.router, 'route');
     for (let i = 0; i < 20; i++) {
-      // Simulates a disconnection to force a new choice of replica. Otherwise, requests keep going to the node that
-      // responded last.
+      // Simulates a disconnection, which forces the sender to choose a replica again. Otherwise, requests keep going to
+      // the node that responded last.
       const disconnected = vi.spyOn(idle.deps.peers, 'isConnected').mockReturnValue(false);
       await expect(read(cluster, idle, 'seen')).rejects.toThrow('unavailable');
       disconnected.mockRestore();
@@ -308,7 +308,7 @@ describe('an unhealthy node', () => {
     await cluster.until('the liveness update', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
   });
 
-  it('is not sent requests for chunk copies; such requests fail immediately', async () => {
+  it('is not asked for chunk copies, because such requests fail immediately on the sender', async () => {
     const fleet = await RingFleet.of(3);
     const { leader, other: unhealthy } = fleet;
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);

@@ -16,7 +16,7 @@ import { TestCluster } from './testing/test-cluster.ts';
 
 const interest = { codes: ['old', 'new0', 'new159'], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] };
 
-/** Creates the watch service of a serving thread on a node. */
+/** Creates the watch service that a node's serving thread uses. */
 function watchedNode(engine: Engine) {
   const { kv: reader, linkVersions, pulse, clock, timers, random } = engine.deps;
   const tools = { clock, timers, random };
@@ -31,7 +31,7 @@ async function put(cluster: TestCluster, engine: Engine, key: string, value: str
 }
 
 describe('a watch', () => {
-  it('reports the initial state and changes, through nodes with and without a replica', async () => {
+  it('reports the initial state and later changes, whether or not its node has a replica', async () => {
     const cluster = await formedCluster(5);
     await write(cluster, engineAt(cluster, 0), create('old', 'https://a.example/old'));
     const clients = cluster.engines.map((engine) => {
@@ -112,7 +112,7 @@ describe('a watch', () => {
     client.close();
   });
 
-  it("never sees a destroyed replica's state, because the state row is deleted when the replica is marked destroyed", async () => {
+  it('never sees the state of a destroyed replica', async () => {
     let halves = 0;
     let slot: number | undefined = undefined;
     const onStep = (node: number, { engines }: TestCluster): void => {

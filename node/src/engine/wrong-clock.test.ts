@@ -6,7 +6,7 @@ const shard = 1;
 const dayMs = 24 * 3_600_000;
 
 it.each([0, 1])(
-  "if only two of three nodes start and node %i's clock is a day ahead, the node with the correct clock leads",
+  'if only two of three nodes start and the clock of node %i is a day ahead, the other node leads',
   async (ahead) => {
     for (let seed = 1; seed <= 4; seed++) {
       const cluster = await formedCluster(3, {}, seed);

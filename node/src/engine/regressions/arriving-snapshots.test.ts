@@ -14,7 +14,7 @@ import { readStaging } from '../storage/directory.ts';
 import { GroupLog } from '../storage/group-log.ts';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-/** Opens the log as a restart would, without the state machine. */
+/** Opens the log in the same way as a restart, but does not open the state machine. */
 function reopenedLog(cluster: CrashCluster, i: number): GroupLog {
   const { key, machine } = cluster.replica(i);
   const kv = cluster.disks[i];
@@ -56,7 +56,7 @@ describe('a snapshot that ends inside a divergent log (openraft eed681d5, tikv#8
   });
 });
 
-/** Sends the only node a snapshot of its own shard, with real rows but a fake sender. */
+/** Sends a snapshot to the only node. The snapshot has real rows from that node's shard, but its sender is fake. */
 async function arriving(
   shard = 1,
   claimed: Partial<SnapshotMetadata> = {},
@@ -125,7 +125,7 @@ describe('an incoming snapshot (tikv#18570, tikv#11746)', () => {
     expect(() => cluster.engine(0).onSnapshot('sender', encodeJson(header))).not.toThrow();
   });
 
-  it('with a malformed header is rejected and does not block later snapshots', async () => {
+  it('is rejected if its header is malformed, and does not block later snapshots', async () => {
     const { cluster, header, sink } = await arriving();
     sink.abort();
     for (const metadata of [undefined, { ...header.metadata, confState: null }])
@@ -133,7 +133,7 @@ describe('an incoming snapshot (tikv#18570, tikv#11746)', () => {
     expect(() => cluster.engine(0).onSnapshot('sender', encodeJson(header))).not.toThrow();
   });
 
-  it('that is interrupted by a power failure is deleted on restart', async () => {
+  it('is deleted on restart if a power failure interrupted the transfer', async () => {
     for (let keep = 0; keep < 4; keep++) {
       const { cluster, sink, parts } = await arriving();
       for (const part of parts.slice(0, 1)) sink.part(part);
@@ -158,7 +158,7 @@ describe('a corrupt snapshot (nats#7556, nats#4410)', () => {
     expect(stagedRows(cluster)).toBe(0);
   });
 
-  it('with a missing part is not treated as complete', async () => {
+  it('is not treated as complete if a part is missing', async () => {
     const { cluster, sink, parts } = await arriving();
     expect(() => sink.part(parts.at(-1) ?? new Uint8Array(0))).toThrow(/arrived with 0/);
     sink.end();
@@ -169,7 +169,7 @@ describe('a corrupt snapshot (nats#7556, nats#4410)', () => {
   });
 });
 
-/** Expects that the last part is rejected, and that the node keeps its previous state, also after a restart. */
+/** Expects that the node rejects the last part and keeps its previous state, even after a restart. */
 async function expectRejected(cluster: CrashCluster, sink: SnapshotSink, parts: readonly Uint8Array[]): Promise<void> {
   for (const part of parts.slice(0, -1)) sink.part(part);
   expect(() => sink.part(defined(parts.at(-1), 'the end part'))).toThrow(/differs from its header|state/);
@@ -203,7 +203,7 @@ describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
   });
 
   it.each([{ index: 1_000 }, { term: 100 }, { confState }])(
-    'is rejected if its header claims %j but its state does not match',
+    'is rejected if its state does not match a header that claims %j',
     async (claimed) => {
       const { cluster, sink, parts } = await arriving(shard, claimed);
       await expectRejected(cluster, sink, parts);

@@ -8,7 +8,10 @@ import { encodeList } from '../wire/shard-payload.ts';
 import { leaveBehind, replicaAt, rolesIn, writeLinks } from './testing/first-shard.ts';
 import { HeldSnapshots } from './testing/held-snapshots.ts';
 
-/** Drops a node's incoming entries for shard 1, but not its heartbeats, until the returned function is called. */
+/**
+ * Drops the entries of shard 1 that are sent to a node, until the returned function is called. Heartbeats are still
+ * delivered.
+ */
 function withholdEntries(cluster: TestCluster, i: number): () => void {
   const engine = engineAt(cluster, i);
   const onFrame = engine.onFrame.bind(engine);
@@ -36,7 +39,7 @@ async function afterLongSnapshot() {
   return { cluster, leader, follower, snapshots, release, kept: () => machine.appliedIndex - log.firstIndex() };
 }
 
-describe('the log retained for a lagging follower (H-I14)', () => {
+describe('the log that the leader keeps for a lagging follower (H-I14)', () => {
   it('is retained after a snapshot until the follower has caught up, and is then compacted', async () => {
     const { cluster, leader, follower, snapshots, release, kept } = await afterLongSnapshot();
     release();

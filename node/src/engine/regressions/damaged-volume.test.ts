@@ -6,8 +6,8 @@ import { entryRange } from '../storage/engine-keys.ts';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
 /**
- * Stops a node that has applied some entries, and calls `change` with the node's disk and an early version of its state
- * row.
+ * Stops a node that has applied some entries. Then calls `change` with two arguments: the node's disk and an early
+ * version of the node's state row.
  */
 async function tampered(
   change: (disk: FakeDisk, earlyState: Uint8Array, cluster: CrashCluster) => void,

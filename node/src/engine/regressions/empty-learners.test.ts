@@ -6,7 +6,7 @@ import { formedCluster } from '../testing/engine-client.ts';
 import { leaveBehind, replicaAt, rolesIn, writeLinks } from './testing/first-shard.ts';
 import { HeldSnapshots } from './testing/held-snapshots.ts';
 
-it('a learner of a small shard is not promoted while its snapshot is in flight (R-I5)', async () => {
+it('in a small shard, a learner is not promoted while its snapshot is in flight (R-I5)', async () => {
   const cluster = await formedCluster(1);
   await writeLinks(cluster, 0, 5);
   const snapshots = new HeldSnapshots(cluster);
@@ -20,7 +20,7 @@ it('a learner of a small shard is not promoted while its snapshot is in flight (
   await cluster.until('the promotion', () => voters() === 2);
 });
 
-it('a replica with entries does not count as caught up while it waits for a snapshot', async () => {
+it('while a replica waits for a snapshot, it does not count as caught up even if it has entries', async () => {
   const cluster = await formedCluster(3, { compactEntries: 10 });
   const { leader, follower } = await rolesIn(cluster);
   await leaveBehind(cluster, leader, follower);

@@ -42,7 +42,7 @@ describe('a corrupt log record (nats#7549, etcd#14098)', () => {
   it.each([
     { name: 'the last entry', key: (replica: ReplicaKey, last: number) => entryKey(replica, last) },
     { name: 'the hard state', key: (replica: ReplicaKey) => hardStateKey(replica) },
-  ])('in $name prevents startup and is not mistaken for a shorter log', async ({ key }) => {
+  ])('prevents startup and is not mistaken for a shorter log (corrupt record: $name)', async ({ key }) => {
     const cluster = await new CrashCluster().form();
     await cluster.created(0, 'a');
     const { key: replica, log } = cluster.replica(0);
@@ -58,7 +58,7 @@ describe('a corrupt log record (nats#7549, etcd#14098)', () => {
     expect(() => cluster.start(0)).toThrow(DecodeError);
   });
 
-  it('that the store detects prevents the node from starting', async () => {
+  it('prevents startup if the store detects the corruption', async () => {
     const cluster = await new CrashCluster().form();
     cluster.crash(0, 0);
     cluster.platters[0]?.corrupt('a bad block between good ones');

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { CrashCluster, storeOver } from './testing/crash-cluster.ts';
 import type { CrashClusterOptions } from './testing/crash-cluster.ts';
 
-/** Cuts the power in the step that acknowledges a write, and loses everything that was not fsynced. */
+/** Cuts the power during the step that acknowledges a write. Everything that was not fsynced is lost. */
 async function lostAfterAcknowledgement(options: CrashClusterOptions): Promise<readonly string[]> {
   const cluster = await new CrashCluster(options).form();
   const lost: string[] = [];

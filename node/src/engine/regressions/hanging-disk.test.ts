@@ -4,7 +4,7 @@ import { turn } from '../host/turn.ts';
 import type { Turn } from '../host/turn.ts';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-it('a leader whose disk hangs sends no heartbeats and is replaced (cockroach#41691, cockroach#81100, etcd#15247)', async () => {
+it("if the leader's disk hangs, heartbeats stop and a new leader is elected (cockroach#41691, cockroach#81100, etcd#15247)", async () => {
   const hanging = new Set<number>();
   /** Runs the normal turn, except that the write never returns on a node whose disk hangs. */
   const turnOf =

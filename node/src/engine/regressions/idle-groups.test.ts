@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-/** Counts the frames and Raft messages that an idle node receives in a number of ticks. */
+/** Runs an idle cluster for `ticks` ticks, and counts the frames and Raft messages that a node receives. */
 async function idleTraffic(initialShards: number, ticks: number): Promise<{ frames: number; messages: number }> {
   const cluster = await new CrashCluster({ nodes: 3, config: { initialShards } }).form();
   await cluster.run(40);

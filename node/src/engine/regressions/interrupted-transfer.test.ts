@@ -20,7 +20,7 @@ it('a leadership transfer to an unreachable node blocks writes only briefly (has
   await cluster.until('all to agree', () => [0, 1, 2].every((i) => cluster.holds(i, 'after')));
 });
 
-it('the cluster keeps serving if a transfer target fails while a node drains', async () => {
+it('if the target of a leadership transfer fails during a drain, the cluster keeps serving', async () => {
   const cluster = await new CrashCluster({ nodes: 3 }).form();
   await cluster.created(cluster.leader(), 'before');
   const leader = cluster.leader();

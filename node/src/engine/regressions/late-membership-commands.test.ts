@@ -6,8 +6,8 @@ import type { ConfState } from '../../core/raft/model/types.ts';
 import { encodeGroupCommand } from '../cluster/group-control.ts';
 import { create, engineAt, formedCluster, write } from '../testing/engine-client.ts';
 
-// A meta group leader may stall after it observes a Raft group and before it sends a command to that group. Meanwhile,
-// a new meta group leader may change the group's membership.
+// A meta group leader observes a Raft group and then sends a command to that group. If the leader stalls between these
+// steps, a new meta group leader may change the group's membership.
 
 async function threeVoters() {
   const cluster = await formedCluster(3);
@@ -29,7 +29,7 @@ async function threeVoters() {
 }
 
 it.each(['addLearnerNode', 'removeNode'] as const)(
-  'a %s command planned for an earlier configuration is rejected (P-I11)',
+  'a %s command is rejected if it was planned for an earlier configuration (P-I11)',
   async (type) => {
     const { cluster, replica, follower, sendChange } = await threeVoters();
     const now = replica.machine.confState;
@@ -40,7 +40,7 @@ it.each(['addLearnerNode', 'removeNode'] as const)(
   },
 );
 
-it('a voter demoted by a late command from release 0.1 is promoted again', async () => {
+it('if a late command from release 0.1 demotes a voter, that replica is promoted again', async () => {
   const { cluster, replica, follower, sendChange } = await threeVoters();
   expect(await sendChange({ type: 'addLearnerNode', nodeId: follower }, undefined)).toBe('ok');
   await cluster.until('a learner', () => replica.machine.confState.learners.includes(follower));

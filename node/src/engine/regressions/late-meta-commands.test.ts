@@ -15,7 +15,7 @@ interface Pause {
   readonly end: () => void;
 }
 
-/** Stalls the engine's membership round after its first command of this type. */
+/** Stalls the engine's membership round after the round has sent its first command of this type. */
 function pauseAfter({ router }: Engine, type: MetaCommand['type']): Pause {
   const { promise, resolve } = Promise.withResolvers<undefined>();
   const pause: Pause = { isReached: false, end: () => resolve(undefined) };

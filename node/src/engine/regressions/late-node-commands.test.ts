@@ -10,15 +10,15 @@ import type { ForwardStatus } from '../../ports/peers.ts';
 import type { Engine } from '../engine.ts';
 import { RingFleet } from '../testing/ring-fleet.ts';
 
-// These commands must have the same effect when applied as in release 0.1, so the leader has to reject outdated
+// Applying these commands must have the same effect as in release 0.1. The leader therefore has to reject outdated
 // commands before they enter the log (P-I14).
 
 const timings = ['applied', 'in the log', 'in the same bundle'] as const;
 type Timing = (typeof timings)[number];
 
 /**
- * Sends two commands to the leader and returns the response to the second. `timing` sets how far the first has
- * progressed when the second arrives.
+ * Sends two commands to the leader, and returns the response to the second command. `timing` sets the stage that the
+ * first command has reached when the second command arrives.
  */
 async function race(
   fleet: RingFleet,
@@ -53,7 +53,7 @@ function stateOf({ map }: RingFleet, nodeId: string): string | undefined {
   return map.nodes.find(({ id }) => id === nodeId)?.state;
 }
 
-/** Starts a cluster, and returns it with one of its nodes that has no replicas. */
+/** Starts a cluster. Returns the cluster and a node that has no replicas. */
 async function withIdleNode(): Promise<{ fleet: RingFleet; idle: Engine }> {
   const fleet = await RingFleet.of(4);
   const idle = fleet.living.find(({ replicas }) => replicas.byShard.size === 0);
@@ -67,7 +67,7 @@ describe('a node whose name was taken over by a replacement', () => {
     supportedLevel: 1,
   });
 
-  it('does not drain its replacement when it returns with another address', async () => {
+  it('does not cause a drain of the replacement by returning with a different address', async () => {
     const fleet = await RingFleet.of(3);
     const old = fleet.other;
     await fleet.kill(old);
@@ -101,7 +101,7 @@ describe('a node that was removed', () => {
 
   const other: MetaCommand = { type: 'takeOperatorEpoch' };
 
-  it('is not added back by its own delayed update, even after the removal event has been discarded', async () => {
+  it('is not re-added by its own delayed update, even if the removal event has been discarded', async () => {
     const { fleet, idle } = await withIdleNode();
     const propose = vi.spyOn(idle.member.driver, 'propose').mockResolvedValue(undefined);
     idle.self.useZone('b');
@@ -132,13 +132,13 @@ describe('a node that was removed', () => {
   });
 });
 
-describe.each(['an administrator', 'an operator'])('a draining node whose drain %s cancels', (who) => {
+describe.each(['an administrator', 'an operator'])('a node whose drain is canceled by %s', (who) => {
   const keep = (nodeId: string): MetaCommand =>
     who === 'an operator'
       ? { type: 'order', operatorEpoch: 0, order: { type: 'keep', nodeId } }
       : { type: 'setNodeState', nodeId, state: 'active' };
 
-  it.each(timings)('is not removed by a previously planned removal when the cancellation is %s', async (timing) => {
+  it.each(timings)('is not removed by an outdated removal command when the cancellation is %s', async (timing) => {
     const { fleet, idle } = await withIdleNode();
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });

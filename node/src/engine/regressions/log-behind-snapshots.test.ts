@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
 /**
- * Returns the first log index after many writes. If `inTransit` is given, a snapshot at that index is in flight
- * meanwhile.
+ * Returns the first log index after many writes. If `inTransit` is given, a snapshot at that index is in flight during
+ * the writes.
  */
 async function firstIndexAfter(inTransit: number | undefined): Promise<number> {
   const cluster = await new CrashCluster({ config: { compactEntries: 10 } }).form();
@@ -18,7 +18,7 @@ it('log entries that follow an in-flight snapshot are retained (hashicorp#212, c
   expect(await firstIndexAfter(15)).toBeLessThanOrEqual(16);
 });
 
-it('a follower that has installed a snapshot continues with entries, not another snapshot', async () => {
+it('after a follower installs a snapshot, it receives entries instead of another snapshot', async () => {
   const cluster = await new CrashCluster({ nodes: 3, config: { compactEntries: 10 } }).form();
   await cluster.created(cluster.leader(), 'first');
   const leader = cluster.leader();

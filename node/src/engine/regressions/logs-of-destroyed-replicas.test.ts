@@ -13,7 +13,7 @@ function logRows(cluster: TestCluster, i: number, key: ReplicaKey): number {
   return engineAt(cluster, i).deps.kv.scan('raft', entryRange(key, 0, Number.MAX_SAFE_INTEGER), { limit: 100 }).length;
 }
 
-it("startup deletes a destroyed replica's log that a crash left behind", async () => {
+it('if a crash left the log of a destroyed replica behind, startup deletes that log', async () => {
   const cluster = await formedCluster(1);
   await writeLinks(cluster, 0, 5);
   const { key } = replicaAt(cluster, 0);
@@ -27,7 +27,7 @@ it("startup deletes a destroyed replica's log that a crash left behind", async (
   expect(logRows(cluster, 0, key)).toBe(0);
 });
 
-it('startup deletes the log of an older replica of a shard, and keeps the log of the current replica', async () => {
+it("startup deletes the log of a shard's older replica, and keeps the log of the current replica", async () => {
   const cluster = await formedCluster(3);
   await writeLinks(cluster, 0, 5);
   await cluster.run(2);

@@ -5,7 +5,7 @@ import { create, engineAt, formedCluster, read, write } from '../testing/engine-
 import { leaveBehind, replicaAt, rolesIn } from './testing/first-shard.ts';
 import { HeldSnapshots } from './testing/held-snapshots.ts';
 
-it('a node that waits for a snapshot forwards reads until it has caught up (H-I17)', async () => {
+it('if a node is waiting for a snapshot, it forwards reads until it has caught up (H-I17)', async () => {
   const cluster = await formedCluster(3, { compactEntries: 10 });
   const { leader, follower } = await rolesIn(cluster);
   const engine = engineAt(cluster, follower);

@@ -15,7 +15,7 @@ it('a node that lost its disk comes back under a new identity (openraft FAQ 09-r
   expect(engine.nodeId).not.toBe(before.node);
   await cluster.until('the join', () => engine.volume.clusterId !== undefined);
   await cluster.run(50);
-  // If the node runs a replica by now, that replica must be new and have an unused ID.
+  // If the node already runs a replica, that replica must be new and must have a previously unused ID.
   expect(engine.volume.map?.nodes.map(({ id }) => id)).toContain(engine.nodeId);
   const added = engine.host.replicasByShard.get(1)?.key.replicaId ?? Number.MAX_SAFE_INTEGER;
   for (const i of [0, 1, 2].filter((at) => at !== lost)) {
@@ -23,7 +23,7 @@ it('a node that lost its disk comes back under a new identity (openraft FAQ 09-r
   }
 });
 
-it('a replica that was destroyed on a node never starts there again, even if the cluster map lists it', async () => {
+it('a node never restarts a replica that it has destroyed, even if the cluster map lists that replica', async () => {
   const cluster = await new CrashCluster().form();
   cluster.crash(0, Number.MAX_SAFE_INTEGER);
   const platter = cluster.platters[0] ?? new FakePlatter();

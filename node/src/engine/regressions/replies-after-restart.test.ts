@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { ForwardReply } from '../../ports/peers.ts';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
-/** Restarts a node, and collects the replies to its forwarded requests instead of delivering them. */
+/** Restarts a node. Replies to the node's forwarded requests are collected and not delivered. */
 async function restartWithoutReplies(cluster: CrashCluster, i: number): Promise<ForwardReply[]> {
   cluster.crash(i, Infinity);
   const engine = cluster.start(i);
@@ -21,7 +21,7 @@ async function restartWithoutReplies(cluster: CrashCluster, i: number): Promise<
   return replies;
 }
 
-it('a delayed reply to a request from before a restart does not complete a newer request (H-I16)', async () => {
+it('if the reply to a request arrives after a restart, it does not complete a newer request (H-I16)', async () => {
   const cluster = await new CrashCluster({ nodes: 3 }).form();
   await cluster.run(40);
   const leader = cluster.leader();

@@ -18,7 +18,7 @@ function replicaAt(cluster: TestCluster, node: number, shard: number): Replica {
   return defined(engineAt(cluster, node).replicas.byShard.get(shard), 'replica');
 }
 
-/** Returns the node whose replica leads the shard and has not diverged, or -1. */
+/** Returns the node whose replica leads the shard and has not diverged. Returns -1 if there is no such node. */
 function leaderOf(cluster: TestCluster, shard: number): number {
   return [0, 1, 2].findIndex((node) => {
     const { isLeader, healthy } = replicaAt(cluster, node, shard);

@@ -26,7 +26,7 @@ it("a former leader stops sending its snapshot, and the new leader's snapshot ar
   expect(replicaAt(cluster, follower).machine.appliedIndex).toBe(replicaAt(cluster, other).machine.appliedIndex);
 });
 
-it('a rejected snapshot is retried with backoff, at most five election timeouts apart', async () => {
+it('a rejected snapshot is retried with a backoff of at most five election timeouts', async () => {
   const { cluster, snapshots } = await afterChangeOfLeader();
   await cluster.run(300);
   expect(snapshots.rejections.length).toBeLessThan(12);

@@ -79,7 +79,7 @@ describe.each([
   });
 });
 
-it('a split also copies events that are recorded after its scan has finished', async () => {
+it('a split also copies the events that are recorded after the scan of the old shard', async () => {
   const cluster = await ReshardingCluster.start(hot);
   await cluster.write(createLink('a'));
   const { router } = cluster.node.engine;
@@ -132,7 +132,7 @@ it('a restore from the object store or a backup keeps the events, and existing c
   await check(backups.bucket, { backup: 'one' });
 });
 
-it('a node receives events through a snapshot, and the audit status reports its different events.keepDays', async () => {
+it('a snapshot transfers events to a node, and the audit status reports a mismatch of events.keepDays', async () => {
   const cluster = await ReshardingCluster.start({ nodes: 3, config: { eventsKeepMs, compactEntries: 5 } });
   const { chunks } = cluster;
   const replicaOf = (i: number) => defined(chunks.cluster.engines[i]?.replicas.byShard.get(1), 'replica');

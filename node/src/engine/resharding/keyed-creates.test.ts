@@ -8,7 +8,7 @@ import { ReshardingCluster, splitAt, timeout } from './testing/resharding-cluste
 const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
 const rows = Array.from({ length: 8 }, (_, i) => ({ url: `https://example.com/${i}` }));
 
-it('a retried batch create is deduplicated if the original was applied during a split or delayed by the split', async () => {
+it('a retry of a batch create is deduplicated even if the original request arrived during a split', async () => {
   const cluster = await ReshardingCluster.start();
   const links = newLinksService(cluster.dependencies, policy);
   const create = async (idempotencyKey: string) => links.createBatch(rows, { ...timeout, idempotencyKey });

@@ -9,7 +9,7 @@ import { ShardsClient } from '../client/shards-client.ts';
 import { decodeList } from '../wire/shard-payload.ts';
 import { splitAt, ReshardingCluster, timeout } from './testing/resharding-cluster.ts';
 
-describe('a request to split', () => {
+describe('a resharding request', () => {
   async function reasonOf(cluster: ReshardingCluster, plan: ReshardingPlan, flags: object = {}): Promise<string> {
     const response = await cluster.admin({ type: 'beginSuccession', plan, ...flags });
     if (response.type === 'successionBegun') await cluster.admin({ type: 'cancelSuccession' });
@@ -63,7 +63,7 @@ describe('a request to split', () => {
     expect(await reasonOf(cluster, splitAt(1, 'm'))).toContain('require feature level 4');
   });
 
-  it('needs force if it would separate keys, unless all recorded batches are on one side of the split key', async () => {
+  it('requires force to separate keys, unless all recorded batches are on one side of the split key', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.write(kvWrites(operation('c', '1'), operation('x', '1')));
     const automatic = { isAutomatic: true, force: true };

@@ -64,7 +64,7 @@ async function populate(cluster: ReshardingCluster): Promise<void> {
   );
 }
 
-/** Returns everything that clients can read, with each shard's own revision set to 0. */
+/** Returns everything that clients can read. Each shard's own revision is set to 0 in the result. */
 async function contents(cluster: ReshardingCluster): Promise<unknown[]> {
   const points = names.flatMap((name): ReadOp[] => [
     ...['live', 'dead', 'purged'].flatMap((kind): ReadOp[] => [
@@ -117,7 +117,7 @@ describe.each([
     expect(await cluster.write(createLink('z-dead'))).toEqual([{ kind: 'taken', dead: true }]);
   });
 
-  it('copies changes made after the scan, including deletions and new messages', async () => {
+  it('copies the changes that are made after the scan, including deletions and new messages', async () => {
     const cluster = await ReshardingCluster.start(options);
     await populate(cluster);
     if (tier === 'cold') await cluster.makeCold();
@@ -196,8 +196,8 @@ describe('requests for a replaced shard', () => {
   );
 });
 
-describe("listing a creator's links", () => {
-  it('returns each link once and in order while its shards merge and split', async () => {
+describe("the listing of a creator's links", () => {
+  it('returns each link once and in order while shards merge and split', async () => {
     const cluster = await ReshardingCluster.start({ config: { initialShards: 2 } });
     const codes: string[] = [];
     // Both shards assign the same revisions at the same times.
@@ -303,7 +303,7 @@ describe('the object store after a split', () => {
     return ReshardingCluster.start({ ...withStore, bucket, platters, seed: 9 });
   }
 
-  it("keeps the old shard's objects for restores until the new shards have checkpoints", async () => {
+  it("keeps the old shard's objects available for a restore until the new shards have checkpoints", async () => {
     const config = { ...withStore.config, retiredKeepMs: 0 };
     const cluster = await ReshardingCluster.start({ ...withStore, config, collector: { minAgeMs: 3000 } });
     await populate(cluster);

@@ -21,7 +21,7 @@ interface OneBehind {
   readonly slots: readonly SlotRows[];
 }
 
-/** The rows of the slot that is in use, and those of other slots. */
+/** The rows of the active slot, and the rows of all other slots. */
 interface SlotRows {
   readonly index: number;
   readonly rows: string;
@@ -70,12 +70,12 @@ interface Crash {
   readonly of: 'receiver' | 'sender';
   /** The crash occurs after this step of the receiver. */
   readonly step: number;
-  /** Which of the records that were not fsynced survive the crash. */
+  /** Determines which unsynced records survive the crash. */
   readonly survives: 'nothing' | 'everything';
 }
 
 interface Installed {
-  /** Steps of the receiver after which it had rows in more than one slot. */
+  /** The steps after which the receiver had rows in more than one slot. */
   readonly staged: readonly number[];
   /** The state right after the crash and the restart. */
   readonly restarted: SlotRows | undefined;
@@ -83,8 +83,8 @@ interface Installed {
 }
 
 /**
- * Restarts the lagging node. If `crash` is given, that node or the snapshot's sender crashes and restarts during the
- * transfer.
+ * Restarts the lagging node. If `crash` is given, either the receiver or the sender of the snapshot crashes during the
+ * transfer and is restarted.
  */
 async function rejoin({ left, node, slots }: OneBehind, crash?: Crash): Promise<Installed> {
   const rowsByIndex = new Map(slots.map(({ index, rows }) => [index, rows]));
@@ -143,7 +143,7 @@ describe('C9 and CL-I15: a crash during snapshot installation', () => {
     { of: 'sender', survives: 'nothing' },
     { of: 'sender', survives: 'everything' },
   ])(
-    'on the $of leaves one consistent slot and no stray rows (unsynced data kept: $survives)',
+    'leaves one consistent slot and no stray rows (crashed node: $of, unsynced data kept: $survives)',
     { tags: ['slow'] },
     async (crash) => {
       const first = Math.min(...staged) - 1;

@@ -10,7 +10,7 @@ import { SnapshotReader } from './snapshot-reader.ts';
 
 const scope = { shard: 1, slot: 3 };
 
-/** Returns the parts of a snapshot with values of these sizes. */
+/** Builds a snapshot whose values have these sizes, and returns its parts. */
 function partsOf(valueSizes: readonly number[]): readonly Uint8Array[] {
   const kv = new FakeDisk(new FakePlatter());
   const batch = kv.batch();
@@ -45,7 +45,7 @@ it('packs small rows together', () => {
   expect(partsOf(Array.from({ length: 100 }, () => 10)).length).toBeLessThan(5);
 });
 
-it('accepts a part full of the smallest possible rows, and rejects a part with too many rows', () => {
+it('accepts a part that is full of minimum-size rows, and rejects a part with too many rows', () => {
   const row = { key: new Uint8Array(keyPrefixBytes), value: new Uint8Array(0) };
   const partWith = (length: number): Uint8Array => encodeRowsPart(Array.from({ length }, () => row));
   expect(decodePart(partWith(Math.floor((256 * 1024) / keyPrefixBytes))).kind).toBe('rows');

@@ -42,7 +42,7 @@ describe('the log of a replica', () => {
     expect(open(kv).term(6)).toBe(3);
   });
 
-  it('keeps entries appended after a snapshot reset in the same batch', () => {
+  it('keeps the entries that follow a snapshot reset in the same batch', () => {
     const kv = new FakeDisk(new FakePlatter());
     const log = open(kv);
     write(kv, (batch) => log.append(entries(1, 10, 2), batch));
@@ -98,7 +98,7 @@ describe('a reopened log with large entries', () => {
     [mib, 3],
     [mib + 4 * 16, 4],
     [Number.POSITIVE_INFINITY, 64],
-  ])('reads at most one entry more than it returns, with a limit of %d bytes', (maxBytes, count) => {
+  ])('reads at most one more entry than it returns (limit: %d bytes)', (maxBytes, count) => {
     const { kv, takeScannedBytes } = written();
     const log = open(kv);
     takeScannedBytes();

@@ -12,9 +12,9 @@ interface AddressBook {
 }
 
 /**
- * Connects the nodes of a test without a network. Frames arrive at the next `deliver` call, unless a node is
- * partitioned. As in production, the node with the smaller ID opens the connection of a pair, so it must know the other
- * node's address.
+ * Connects the nodes of a test without using a network. Frames arrive at the next `deliver` call, unless a node is
+ * partitioned. As in production, the node with the smaller ID opens the connection, so it must know the other node's
+ * address.
  */
 export class DirectNetwork {
   readonly #nodes = new Map<NodeId, PeerHandler>();
@@ -22,7 +22,7 @@ export class DirectNetwork {
   /** If a node has been restarted, the address book of its newest process comes last. */
   #books: AddressBook[] = [];
   readonly #cut = new Set<NodeId>();
-  /** Pairs of nodes that cannot reach each other, stored in both directions. */
+  /** The pairs of nodes that cannot reach each other. Each pair is stored in both directions. */
   readonly #cutPairs = new Set<string>();
   readonly #queue: (() => void)[] = [];
 

@@ -13,7 +13,7 @@ import type { Mover } from './engine-client.ts';
 const maxMessageBytes = 64 * 2 ** 20;
 const newSha256 = () => createHash('sha256');
 
-/** Creates the stream services of a serving thread on a node. */
+/** Creates the stream services that a node's serving thread uses. */
 export function servingThread(engine: Engine, coldTier = noColdTier) {
   const { kv: reader, linkVersions, pulse, clock, timers, random } = engine.deps;
   const tools = { clock, timers, random };

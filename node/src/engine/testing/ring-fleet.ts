@@ -16,7 +16,7 @@ const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, bra
 const short: Partial<EngineConfig> = { ring, supportedLevel: 1 };
 export const outTicks = 200;
 
-/** A cluster whose nodes a test stops and starts. */
+/** A cluster in which a test can stop and start nodes. */
 export class RingFleet {
   readonly cluster: TestCluster;
   readonly #stopped = new Set<Engine>();
@@ -84,8 +84,8 @@ export class RingFleet {
   }
 
   /**
-   * Returns true if every Raft group has `voters` voters on running nodes, according to both the cluster map and the
-   * group's Raft configuration.
+   * Returns true if every Raft group has `voters` voters on running nodes. Both the cluster map and the group's Raft
+   * configuration are checked.
    */
   isFullyReplicated(voters: number): boolean {
     const living = new Set(this.living.map((engine) => engine.nodeId));

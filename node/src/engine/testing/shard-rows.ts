@@ -23,13 +23,13 @@ function inShort(value: Uint8Array): string {
   return value.length <= longBytes ? toHex(value) : `SHA-256 ${toHex(zlibChunkCodec.sha256Of(value))}`;
 }
 
-/** Returns every row in the slot that a node uses for a shard, in a form that can be compared between nodes. */
+/** Returns every row in a shard's active slot. The rows have a form that can be compared between nodes. */
 export function liveRows(kv: KvReader, shard: ShardId): readonly string[] {
   const record = readReplicaRecords(kv).find((one) => one.shard === shard);
   return record === undefined ? [] : rowsOfSlot(kv, shard, record.slot);
 }
 
-/** Returns the applied index in the slot that a node uses for a shard. */
+/** Returns the applied index that is stored in a shard's active slot. */
 export function appliedIndex(kv: KvReader, shard: ShardId): number {
   const record = readReplicaRecords(kv).find((one) => one.shard === shard);
   const row = record && kv.get('state', shardStateKey(record));

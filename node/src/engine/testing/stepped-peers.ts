@@ -8,7 +8,7 @@ export interface Steps {
   readonly onStep: () => void;
 }
 
-/** Wraps a node's `Peers`, so that a test can crash the node after any frame that it sends. */
+/** Wraps a node's `Peers`, so that a test can crash the node after any outgoing frame. */
 export function steppedPeers(peers: Peers, { isCrashed, onStep }: Steps): Peers {
   return {
     ...peers,
@@ -20,7 +20,7 @@ export function steppedPeers(peers: Peers, { isCrashed, onStep }: Steps): Peers 
   };
 }
 
-/** Wraps a node's `PeerHandler`, so that a test can crash the node after any snapshot part that it receives. */
+/** Wraps a node's `PeerHandler`, so that a test can crash the node after any incoming snapshot part. */
 export function steppedHandler(handler: PeerHandler, onStep: () => void): PeerHandler {
   return {
     onFrame: (from, frame) => handler.onFrame(from, frame),

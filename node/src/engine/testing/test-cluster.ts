@@ -65,8 +65,8 @@ export interface TestVolumes {
   /** Clusters with different seeds have different IDs. */
   readonly seed?: number | undefined;
   /**
-   * Called after each step of node `i` whose effect other nodes or a restart can observe. A test may crash the node at
-   * that point.
+   * Called whenever node `i` completes a step that is observable by other nodes or after a restart. A test may crash
+   * the node at that point.
    */
   readonly onStep?: ((i: number, cluster: TestCluster) => void) | undefined;
 }

@@ -35,7 +35,7 @@ function rejectNextDocument({ nodes }: ChunkCluster): void {
   });
 }
 
-it('deletes checkpoint parts that an earlier leader orphaned, and keeps recent, future and unrecognised objects', async () => {
+it('deletes orphaned checkpoint parts of a previous leader, but keeps recent, future and unrecognised objects', async () => {
   const chunks = await start(5 * hourMs);
   const { clusterId, index } = await checkpointWith(chunks, 'a');
   const { bucket, cluster } = chunks;
@@ -73,7 +73,7 @@ it('deletes the parts of a corrupt checkpoint once no recent checkpoint referenc
   expect(await rebuiltRows(chunks)).toEqual({ rows: 4, problems: [] });
 });
 
-it('a checkpoint that is stored on the second attempt does not list itself as garbage', async () => {
+it('if a checkpoint is stored on the second attempt, it does not list itself as garbage', async () => {
   const chunks = await start(Number.MAX_SAFE_INTEGER);
   await write(chunks.cluster, engineAt(chunks.cluster, 0), create('a', 'https://example.com/'));
   // Waits until the shard is idle, so that both attempts have the same index.

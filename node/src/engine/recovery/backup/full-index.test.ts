@@ -8,8 +8,8 @@ import { checkpointed, rebuiltRows } from './testing/checkpoints.ts';
 const links = 30;
 
 /**
- * Writes links that fill eight blocks of the default size. Returns the number of rows that a restore finds in the
- * checkpoint.
+ * Writes enough links to fill eight blocks of the default size. Returns the number of rows that a restore reads from
+ * the checkpoint.
  */
 async function rowsOfCheckpoint(kind: 'all' | 'changes'): Promise<number> {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });

@@ -23,7 +23,7 @@ async function rounds(chunks: ChunkCluster, count: number): Promise<void> {
   for (let round = 0; round < count; round++) await chunks.round();
 }
 
-it('garbage gets its full grace period even if the checkpoint that lists it is stored hours after the last write', async () => {
+it('if a checkpoint is stored hours after the last write, its garbage still gets the full grace period', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   const first = chunks.objects('/checkpoints/').at(-1);
@@ -72,7 +72,7 @@ it('a queued checkpoint is skipped once another node has become leader', async (
   expect(chunks.objects('/checkpoint')).toEqual(before);
 });
 
-it('a leader verifies the stored checkpoint if its put reports that the object already exists', async () => {
+it('if a put reports that the checkpoint already exists, the leader verifies the stored checkpoint', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   await idleFor(chunks, 50);
@@ -90,7 +90,7 @@ it('a leader verifies the stored checkpoint if its put reports that the object a
   expect(await rebuiltRows(chunks)).toEqual({ rows: 2, problems: [] });
 });
 
-describe('with a full object store, the cluster', () => {
+describe('a cluster with a full object store', () => {
   function rejectPuts({ context }: ChunkNode) {
     return vi.spyOn(context.objects, 'put').mockRejectedValue(new ObjectStoreError('unavailable', 'quota exceeded'));
   }
@@ -117,7 +117,7 @@ describe('with a full object store, the cluster', () => {
     { leader: 'a new', isIdle: true },
     { leader: 'a new', isIdle: false },
   ])(
-    'keeps older checkpoints while the newest is damaged, under $leader leader (idle shard: $isIdle)',
+    'keeps older checkpoints under $leader leader if the newest checkpoint is damaged (idle shard: $isIdle)',
     async (test) => {
       const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
       for (const code of ['a', 'b']) await checkpointWith(chunks, code);
@@ -150,7 +150,7 @@ describe('with a full object store, the cluster', () => {
     expect(chunks.objects('/checkpoint')).toEqual(before);
   });
 
-  it('records only a bounded number of object names from failed checkpoint attempts as garbage', async () => {
+  it('limits the number of garbage entries that result from failed checkpoint attempts', async () => {
     const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(chunks, 'a');
     const before = (await newestCheckpoint(chunks)).garbage.length;

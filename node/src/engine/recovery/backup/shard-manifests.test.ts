@@ -7,8 +7,8 @@ import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-m
 import { checkpointWith, idleFor, rebuiltRows, retire } from './testing/checkpoints.ts';
 
 /**
- * Starts a cluster with one link in a chunk and one in a checkpoint, and damages its newest manifest according to
- * `kind`.
+ * Starts a cluster with one link in a chunk and another link in a checkpoint. Then damages the newest shard manifest
+ * according to `kind`.
  */
 async function withManifest(
   kind: 'changed' | 'missing' | 'undamaged',
@@ -31,7 +31,7 @@ describe.each(['changed', 'missing'] as const)('a shard manifest that is %s', (k
     expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
   });
 
-  it('stops a restore before the cluster is marked superseded, unless skipDamaged is set', async () => {
+  it('makes a restore fail before the old cluster is marked superseded, unless skipDamaged is set', async () => {
     const { chunks, name } = await withManifest(kind);
     const context = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
     await expect(rebuildInMemory(context, 1)).rejects.toThrow(name);
@@ -48,7 +48,7 @@ describe.each(['changed', 'missing'] as const)('a shard manifest that is %s', (k
   });
 });
 
-it('a damaged manifest does not count as published while it cannot be replaced', async () => {
+it('if a damaged manifest cannot be replaced, it does not count as published', async () => {
   const { chunks, name } = await withManifest('changed');
   const { context, driver } = defined(chunks.nodes[0], 'node');
   vi.spyOn(context.objects, 'delete').mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));

@@ -37,7 +37,7 @@ function counted(reader: KvReader): { readonly reader: KvReader; readonly seeks:
   return { reader: { ...reader, get, cursor }, seeks };
 }
 
-it('getMany needs only one seek for all missing keys between two adjacent rows', () => {
+it('getMany needs only one seek for all missing keys that sort between two adjacent rows', () => {
   const disk = new FakeDisk(new FakePlatter());
   const batch = disk.batch();
   batch.put('state', shardStateKey(scope), encodeShardState(initialShardState()));

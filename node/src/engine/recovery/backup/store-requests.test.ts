@@ -9,7 +9,10 @@ const nodes = 3;
 const checkpointEveryMs = 1000;
 const checkpoints = 20;
 
-/** Counts object store requests, except those for cluster map manifests, which depend on map changes. */
+/**
+ * Counts object store requests. Requests for cluster map manifests are excluded, because their number depends on how
+ * often the map changes.
+ */
 class RequestCount implements ObjectFaults {
   readonly #counts = new Map<ObjectOperation, number>();
 

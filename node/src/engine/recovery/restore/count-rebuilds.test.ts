@@ -22,8 +22,8 @@ async function lostCluster() {
   await checkpointWith(old, 'hot');
   let seed = 0;
   /**
-   * Restores the cluster. The returned `count` is the restore count in the object store before any node of the new
-   * cluster starts.
+   * Restores the cluster. The returned `count` is the restore count, which is read from the object store before any new
+   * node starts.
    */
   const rebuild = async (options: Partial<RebuildOptions> = {}, target = old.bucket) => {
     const context = rebuildContext(old.bucket, old.cluster.nowMs, ++seed);
@@ -37,7 +37,7 @@ async function lostCluster() {
   return { bucket: old.bucket, rebuild, map, context: rebuildContext(old.bucket, old.cluster.nowMs, 99) };
 }
 
-it('each restore gets a higher restore count than all earlier restores, regardless of its source cluster', async () => {
+it('the restore count increases with each restore, regardless of the source cluster', async () => {
   const { bucket, rebuild } = await lostCluster();
   const second = await rebuild();
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters: second.platters });
@@ -48,7 +48,7 @@ it('each restore gets a higher restore count than all earlier restores, regardle
   expect([second, third, fourth, fifth].map(({ count }) => count)).toEqual([1, 2, 3, 4]);
 });
 
-it('a restore into another object store is counted by later restores, through the superseded marker', async () => {
+it('if a cluster was restored into another object store, the next restore still gets a higher restore count', async () => {
   const { rebuild } = await lostCluster();
   const elsewhere = await rebuild({}, new MemoryBucket());
   expect([elsewhere.count, (await rebuild({ again: true })).count]).toEqual([1, 2]);
@@ -61,7 +61,7 @@ it('an interrupted restore is counted once', async () => {
 });
 
 it.each(['denied', 'invalid', 'unavailable'] as const)(
-  'a restore continues if reading another cluster\'s manifest fails with the error "%s"',
+  'a restore continues if it gets the error "%s" when it reads another cluster\'s manifest',
   async (kind) => {
     const { context, map } = await lostCluster();
     const { objects } = context.from;
@@ -76,7 +76,7 @@ it.each(['denied', 'invalid', 'unavailable'] as const)(
   },
 );
 
-it('a named cluster is restored without permission to list the whole bucket', async () => {
+it('a restore of a specified cluster does not need permission to list the whole bucket', async () => {
   const { context, map } = await lostCluster();
   const { objects } = context.from;
   const list = objects.list.bind(objects);
@@ -88,7 +88,7 @@ it('a named cluster is restored without permission to list the whole bucket', as
 });
 
 it.each([undefined, 'many', 2 ** 40])(
-  'a manifest without a policy or with an invalid restore count (%s) counts as one restore',
+  'if a manifest has no policy or an invalid restore count (%s), it counts as one restore',
   async (count) => {
     const { context, map, rebuild } = await lostCluster();
     const clusterId = mintClusterId(context.random);
@@ -100,21 +100,21 @@ it.each([undefined, 'many', 2 ** 40])(
   },
 );
 
-it.each(['manifest', 'mark'])('the restore count of a cluster with a corrupt %s is not reused', async (damaged) => {
-  const { context, map, rebuild } = await lostCluster();
-  const again = { cluster: map.clusterId, again: true };
-  await rebuild();
-  const { clusterId } = await rebuild(again);
-  const name = damaged === 'mark' ? supersededName(clusterId) : clusterManifestName(clusterId, 1);
-  await context.from.objects.delete(name, { timeoutMs: 1000 });
-  await context.from.objects.put(name, new Uint8Array(100_000), { timeoutMs: 1000 });
-  expect((await rebuild(again)).count).toBeGreaterThan(2);
-});
+it.each(['manifest', 'mark'])(
+  "if a cluster's %s object is corrupt, the restore count of that cluster is still not reused",
+  async (damaged) => {
+    const { context, map, rebuild } = await lostCluster();
+    const again = { cluster: map.clusterId, again: true };
+    await rebuild();
+    const { clusterId } = await rebuild(again);
+    const name = damaged === 'mark' ? supersededName(clusterId) : clusterManifestName(clusterId, 1);
+    await context.from.objects.delete(name, { timeoutMs: 1000 });
+    await context.from.objects.put(name, new Uint8Array(100_000), { timeoutMs: 1000 });
+    expect((await rebuild(again)).count).toBeGreaterThan(2);
+  },
+);
 
-/**
- * Appends a message with the command that the stream service builds from this cluster's map. Returns the message
- * number.
- */
+/** Appends a message and returns its number. The stream service builds the command from this cluster's map. */
 async function append({ cluster }: ChunkCluster, request: number): Promise<number> {
   const engine = engineAt(cluster, 0);
   const shards = new FakeShards();

@@ -6,7 +6,7 @@ import { engineAt, readOne, write } from '../../testing/engine-client.ts';
 import { checkpointed, retire, watched } from '../backup/testing/checkpoints.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
-it('a restore does not revive a deleted key from an old checkpoint part after a merge has removed all chunks', async () => {
+it('if a merge has removed all chunks, a restore does not revive a deleted key from an old checkpoint part', async () => {
   const merges = { maxCandidates: 2, targetBytes: 1e6 };
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, checkpointEveryMs: 60_000, merges });
   const { cluster, bucket } = chunks;

@@ -6,7 +6,9 @@ import { create, engineAt, read, write } from '../../testing/engine-client.ts';
 import { checkpointWith } from '../backup/testing/checkpoints.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
-/** Starts a cluster that has the links `cold0`, `cold1` and so on in a chunk, and the link `hot` in a checkpoint. */
+/**
+ * Starts a cluster in which a chunk holds the links `cold0`, `cold1` and so on, and a checkpoint holds the link `hot`.
+ */
 async function oldCluster(): Promise<ChunkCluster> {
   const old = await ChunkCluster.start({ nodes: 1 });
   for (let i = 0; i < 30; i++) await write(old.cluster, engineAt(old.cluster, 0), create(`cold${i}`, `https://x/${i}`));

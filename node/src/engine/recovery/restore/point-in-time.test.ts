@@ -31,8 +31,8 @@ async function pass(chunks: ChunkCluster, hours: number): Promise<void> {
 }
 
 /**
- * Writes in bursts that are hours apart, while the second shard stays idle. Then restores to random points in time and
- * checks the results.
+ * Writes in bursts that are hours apart, and leaves the second shard idle. Then restores the cluster to random points
+ * in time and checks the results.
  */
 async function checkRandomTimes(seed: number, bursts: number, times: number): Promise<void> {
   const random = new SimRandom(seed);
@@ -73,12 +73,12 @@ async function checkRandomTimes(seed: number, bursts: number, times: number): Pr
 }
 
 describe('a restore to a time in the retention window (M-I9)', () => {
-  it('restores each shard to a state at most one checkpoint interval before that time', async () => {
+  it('restores each shard to a state that precedes the requested time by at most one checkpoint interval', async () => {
     await checkRandomTimes(1, 9, 6);
   });
 
   it(
-    'restores the correct state at 200 random times over simulated days with merges and an idle shard',
+    'restores the correct state for 200 random times in a history that includes merges and an idle shard',
     { tags: ['slow'] },
     async () => {
       await checkRandomTimes(2, 30, 100);
@@ -107,7 +107,7 @@ describe('a restore to a time in the retention window (M-I9)', () => {
   });
 });
 
-it('a second restore of a cluster does not reuse revisions that the first restored cluster assigned', async () => {
+it('if a cluster is restored twice, the second new cluster reuses no revision of the first new cluster', async () => {
   const source = await clusterWithBackups(options);
   const { bucket } = source;
   await putKey(source, 0, 'good');
@@ -120,7 +120,7 @@ it('a second restore of a cluster does not reuse revisions that the first restor
   expect(second.report.shards[0]?.revision).toBeGreaterThan(revision);
 });
 
-it('rejects a time outside the retention window before it writes anything, and reports the available range', async () => {
+it('if a restore time is outside the retention window, the restore writes nothing and reports the valid range', async () => {
   const chunks = await clusterWithBackups(options);
   const beganMs = await settle(chunks);
   for (let day = 0; day < 3; day++) {
@@ -146,7 +146,7 @@ it('rejects a point-in-time restore of a cluster that has no retention window', 
   await expect(restoreInto(chunks.bucket, atMs, { atMs })).rejects.toThrow(/has no retention window/);
 });
 
-it('keeps the objects in the retention window even if the node’s clock is days ahead of the object store', async () => {
+it('objects in the retention window are kept even if the node’s clock is days ahead of the object store’s clock', async () => {
   const chunks = await clusterWithBackups({ ...options, storeBehindMs: 72 * hourMs });
   await putKey(chunks, 0, 'first');
   const atMs = await settle(chunks);

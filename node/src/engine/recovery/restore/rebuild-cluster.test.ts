@@ -43,8 +43,8 @@ async function checkpointed(chunks: ChunkCluster): Promise<void> {
 }
 
 /**
- * Starts a cluster that has 30 links in chunks. Its checkpoint holds five more links, and a deletion with its history
- * record.
+ * Starts a cluster that has 30 links in chunks. Its checkpoint holds five more links, one deletion, and the history
+ * record of that deletion.
  */
 async function oldCluster(options: Partial<ChunkClusterOptions> = {}): Promise<ChunkCluster> {
   const old = await ChunkCluster.start({ nodes: 3, ...options });
@@ -197,7 +197,7 @@ describe('a restore', () => {
     expect((await into(second, { again: true })).report.clusterId).not.toBe(clusterId);
   });
 
-  it('into another object store is rejected if the cluster was already restored in the old store', async () => {
+  it('rejects a different target store if the cluster was already restored in the old store', async () => {
     const old = await oldCluster();
     const { clusterId } = (await rebuild(old)).report;
     const other = { to: rebuildContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
@@ -221,7 +221,7 @@ describe('a restore', () => {
     await expectAll(await started(old, again));
   });
 
-  it('starts over automatically if a restored volume was lost before its node ever ran', async () => {
+  it('starts over automatically if a restored volume is lost before the first start of its node', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     await expect(

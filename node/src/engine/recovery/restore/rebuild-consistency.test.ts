@@ -16,7 +16,7 @@ import { getDocument, listSequence } from '../backup/documents.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
-// A cluster writes a few links and keys while object store requests fail, generations are sealed and retired, and
+// A cluster writes a few links and keys. Meanwhile, object store requests fail, generations are sealed and retired, and
 // leaders change. A restore at any moment must yield the state after some prefix of the writes. That state must be at
 // least as recent as the newest checkpoint.
 
@@ -38,7 +38,7 @@ const merges = { maxCandidates: 2, targetBytes: 4000 };
 /** The result of reading every link and key, as text. */
 type Seen = readonly string[];
 
-/** Returns a `Mover` that advances the cluster without running the rounds of the chunk drivers. */
+/** Returns a `Mover` that advances the cluster but does not run the chunk drivers. */
 function resting(chunks: ChunkCluster): Mover {
   return { until: async (what, done) => chunks.untilAtRest(what, done) };
 }
@@ -73,7 +73,7 @@ class History {
     this.#indexes.push(Math.max(...replicas.map((replica) => replica?.machine.appliedIndex ?? 0)));
   }
 
-  /** Returns how many writes a checkpoint of this index includes. */
+  /** Returns the number of writes that are included in a checkpoint at this index. */
   writesUpTo(index: number): number {
     return this.#indexes.findLastIndex((one) => one <= index);
   }

@@ -10,7 +10,7 @@ import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts'
 const isQuiet = (chunks: ChunkCluster): boolean =>
   chunks.nodes.every(({ driver }) => driver.watch.latest[0]?.view.generations.length === 1);
 
-it('a restored stream has all messages that were in chunks and checkpoints, and reuses no message number', async () => {
+it('a restored stream has all messages from chunks and checkpoints, and does not reuse message numbers', async () => {
   const old = await ChunkCluster.start({ nodes: 3 });
   const stream = new TestStream(old, 1);
   const deleted = new TestStream(old, 1, 'deleted');
@@ -64,7 +64,7 @@ it('a restored stream has all messages that were in chunks and checkpoints, and 
   expect((await rebuilt.pageFrom(0)).head.next).toBe(44);
   expect(await rebuilt.append('new')).toBe(44 + 2 ** 40);
   expect(await rebuilt.textsFrom(44)).toEqual([`${44 + 2 ** 40} new`]);
-  // A page continues past the message numbers that the restore skipped, even with the smallest page size.
+  // The restore skipped some message numbers. Even the smallest page continues past that gap.
   expect((await rebuilt.pageFrom(44, 1)).next).toBe(45 + 2 ** 40);
   expect((await rebuilt.pageFrom(44)).head.rewinds).toEqual([{ lineage: 1, next: 44 }]);
 });

@@ -55,7 +55,7 @@ async function restored({ bucket, cluster: old }: ChunkCluster, ...codes: readon
 }
 
 describe('a salvage', () => {
-  it('keeps chunks and acknowledged writes, even writes that the survivor does not know are committed (SV-I1)', async () => {
+  it('keeps chunks and acknowledged writes, even if the survivor has not learned of the commit (SV-I1)', async () => {
     const chunks = await started();
     const { cluster, leader, followers } = chunks;
     const [survivor = 0, other = 0] = followers;
@@ -79,7 +79,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, ...cold, 'last')).toEqual([...cold, 'last']);
   });
 
-  it('must run on every survivor, and prefers a replica with a later term to one with a longer log (SV-I2)', async () => {
+  it('must run on every survivor, and prefers the replica with the later term over the longer log (SV-I2)', async () => {
     const chunks = await started(5);
     const { cluster, leader, followers } = chunks;
     const [follower = 0] = followers;
@@ -114,7 +114,7 @@ describe('a salvage', () => {
     expect((await salvage(chunks, [chunks.leader])).isDefaultSource).toBe(false);
   });
 
-  it('can be rerun without a survivor that was lost before it uploaded its data', async () => {
+  it('can be rerun without one of the survivors if that survivor is lost before its upload', async () => {
     const chunks = await started(5);
     const { leader, followers } = chunks;
     await load(chunks, leader, 'kept');
@@ -125,7 +125,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, 'kept')).toEqual(['kept']);
   });
 
-  it('restores the shards created by a split even if only the second survivor has them', async () => {
+  it('restores the successor shards of a split even if only the second survivor has them', async () => {
     const split = await ReshardingCluster.start({ nodes: 5, config: { shardReplicas: 5 } });
     const { chunks } = split;
     await split.write(create('a', 'https://x/'), create('z', 'https://x/'));
@@ -230,7 +230,7 @@ describe('a salvage', () => {
   });
 
   it.each(['the survivor', 'the object store'])(
-    'causes returning nodes to reject clients once they learn of the salvage from %s (SV-I4)',
+    'makes returning nodes reject clients once %s has informed these nodes of the salvage (SV-I4)',
     async (by) => {
       const chunks = await started();
       const { cluster } = chunks;

@@ -77,7 +77,7 @@ export class ReshardingCluster {
     );
   }
 
-  /** Sends a point read to the shard that owns it. */
+  /** Sends a point read to the shard that owns its key. */
   async read(operation: ReadOp): Promise<ReadResult | undefined> {
     const shard = shardOfKey(this.map, defined(specOfRead(operation).routingKey?.(operation), 'routing key'));
     return (await this.chunks.atRest(this.shards.read(shard, [operation], linearizable)))[0];

@@ -97,7 +97,7 @@ describe('a backup (M-I10)', () => {
     );
   });
 
-  it('includes cache definitions and token revocations from a cluster map that is not yet published', async () => {
+  it('includes cache definitions and token revocations even if the cluster map is not yet published', async () => {
     const { chunks, bucket, run } = await start();
     await run('create', 'earlier');
     const published = chunks.objects('/manifests/cluster/');
@@ -119,7 +119,7 @@ describe('a backup (M-I10)', () => {
     expect(isClusterMap(map)).toBe(true);
   });
 
-  it('must be restored with --backup, and the error says whether to add or omit that flag', async () => {
+  it('can be restored only with --backup, and that flag is rejected for a store without backups', async () => {
     const { chunks, bucket, run } = await start();
     await run('create', 'first');
     for (const options of [{}, { cluster: 'c0ffee' }])
@@ -195,7 +195,7 @@ it.each(['/chunks/', '/checkpoint-rows/'])(
   },
 );
 
-it("a backup extends the locks on its objects to match its manifest's lock, and reports a failure to do so", async () => {
+it('a backup gives its objects the same lock as its manifest, and reports a problem if that fails', async () => {
   const lock = { mode: 'COMPLIANCE', untilMs: Date.UTC(2100, 0) } as const;
   const locks = new Map<string, ObjectLock>();
   let isAllowed = false;
@@ -221,7 +221,7 @@ it("a backup extends the locks on its objects to match its manifest's lock, and 
 });
 
 describe('the BackupDamaged problem in the backup status', () => {
-  /** Returns a cluster whose backup `first` was just found to be damaged. */
+  /** Returns a cluster in which the backup named `first` has just been reported as damaged. */
   async function damaged(policy: Partial<BackupPolicy>) {
     const started = await start(policy);
     await putKey(started.chunks, 0, 'value');
@@ -238,7 +238,7 @@ describe('the BackupDamaged problem in the backup status', () => {
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('advises a manual verification if none is scheduled, and is cleared when the damaged backup is deleted', async () => {
+  it('is cleared when the damaged backup is deleted', async () => {
     const { run, status } = await damaged({});
     await run('create', 'second');
     expect((await status()).problem?.message).toMatch(/; verify the newer backup second$/);
@@ -278,7 +278,7 @@ describe('pruning (M-I11)', () => {
     expect(await run('verify')).toMatchObject({ state: 'done' });
   });
 
-  it('keeps objects copied by an interrupted backup, so that a delayed delete cannot damage the next backup', async () => {
+  it('keeps the objects of an interrupted backup, so that a delayed delete cannot damage the next backup', async () => {
     const { chunks, bucket, run } = await start({}, small);
     await run('create', 'first');
     await run('create', 'second');

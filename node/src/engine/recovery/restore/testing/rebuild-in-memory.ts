@@ -28,7 +28,10 @@ export function rebuildContext(bucket: MemoryBucket, nowMs: number, seed = 1): R
   return { from: store, to: store, clock, random, yieldThread: async () => {}, onProgress: () => {} };
 }
 
-/** Restores a cluster onto `nodes` new disks, with the names and addresses of a test cluster. */
+/**
+ * Restores a cluster onto `nodes` new disks. The new nodes get the same names and addresses as the nodes of a test
+ * cluster.
+ */
 export async function rebuildInMemory(
   context: RebuildContext,
   nodes: number,
