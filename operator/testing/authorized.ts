@@ -36,8 +36,8 @@ export interface Account {
 
 /**
  * Wraps the API for a client that has only these permissions, and rejects everything else as RBAC would. An apply needs
- * `patch`, plus `create` if it creates the object. Creating an object with `blockOwnerDeletion` needs `update` on the
- * owner's finalizers (OwnerReferencesPermissionEnforcement).
+ * `patch`, plus `create` if it creates the object. To create an object with `blockOwnerDeletion`, the client needs
+ * `update` on the owner's finalizers (OwnerReferencesPermissionEnforcement).
  */
 export function authorized(api: KubeApi, { permissions, requested, all }: Account): KubeApi {
   const allowed = allowedBy(permissions);

@@ -50,7 +50,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
    */
   isUndialable: (pod: Pod) => boolean = () => false;
   readonly #rejected = new Map<string, JoinProblem>();
-  /** Node IDs by the UID of the claim that holds their data. */
+  /** Maps the UID of each claim to the ID of the node whose data the claim holds. */
   readonly #data = new Map<string, string>();
   readonly #running = new Map<string, { readonly pod: Pod; readonly nodeId: string }>();
   readonly #addresses = new Map<string, string>();

@@ -6,7 +6,7 @@ import { LevelModel } from './level-model.ts';
 export interface ModelNode {
   readonly id: string;
   readonly name: string;
-  /** The node's region. It is empty for a node in the first region that was started without the region option. */
+  /** The node's region. It is empty if the node is in the first region and was started without the region option. */
   readonly region: string;
   isDraining: boolean;
   liveness: 'alive' | 'down' | 'out';
@@ -58,7 +58,10 @@ export class ClusterModel {
     this.caches.set(name, { name, sizeBytes, database });
   }
 
-  /** Adds a node. An existing node with the same name is assumed to have lost its volume, and is drained. */
+  /**
+   * Adds a node. If a node with the same name exists, the model assumes that the old node has lost its volume, and
+   * drains it.
+   */
   join(name: string, supports = usualLevel, region = ''): string {
     const id = `node-${this.#ids++}`;
     for (const node of this.nodes) if (node.name === name) node.isDraining = true;

@@ -74,8 +74,8 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 }
 
 /**
- * Returns the fields that are in both sets, or undefined if there are none. A path that ends at a field also includes
- * all fields nested in that field.
+ * Returns the fields that are in both sets, or undefined if there are none. If a path ends at a field, it also includes
+ * all fields that are nested in that field.
  */
 export function overlap(a: FieldSet, b: FieldSet): FieldSet | undefined {
   if (isEnd(a)) return b;

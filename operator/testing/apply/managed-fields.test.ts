@@ -57,7 +57,7 @@ describe('apply', () => {
     expect(() => apply(live, 'b', { whole: { p: '1' } })).toThrow('.spec.whole');
   });
 
-  test('removes a list item that is no longer applied, except for fields that another manager owns', () => {
+  test('removes a list item that is no longer applied, but keeps any of its fields that another manager owns', () => {
     const live = update(apply(undefined, 'a', { ports: [{ port: 1, name: 'one' }] }), {
       ports: [{ port: 1, name: 'one', node: 7 }],
     });
@@ -122,7 +122,7 @@ describe('for all applied objects', () => {
     );
   });
 
-  test('fields that are no longer applied are removed unless they have another manager', () => {
+  test('a field is removed when it is no longer applied, unless another manager owns it', () => {
     fc.assert(
       fc.property(spec, (mine) => {
         const removed = apply(apply(undefined, 'me', mine), 'me', {});

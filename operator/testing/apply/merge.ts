@@ -20,7 +20,7 @@ export function merge(live: Json | undefined, applied: Json, schema: Schema | un
 }
 
 /**
- * Orders the merged items. An item that exists only in the live list keeps its position before its original successor.
+ * Orders the merged items. If an item exists only in the live list, it stays before the item that followed it there.
  */
 function inOrder(old: readonly Member[], wanted: readonly Member[]): readonly Member[] {
   const named = new Set(wanted.map((one) => one.segment));
@@ -66,8 +66,8 @@ export function prune(
 }
 
 /**
- * Returns the reason, if any, why an object's lists cannot be merged: an item has no key, or two items have the same
- * key.
+ * Returns the reason why an object's lists cannot be merged, if there is one: either an item has no key, or two items
+ * have the same key.
  */
 export function listProblem(value: Json | undefined, schema: Schema | undefined, path = ''): string | undefined {
   if (membersOf(value, schema) === 'keyed' && isList(value)) {

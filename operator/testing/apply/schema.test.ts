@@ -12,7 +12,7 @@ const schema: Schema = fields({
 });
 
 describe('defaults', () => {
-  test('fill in missing fields, including in list items and maps, without replacing values', () => {
+  test('fill in missing fields, even inside list items and maps, and never replace existing values', () => {
     const given = { items: [{ name: 'a' }, { name: 'b', size: 2 }], free: { k: {} } };
     expect(withDefaults(given, schema)).toEqual({
       items: [

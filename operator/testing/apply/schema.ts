@@ -3,8 +3,8 @@ import { isList, isMap } from '../objects/json.ts';
 import type { Json, JsonMap } from '../objects/json.ts';
 
 /**
- * The part of an OpenAPI schema that decides how objects are merged and defaults are filled in. Schemas of CRDs can be
- * used directly.
+ * The part of an OpenAPI schema that determines how objects are merged and how defaults are filled in. Schemas of CRDs
+ * can be used directly.
  */
 export interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;

@@ -37,8 +37,8 @@ function undeclaredIn(value: Json, schema: Schema | undefined, path: string, isA
 }
 
 /**
- * Removes the fields that a structural schema does not declare, and null values in fields that are not nullable. The
- * API server drops both silently, including when it reads an object from etcd.
+ * Removes the fields that a structural schema does not declare. Also removes null values from fields that are not
+ * nullable. The API server silently does the same, even when it reads an object from etcd.
  */
 export function pruned(object: JsonMap, schema: Schema): JsonMap {
   const kept = Object.fromEntries(Object.entries(object).filter(([name]) => everywhere.includes(name)));

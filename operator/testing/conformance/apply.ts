@@ -66,7 +66,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'shares ownership of a field without a conflict if two managers apply the same value',
+    title: 'lets two managers share a field if both apply the same value',
     source: `${sources.apply}#field-management`,
     async run(t: ScenarioTools) {
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' });
@@ -78,7 +78,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'removes the fields that the manager no longer applies, and keeps the fields of other managers',
+    title: 'removes the fields that the manager no longer applies, but keeps the fields of other managers',
     source: `${sources.apply}#field-management`,
     async run(t: ScenarioTools) {
       await t.apply(configMaps, configMap('one', { labels: { a: '1', b: '2' } }, { n: '1', m: '1' }));
@@ -207,7 +207,7 @@ export const apply: readonly Scenario[] = [
     },
   },
   {
-    title: 'leaves the spec unchanged when it writes the status subresource, and fails if the object is missing',
+    title: 'cannot change the spec or create an object through the status subresource',
     source: `${sources.apiConcepts}#resource-uris`,
     async run(t: ScenarioTools) {
       const set = statefulSet(t, { replicas: 0 });

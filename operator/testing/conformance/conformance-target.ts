@@ -12,9 +12,11 @@ export interface ConformanceTarget {
    * about 250 ms.
    */
   settle(): Promise<void>;
-  /** The number of `settle` calls to wait for an expected change before failing; about 300 for a real cluster. */
+  /**
+   * The maximum number of `settle` calls while a scenario waits for an expected change. A real cluster needs about 300.
+   */
   readonly maxSettles: number;
-  /** The number of `settle` calls to wait before concluding that an unwanted change does not happen. */
+  /** The number of `settle` calls that a scenario makes before it concludes that an unwanted change does not happen. */
   readonly quietSettles: number;
   /** An image that needs no arguments and runs until it is stopped. */
   readonly image: string;

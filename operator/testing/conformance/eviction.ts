@@ -61,7 +61,7 @@ export const eviction: readonly Scenario[] = [
     },
   },
   {
-    title: 'is always granted for a running but unready pod with the AlwaysAllow policy',
+    title: 'is always granted for a running but unready pod if the policy is AlwaysAllow',
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
       await three(t, 1, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });

@@ -16,7 +16,7 @@ interface Mutant {
   readonly paused?: string;
 }
 
-/** Clusters with one deliberate fault each, which the scenarios of the given area must detect. */
+/** Each of these clusters has one deliberate fault. The scenarios of the given area must detect that fault. */
 const mutants: readonly Mutant[] = [
   {
     name: 'deletions that ignore preconditions',
@@ -97,10 +97,10 @@ const mutants: readonly Mutant[] = [
   },
   { name: 'a missing garbage collector', area: 'deletion', paused: 'garbage-collector' },
   { name: 'a missing namespace controller', area: 'deletion', paused: 'namespaces' },
-  { name: 'no controller that creates pods', area: 'stateful sets', paused: 'stateful-sets' },
-  { name: 'no controller that updates pods', area: 'updates of stateful sets', paused: 'stateful-sets' },
-  { name: 'no controller that binds volumes', area: 'claims of stateful sets', paused: 'volumes' },
-  { name: 'no controller of disruption budgets', area: 'eviction', paused: 'disruption' },
+  { name: 'no controller creates pods', area: 'stateful sets', paused: 'stateful-sets' },
+  { name: 'no controller updates pods', area: 'updates of stateful sets', paused: 'stateful-sets' },
+  { name: 'no controller binds volumes', area: 'claims of stateful sets', paused: 'volumes' },
+  { name: 'no controller updates disruption budgets', area: 'eviction', paused: 'disruption' },
 ];
 
 async function failures({ area, api, paused }: Mutant): Promise<readonly string[]> {

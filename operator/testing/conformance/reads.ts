@@ -57,7 +57,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'a watch from the version of a list shows every change after it, in order',
+    title: 'a watch from the resource version of a list reports all later changes in order',
     source: `${sources.apiConcepts}#efficient-detection-of-changes`,
     async run(t: ScenarioTools) {
       await make(t, ['old']);
@@ -75,7 +75,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'a list filtered by name returns only the object with exactly that name, if it exists',
+    title: 'if a list is filtered by name, it returns only an object with exactly that name',
     source: `${sources.fieldSelectors}#list-of-supported-fields`,
     async run(t: ScenarioTools) {
       await make(t, ['a', 'ab']);

@@ -28,7 +28,7 @@ async function upAndBound(t: ScenarioTools, spec: Partial<StatefulSet['spec']>):
 
 export const statefulSetClaims: readonly Scenario[] = [
   {
-    title: 'each pod has its own claim, which survives a scale-down and is reused by the next pod with that ordinal',
+    title: 'a claim survives a scale-down and is reused by the next pod with the same ordinal',
     source: `${sources.statefulSet}#stable-storage`,
     async run(t: ScenarioTools) {
       await upAndBound(t, base);
@@ -53,7 +53,7 @@ export const statefulSetClaims: readonly Scenario[] = [
     },
   },
   {
-    title: 'whenScaled: Delete removes only the claims of the pods that a scale-down removes',
+    title: 'if whenScaled is Delete, a scale-down deletes only the claims of the removed pods',
     source: `${sources.statefulSet}#persistentvolumeclaim-retention`,
     async run(t: ScenarioTools) {
       await upAndBound(t, retaining('Retain', 'Delete'));

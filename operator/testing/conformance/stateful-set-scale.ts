@@ -99,7 +99,7 @@ export const statefulSetScale: readonly Scenario[] = [
     },
   },
   {
-    title: 'pods keep running after an orphaning deletion of their StatefulSet, and a new StatefulSet adopts them',
+    title: 'orphaned pods keep running, and a new StatefulSet adopts them',
     source: `${sources.garbageCollection}#orphaned-dependents`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { replicas: 2, podManagementPolicy: 'Parallel' }));

@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
 
 export const writes: readonly Scenario[] = [
   {
-    title: 'create fails if the object exists, and get and delete report when it does not exist',
+    title: 'create() fails if the object exists, whereas get() and delete() report a missing object',
     source: `${sources.apiConcepts}#single-resource-api`,
     async run(t: ScenarioTools) {
       t.equal(await t.get(configMaps, 'one'), undefined, 'before');

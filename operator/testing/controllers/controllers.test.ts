@@ -101,7 +101,7 @@ test.each([
   [false, 'stays what it was'],
   [true, 'follows'],
 ])(
-  'with OnDelete and onDeleteFinishes=%s, the current revision %s once all pods are updated',
+  'with OnDelete and onDeleteFinishes=%s, the current revision %s after all pods are updated',
   async (onDeleteFinishes) => {
     const double = new KubeDouble({ onDeleteFinishes });
     const tools = toolsOf(double);

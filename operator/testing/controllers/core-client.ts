@@ -64,8 +64,8 @@ export class CoreClient {
   }
 
   /**
-   * Records an event about an object. Like client-go (`tools/record`), it increments the count of an existing identical
-   * event instead of creating another. The count changes at most once a second, so that controllers settle.
+   * Records an event about an object. If an identical event exists, increments its count instead, as client-go does
+   * (`tools/record`). The count changes at most once a second, so that controllers settle.
    */
   report({ apiVersion, kind, metadata }: KubeObject, { type, reason, message }: Report): void {
     const { name, namespace = '', uid = '' } = metadata;

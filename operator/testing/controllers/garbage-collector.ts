@@ -13,8 +13,8 @@ interface Place {
 }
 
 /**
- * Deletes objects whose owners no longer exist, and removes the `foregroundDeletion` or `orphan` finalizer from an
- * owner once its dependents have been handled.
+ * Deletes objects whose owners no longer exist. After it has handled an owner's dependents, it removes the owner's
+ * `foregroundDeletion` or `orphan` finalizer.
  */
 export class GarbageCollector implements Controller {
   readonly name = 'garbage-collector';

@@ -41,7 +41,7 @@ test('a pod is bound, started and ready', async () => {
   expect(isReady(pod(client))).toBe(true);
 });
 
-test("pod readiness follows the runtime's probe, and the Ready condition records the transition time", async () => {
+test("a pod's readiness follows the runtime's probe, and the Ready condition records the transition time", async () => {
   const { double, runtime, client } = await setUp();
   const since = conditionOf(pod(client), 'Ready')?.lastTransitionTime;
   await double.run(5000);
@@ -74,7 +74,7 @@ test('a pod stays Pending until its image can be pulled', async () => {
   expect(isReady(pod(client))).toBe(true);
 });
 
-test('a crashing pod restarts immediately, then with exponential backoff', async () => {
+test('a crashing pod restarts immediately the first time, and with exponential backoff afterwards', async () => {
   const { double, runtime, client } = await setUp();
   runtime.crashing.set('p', 1);
   await double.settle();

@@ -42,7 +42,7 @@ function node(client: CoreClient, name: string): NodeObject {
   return found;
 }
 
-test("a StatefulSet's pods are spread over zones, and a recreated pod is scheduled in the zone of its volume", async () => {
+test("a StatefulSet's pods are spread over zones, and a recreated pod returns to the zone of its volume", async () => {
   const { double, client } = await setUp();
   expect(new Set(client.list(pods).map((one) => one.spec.nodeName)).size).toBe(3);
   const before = pod(client, 'web-1').spec.nodeName;
@@ -57,7 +57,7 @@ test("a StatefulSet's pods are spread over zones, and a recreated pod is schedul
   });
 });
 
-test('a pod whose volume is on a cordoned node is reported as unschedulable', async () => {
+test('a pod is reported as unschedulable if its volume is on a cordoned node', async () => {
   const { double, client } = await setUp();
   const name = pod(client, 'web-1').spec.nodeName ?? '';
   client.update(nodes, { ...node(client, name), spec: { unschedulable: true } });
@@ -70,7 +70,7 @@ test('a pod whose volume is on a cordoned node is reported as unschedulable', as
 });
 
 describe('a partitioned machine', () => {
-  test('is tainted, and its pods are evicted after five minutes but stay Terminating until the partition ends', async () => {
+  test('is tainted, and its evicted pods stay Terminating until the partition ends', async () => {
     const { double, runtime, client } = await setUp();
     const name = pod(client, 'web-1').spec.nodeName ?? '';
     double.setMachine(name, 'cut-off');
@@ -101,7 +101,7 @@ describe('a partitioned machine', () => {
   });
 });
 
-test('a machine that is switched off stops its pods and restarts them when switched on', async () => {
+test('a machine stops its pods when it is switched off, and restarts them when it is switched on', async () => {
   const { double, runtime, client } = await setUp();
   const name = pod(client, 'web-1').spec.nodeName ?? '';
   double.setMachine(name, 'off');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Scores the nodes that a pod fits on, using the Kubernetes scheduler's soft rules.
+// Uses the Kubernetes scheduler's soft rules to score the nodes on which a pod fits.
 import { hostnameLabel, zoneLabel } from '../kinds/infrastructure.ts';
 import type { NodeObject } from '../kinds/infrastructure.ts';
 import type { Pod } from '../kinds/workloads.ts';
@@ -30,8 +30,8 @@ export function nodeScores(pod: Pod, context: ScoringContext): (node: NodeObject
 }
 
 /**
- * Scores nodes by the pod's soft topology spread constraints, or by zone and host if the pod has no constraints. A node
- * scores 0 if it lacks the topology label of a constraint that the pod specifies (initPreScoreState in
+ * Scores nodes by the pod's soft topology spread constraints. If the pod has no constraints, scores them by zone and
+ * host. If a node lacks the topology label of one of the pod's own soft constraints, it scores 0 (initPreScoreState in
  * pkg/scheduler/framework/plugins/podtopologyspread/scoring.go of Kubernetes).
  */
 function spreadScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeObject) => number {

@@ -60,7 +60,7 @@ export class Scheduler implements Controller {
       .toSorted((a, b) => scoreOf(b) - scoreOf(a));
   }
 
-  /** A pod that waits for its volumes counts as placed on the node selected for them. */
+  /** While a pod waits for its volumes, it counts as placed on the node that was selected for those volumes. */
   #placeOf(pod: Pod): string | undefined {
     const annotations = claimNamesOf(pod).map((name) => this.#claimOf(pod, name)?.metadata.annotations);
     return pod.spec.nodeName ?? annotations.find((one) => one?.[selectedNodeAnnotation])?.[selectedNodeAnnotation];

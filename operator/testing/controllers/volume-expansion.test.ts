@@ -51,7 +51,7 @@ function grow(client: CoreClient, storage: string): void {
 }
 
 describe('volume expansion', () => {
-  test('in online mode waits for a running pod before it resizes the file system', async () => {
+  test('waits for a running pod before it resizes the file system in online mode', async () => {
     const { double, client } = await setUp('online');
     expect(claim(client).status).toMatchObject({ phase: 'Bound', capacity: { storage: '1Gi' } });
     grow(client, '2Gi');
@@ -65,7 +65,7 @@ describe('volume expansion', () => {
     expect(claim(client).status).toMatchObject({ capacity: { storage: '2Gi' }, conditions: [] });
   });
 
-  test('in offline mode waits until no pod uses the volume', async () => {
+  test('does not start in offline mode until no pod uses the volume', async () => {
     const { double, client } = await setUp('offline');
     startPod(client);
     await double.settle();
@@ -80,7 +80,7 @@ describe('volume expansion', () => {
     expect(claim(client).status?.capacity?.storage).toBe('2Gi');
   });
 
-  test('reports a failure on the claim, and then allows a smaller request unless it is below the current capacity', async () => {
+  test("records a failure in the claim's status, and then allows the requested size to be reduced", async () => {
     const { double, client } = await setUp('fails');
     startPod(client);
     grow(client, '4Gi');

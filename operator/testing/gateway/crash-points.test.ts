@@ -27,7 +27,7 @@ test("a crash after an effect replaces the effect's result or error with Crashed
   }
 });
 
-test('nothing runs after a crash, and in-flight calls get no response', async () => {
+test('after a crash, nothing runs and in-flight calls get no response', async () => {
   const points = new CrashPoints({ index: 1, when: 'before' });
   const listener = vi.fn<() => void>();
   points.onCrash(listener);

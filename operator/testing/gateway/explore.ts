@@ -31,9 +31,9 @@ export interface Exploration {
 }
 
 /**
- * Runs a scenario once without a crash, then once for each crash point before and after each effect. After a crash, a
- * new process takes over. The final state must be the same in every run.
- * @throws Error naming the crash point and both states if they differ.
+ * Runs a scenario once without a crash, and then once for each crash point. Every effect has one crash point before it
+ * and one after it. After a crash, a new process takes over. The final state must be the same in every run.
+ * @throws Error if the final states differ. The message names the crash point and both states.
  */
 export async function exploreCrashes<World extends { connect(): KubeApi }>(
   scenario: CrashScenario<World>,

@@ -89,7 +89,7 @@ describe('an injected fault', () => {
     expect(gateway.writes.map((one) => one.outcome)).toEqual(['done', 'failed', 'done']);
   });
 
-  test("with when: 'after' lets the call execute, and loses only the response", async () => {
+  test("lets the call execute but loses the response if `when` is 'after'", async () => {
     const { gateway } = setUp();
     gateway.fail({ verb: 'create', name: 'a', when: 'after', error: errors.serverTimeout() });
     await expect(gateway.create(configMaps, object('a'), signal)).rejects.toMatchObject({ status: 504 });
@@ -148,7 +148,7 @@ describe('watches', () => {
     expect(watch.events).toHaveLength(1);
   });
 
-  test('fail when the API server goes down, and new calls are refused until it is restored', async () => {
+  test('fail when the API server goes down, and new calls are refused until the server is restored', async () => {
     const { gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
     await turn();

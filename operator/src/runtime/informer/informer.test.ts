@@ -24,7 +24,7 @@ const serverError = () => new KubeError('broken', { status: 500, reason: 'Intern
 const key = (name: string) => ({ namespace: 'ns', name });
 
 describe('listing', () => {
-  test('paginates, and then marks the cache as synced', async () => {
+  test('reads all pages, and then marks the cache as synced', async () => {
     rig = informerRig({ pageSize: 2 });
     for (const name of ['a', 'b', 'c', 'd', 'e']) rig.api.put(widgets, widget(name));
     expect(rig.informer.hasSynced).toBe(false);
@@ -48,7 +48,7 @@ describe('listing', () => {
     expect(count('list')).toBe(3);
   });
 
-  test('is retried indefinitely, at most 30 s apart', async () => {
+  test('is retried indefinitely, with at most 30 s between attempts', async () => {
     rig = informerRig();
     rig.api.before = ({ verb }) => {
       if (verb === 'list') throw serverError();
@@ -135,7 +135,7 @@ describe('watching', () => {
     expect(count('list')).toBe(1);
   });
 
-  test('relists after two consecutive watches receive no data, because changes may have been missed', async () => {
+  test('relists if two consecutive watches receive no data, because changes may have been missed', async () => {
     rig = informerRig();
     await rig.start();
     await rig.clock.advance(205_000);
@@ -143,7 +143,7 @@ describe('watching', () => {
     expect(rig.informer.staleMs).toBeLessThan(10_000);
   });
 
-  test('backs off when watches repeatedly close immediately', async () => {
+  test('backs off if several watches in a row close immediately', async () => {
     rig = informerRig();
     rig.api.before = ({ verb }) => {
       if (verb === 'watch') setImmediate(() => rig.api.endWatches());
@@ -186,7 +186,7 @@ describe('watching', () => {
 });
 
 describe('deleted objects', () => {
-  test('are reported after a relist, and a recreated object is reported as deleted and added', async () => {
+  test('are reported after a relist, even if they have been recreated with the same name', async () => {
     rig = informerRig();
     for (const name of ['a', 'b', 'c']) rig.api.put(widgets, widget(name));
     await rig.start();

@@ -91,7 +91,7 @@ test('watches a kind only while the server serves it', async () => {
   expect(rig.api.watchers).toBe(0);
 });
 
-test('retries failed API discovery within a minute, and does not block callers in the meantime', async () => {
+test('retries API discovery within a minute of a failure, and does not block callers in the meantime', async () => {
   let fails = true;
   rig = optionalRig(() => {
     if (fails) throw new KubeError('broken', { status: 503, reason: 'ServiceUnavailable' });
@@ -108,7 +108,7 @@ test('retries failed API discovery within a minute, and does not block callers i
   expect(rig.logger.lines).toEqual(['warn API discovery failed']);
 });
 
-test('treats a forbidden kind as absent and retries its list indefinitely', async () => {
+test('treats a forbidden kind as absent, and retries the list request indefinitely', async () => {
   rig = optionalRig(() => true);
   rig.api.before = () => {
     throw new KubeError('forbidden', { status: 403, reason: 'Forbidden' });

@@ -39,7 +39,7 @@ describe('a candidate', () => {
     expect([one.lost, ahead.elected, behind.elected]).toEqual([[], [], []]);
   });
 
-  test('takes over a lease 15 s after its last observed change, and counts the transition', async () => {
+  test('takes over a lease that has not changed for 15 s, and counts the transition', async () => {
     const record = { holder: 'dead', durationSeconds: 15, acquireTime: '', renewTime: 'long ago', transitions: 4 };
     rig.api.put(leases, leaseObject(leaseKey, record, undefined));
     const one = rig.join('one');
@@ -79,7 +79,7 @@ describe('a leader', () => {
     expect(rig.api.calls.length).toBeLessThan(34);
   });
 
-  test('loses leadership 10 s after its last renewal, before another process can lead', async () => {
+  test('loses leadership if it cannot renew the lease for 10 s', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     rig.api.before = () => {
@@ -132,7 +132,7 @@ describe('a leader', () => {
     expect([one.elector.isLeader(), rig.lease?.transitions]).toEqual([true, 0]);
   });
 
-  test('reports the loss of leadership at once if its event loop was blocked past the renewal deadline', async () => {
+  test('reports the loss of leadership at once if its event loop was blocked until after the renewal deadline', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     const [leadership] = one.elected;

@@ -28,7 +28,7 @@ test('returns keys in arrival order, without duplicates', async () => {
   ]);
 });
 
-test('a key added during processing is requeued after done()', async () => {
+test('if a key is added while it is being processed, done() requeues it', async () => {
   const { queue } = newQueue();
   queue.add('a');
   await queue.take();
@@ -50,7 +50,7 @@ test('a waiting worker receives a new key', async () => {
   expect(await Promise.all([one, two])).toEqual(['a', 'b']);
 });
 
-test('a key added with several delays is returned once, after the shortest delay', async () => {
+test('if a key is added with several delays, it is returned once, after the shortest delay', async () => {
   const { clock, queue } = newQueue();
   queue.addAfter('a', 1000);
   queue.addAfter('a', 100);
@@ -65,7 +65,7 @@ test('a key added with several delays is returned once, after the shortest delay
   expect(await takeNow(queue)).toBe('waits');
 });
 
-test('retries back off exponentially up to the limit, until forget()', async () => {
+test('the retry delay grows exponentially up to the limit, and forget() resets it', async () => {
   const clock = new ManualClock();
   const metrics = new RecordingMetrics();
   const queue = new WorkQueue({ name: 'q', clock, metrics, backoff: { baseMs: 10, maxMs: 60 } });

@@ -68,13 +68,18 @@ export class MemoryKubeApi implements KubeApi {
     return [...this.#objects].filter(([id]) => id.startsWith(`${resource.plural}:`)).map(([, object]) => object);
   }
 
-  /** Discards all history. Afterwards, a watch from an older version and a list with a continue token fail. */
+  /**
+   * Discards all history. Afterwards, a request fails if it watches from an older version or lists with a continue
+   * token.
+   */
   compact(): void {
     this.#oldest = this.#version;
     this.#snapshots.clear();
   }
 
-  /** Closes all watches, either with an error or normally, as on a server timeout. */
+  /**
+   * Closes all watches. They fail with `error` if it is given. Otherwise they close normally, as on a server timeout.
+   */
   endWatches(error?: Error): void {
     for (const watcher of this.#watchers) watcher.end(error);
   }

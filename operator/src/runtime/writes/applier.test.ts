@@ -71,7 +71,7 @@ test('applies the desired object again when it changes, even if the change only 
   expect(await reconcile(applier, sized(2))).toBeUndefined();
 });
 
-test('restores fields that another client changed, and keeps fields that another client added', async () => {
+test('restores the fields that another client changed, and keeps the fields that another client added', async () => {
   const applier = newApplier();
   await reconcile(applier, sized(1));
   const applied = rig.informer.get(key);
@@ -97,7 +97,7 @@ test('forces field ownership only when the object is identified by UID', async (
 });
 
 describe('when the server normalizes values', () => {
-  test('the desired object is applied only once, and once more after an operator restart', async () => {
+  test('each operator process applies the desired object only once', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));
@@ -107,7 +107,7 @@ describe('when the server normalizes values', () => {
     expect(await reconcile(restarted, sized('1024Mi'))).toBeUndefined();
   });
 
-  test('a value that another client changed is still detected as drift', async () => {
+  test('a change by another client is still detected as drift', async () => {
     rewriteSizes();
     const applier = newApplier();
     await reconcile(applier, sized('1024Mi'));

@@ -68,12 +68,12 @@ function disconnect(): { readonly back: () => void } {
   };
 }
 
-test('a reconcile key that has written nothing does not wait for the cache', () => {
+test('a reconcile key does not wait for the cache if it has written nothing', () => {
   expect(expectations.awaited('owner')).toBeUndefined();
 });
 
 describe('waiting for the cache after a write', () => {
-  test('only the reconcile key that made the write waits until the cache contains the write', async () => {
+  test('the reconcile key waits until the cache contains its write, but other keys do not wait', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -101,7 +101,7 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('a list that starts after the write ends the wait, even if it returns a newer version of the object', async () => {
+  test('if a list starts after the write, it ends the wait even if it returns a newer version of the object', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -113,7 +113,7 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('a list that started before the write does not end the wait', async () => {
+  test('if a list started before the write, it does not end the wait', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const list = rig.api.list.bind(rig.api);
     rig.api.list = async (...call) => {

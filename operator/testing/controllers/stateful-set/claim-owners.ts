@@ -10,8 +10,8 @@ import { claimNames } from './identity.ts';
 
 /**
  * Implements `persistentVolumeClaimRetentionPolicy` with owner references, so that the garbage collector deletes the
- * claims. A claim that must be deleted with the StatefulSet is owned by the StatefulSet. A claim that must be deleted
- * in a scale-down is owned by its pod.
+ * claims. If a claim must be deleted with the StatefulSet, the StatefulSet owns it. If it must be deleted in a
+ * scale-down, its pod owns it.
  */
 export function keepClaimOwners(
   client: CoreClient,

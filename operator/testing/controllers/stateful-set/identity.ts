@@ -51,7 +51,7 @@ export function claimNames(set: StatefulSet, ordinal: number): readonly string[]
   return templateNames(set).map((one) => claimName(set, one, ordinal));
 }
 
-/** Returns the claims that the pod of an ordinal needs. */
+/** Returns the claims for the pod with the given ordinal. */
 export function claimsFor(set: StatefulSet, ordinal: number): readonly PersistentVolumeClaim[] {
   return (set.spec.volumeClaimTemplates ?? []).map((template) => {
     const metadata = mapIn(template, 'metadata');

@@ -17,6 +17,6 @@ export interface ObservedSet {
   readonly own: readonly OwnPod[];
   /** Names of pods that could not be created in this round. */
   readonly rejected: string[];
-  /** Whether the status reports an update with OnDelete as complete, as Kubernetes does since 1.36. */
+  /** Whether the status reports the completion of an OnDelete update, as it does in Kubernetes 1.36 and later. */
   readonly onDeleteFinishes: boolean;
 }

@@ -79,8 +79,8 @@ function createClaims(observed: ObservedSet, ordinal: number): boolean {
 }
 
 /**
- * Creates a pod and returns whether it succeeded. A rejection, such as by a quota, is reported only in an event on the
- * StatefulSet (`recordPodEvent` in pkg/controller/statefulset/stateful_pod_control.go).
+ * Creates a pod and returns whether the creation succeeded. If the pod is rejected, for example by a quota, the only
+ * report is an event on the StatefulSet (`recordPodEvent` in pkg/controller/statefulset/stateful_pod_control.go).
  */
 function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
   const { client, set } = observed;
@@ -99,7 +99,8 @@ function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
 function createPod(observed: ObservedSet, ordinal: number): boolean {
   const { client, set } = observed;
   if (!createClaims(observed, ordinal)) return false;
-  // The pod cannot be created while a pod that the StatefulSet does not control has the same name.
+  // Another pod may have the same name without being controlled by the StatefulSet. The new pod cannot be created while
+  // that pod exists.
   const name = newPod(set, set.spec.template, ordinal, '').metadata.name;
   if (client.get(pods, { namespace: set.metadata.namespace, name }) !== undefined) return false;
   const revision = needsCurrent(observed, ordinal) ? observed.current : observed.update;

@@ -42,8 +42,8 @@ function historyOf(client: CoreClient, set: StatefulSet): readonly ControllerRev
 }
 
 /**
- * Returns the update revision for the set's template, creating it if necessary, and the current revision that the pods
- * had before the update.
+ * Returns two revisions. The update revision matches the set's template, and is created if necessary. The current
+ * revision is the one that the pods had before the update.
  */
 export function revisionsOf(
   client: CoreClient,

@@ -62,7 +62,10 @@ export class StatefulSetController implements Controller {
     this.#pauses.set(key, { failures, untilMs, seen: this.#seen(key) });
   }
 
-  /** Returns the versions of the set and the pods in its namespace. A change to any of them ends the backoff. */
+  /**
+   * Returns the resource versions of the set and of all pods in its namespace. A change to any of them ends the
+   * backoff.
+   */
   #seen(key: string): string {
     const { namespace, name } = keyOfText(key);
     const all = [this.#client.get(statefulSets, { namespace, name }), ...this.#client.list(pods, namespace)];
