@@ -117,7 +117,7 @@ describe('cached links (H-I12)', () => {
     }
   });
 
-  it('are invalidated after a change is written to RocksDB, and before the writing client gets its response', async () => {
+  it('are invalidated after a change is written to RocksDB, but before the writer receives its response', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));
@@ -163,7 +163,7 @@ describe('cached links (H-I12)', () => {
     expect(cache.find('a', view)).toBeUndefined();
   });
 
-  it('are not cached from a read view that predates a seal and a subsequent update of the link', async () => {
+  it('are not cached if the read view predates a seal and a subsequent update of the link', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));

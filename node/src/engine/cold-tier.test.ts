@@ -98,7 +98,7 @@ it('returns unavailable instead of notFound while chunks are unreachable', async
   expect(await read(cluster, engineAt(cluster, 0), 'a')).toMatchObject({ kind: 'link' });
 });
 
-it('regenerates only those codes of a batch create that a chunk may contain', async () => {
+it('in a batch create, regenerates a code only if a chunk may contain it', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);
@@ -117,7 +117,7 @@ it('regenerates only those codes of a batch create that a chunk may contain', as
   expect(await read(cluster, engineAt(cluster, 2), second?.[2] ?? '')).toMatchObject({ kind: 'link' });
 });
 
-it('while chunks are unavailable, batched key writes succeed unless their condition depends on a cold row', async () => {
+it('while chunks are unavailable, batched writes to keys succeed unless their condition needs a cold row', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), kvPut('cold', 'x'.repeat(100_000)));
   await chunks.retire(cluster, 1);
@@ -167,7 +167,7 @@ it('retries a read when the chunk set has changed', async () => {
   expect(chunks.queries.length).toBe(requestCount + 3);
 });
 
-it("regenerates a code that matches a chunk filter, and after eight attempts checks the chunk's rows instead", async () => {
+it("regenerates a code if it matches a chunk filter, but checks the chunk's rows after eight attempts", async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);

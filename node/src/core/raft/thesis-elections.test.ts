@@ -66,7 +66,7 @@ it('§3.4 a follower that keeps receiving messages from a leader or candidate do
 
 describe('§3.4 a candidate', () => {
   it.each(majorities)(
-    'that receives votes from $grants in the group $voters becomes leader: $wins',
+    'becomes leader only with a majority (votes from: $grants, voters: $voters, wins: $wins)',
     ({ voters, grants, wins }) => {
       const member = winElection(loneMember({ voters }), ...grants);
       expect(member.node.basicStatus().role).toBe(wins ? 'leader' : 'candidate');

@@ -210,7 +210,7 @@ describe('the encodings of released versions', () => {
     expect(decodeResult(fromHex(hex))).toEqual(result);
   });
 
-  it('are stable for rows, as checked by the state hash after a history of commands', () => {
+  it('are stable for rows: a fixed history of commands produces the expected state hash', () => {
     const shard = new TestShard();
     shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
     const dedupOf = (fill: number) => ({

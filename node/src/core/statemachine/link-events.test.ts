@@ -88,7 +88,7 @@ it('records the net effect of a transaction, and nothing if it is rolled back', 
   ]);
 });
 
-it('records an event for a change that precedes the close command in the same log entry', () => {
+it('records an event for a change even if the same log entry then closes the shard', () => {
   const commands = [createLink('a'), { type: 'close', resharding: 2 } as const, createLink('b')];
   expect(summary(audit(new TestShard(), ...commands))).toEqual(['link.created a']);
 });

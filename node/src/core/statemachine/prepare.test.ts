@@ -84,7 +84,7 @@ describe('preparing a proposal', () => {
     if (prepared.kind === 'prepared') expect(shard.applyAll(...prepared.commands)[0]?.kind).toBe('link');
   });
 
-  it('never generates a code that is used by the proposal, a link or a tombstone', () => {
+  it('never generates a code that the proposal, a link or a tombstone already uses', () => {
     const shard = new TestShard();
     // The range contains 36 codes, and all but three of them are in use.
     const shardRange = { start: utf8('abc0'), end: utf8('abd0') };
@@ -140,7 +140,7 @@ describe('preparing a proposal', () => {
     expect(prepare([checked])).toEqual({ kind: 'prepared', commands: [checked] });
   });
 
-  it('leaves rows of a batch create without a code only if the range has no free code left', () => {
+  it('leaves rows of a batch create without a code only if every code in the range is taken', () => {
     const shard = new TestShard();
     const shardRange = { start: utf8('abc0'), end: utf8('abc4') };
     shard.applyAll(createLink('abc0'), createLink('abc1'));
@@ -232,7 +232,7 @@ function pointKey(code: string): Uint8Array {
 }
 
 describe('routing', () => {
-  it('uses the code, the key, or the idempotency key of a create without a code', () => {
+  it('is based on the code or key, or on the idempotency key if a create has no code', () => {
     expect(routingKeyOf(createLink('a/b'))).toEqual(utf8('a/b'));
     expect(routingKeyOf(deleteLink('x'))).toEqual(utf8('x'));
     expect(routingKeyOf(kvBatch(operation('first', '1'), operation('second', '2')))).toEqual(utf8('first'));

@@ -143,7 +143,7 @@ it('merges keep every visible stream message, and eventually drop all other mess
   expect(deleted).toBeGreaterThan(500);
 });
 
-it('a merge does not drop messages by an outdated TTL or retention limit that it finds in a chunk', async () => {
+it('if a chunk contains an outdated TTL or retention limit, a merge does not use it to drop messages', async () => {
   for (const [limit, renewal] of [
     [{ count: 1, ttlSeconds: 2 }, { plain: 'use' }],
     [

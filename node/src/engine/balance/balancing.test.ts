@@ -81,7 +81,7 @@ function put(key: string): Command {
 
 describe('automatic splits and merges', () => {
   it(
-    'split a hot key range until each of five nodes is the leader for under 40 % of all writes, and then stop',
+    'split a hot key range until each of five nodes handles under 40 % of all writes as leader, and then stop',
     slow,
     async () => {
       const balanced = await Balanced.start(5, {});
@@ -145,7 +145,7 @@ describe('automatic splits and merges', () => {
   });
 });
 
-it('chooses the median of the cold rows as the split point for a manual split', async () => {
+it('a manual split uses the median of the cold rows as the split point', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 4096 });
   const engine = engineAt(chunks.cluster, 0);
   const random = seededRandom(1);

@@ -83,7 +83,7 @@ it('distinguishes requests that were not sent from those with an unknown outcome
   expect(a.events).toEqual(['up']);
 });
 
-it('limits the bytes in flight, rejects sends while the queue is full, and calls onDrain when it has emptied', async () => {
+it('limits the bytes in flight, rejects sends while the queue is full, and calls onDrain once it is empty', async () => {
   const { network, a, b } = await pair();
   const payload = new Uint8Array(64 * 1024);
   let sentBytes = 0;
@@ -111,7 +111,7 @@ it('ends the session with a node that stops acknowledging', async () => {
   expect(a.events).toEqual(['up', 'down']);
 });
 
-it('NC-I1: never skips a message without reporting the session as down, and reconnects after any faults', async () => {
+it('NC-I1: reports the session as down whenever a message is skipped, and reconnects after any faults', async () => {
   const step = fc.constantFrom('send', 'send', 'send', 'wait', 'tick', 'dropA', 'dropB', 'stopDrops', 'cut', 'heal');
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {

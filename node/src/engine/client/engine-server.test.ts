@@ -5,7 +5,7 @@ import { compact } from './engine-server.ts';
 it.each([
   ['a plain array', new Uint8Array(65_536)],
   ['a Buffer', Buffer.alloc(65_536)],
-])("compact copies only the payload's own bytes if the payload is a view into %s", (_, whole) => {
+])("if the payload is a view into %s, compact() copies only the payload's own bytes", (_, whole) => {
   whole.set([1, 2, 3], 100);
   const posted = structuredClone(compact(whole.subarray(100, 103)));
   expect(posted.buffer.byteLength).toBe(3);

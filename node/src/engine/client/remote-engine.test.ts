@@ -47,7 +47,7 @@ test('requests without a response time out on one shared timer', () => {
   expect([responses, due]).toEqual([['failed', false, 'timeout'], []]);
 });
 
-test('a stall of the calling thread does not time out a request, because it counts as only one timer interval', () => {
+test('a stall of the calling thread counts as only one timer interval, so requests do not time out', () => {
   const { responses, due, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(1);

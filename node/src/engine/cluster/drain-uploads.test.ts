@@ -20,7 +20,9 @@ const replicas = (chunks: ChunkCluster): readonly { readonly nodeId: string }[] 
 const retired = (chunks: ChunkCluster): number =>
   chunks.nodes[0]?.driver.watch.latest.find(({ shard }) => shard === 1)?.records.chunks.length ?? 0;
 
-/** Removes a node that has a replica of the shard and is neither the first node nor the meta group leader. */
+/**
+ * Removes a node that has a replica of the shard. The chosen node is neither the first node nor the meta group leader.
+ */
 function remove(chunks: ChunkCluster): string {
   const node = chunks.nodes.slice(1).find(({ engine }) => {
     const hasReplica = replicas(chunks).some(({ nodeId }) => nodeId === engine.nodeId);

@@ -46,8 +46,8 @@ describe("when the bucket holds another cluster's manifests", () => {
 
 describe('an initial node that lost its disk', () => {
   /**
-   * Returns a cluster that node 0 formed alone and two other nodes joined. Node 0 is then stopped and its disk is
-   * erased.
+   * Returns a three-node cluster that node 0 initially formed alone. Node 0 has since been stopped, and its disk has
+   * been erased.
    */
   async function grown(): Promise<TestCluster> {
     const cluster = await formedCluster(1);

@@ -67,7 +67,7 @@ class Bench {
     });
   }
 
-  /** Runs ticks, each followed by a turn that writes the disk probe if it is due. */
+  /** Runs ticks. Each tick is followed by a turn, which writes the disk probe if one is due. */
   run(ms: number): void {
     for (let passed = 0; passed < ms; passed += tickMs) {
       this.nowMs += tickMs;
@@ -123,7 +123,7 @@ describe('heartbeats', () => {
     expect([...bench.sent.keys()].toSorted()).toEqual(['b', 'c', 'd']);
   });
 
-  it("include the storage status, and fall back to the disk's own free bytes if the status omits that value", () => {
+  it("include the storage status, and report the disk's own free bytes if the status omits that value", () => {
     const facts = {
       chunksHeld: 7,
       chunkBytes: 1234,
@@ -142,7 +142,7 @@ describe('heartbeats', () => {
     expect(bench.sent.get('b')?.at(-1)?.diskFreeBytes).toBe(99);
   });
 
-  it('are also sent to nodes that share a shard while disk space is short, and when the shortage ends', () => {
+  it('report the start and the end of a disk space shortage to nodes that share a shard with the sender', () => {
     bench = new Bench(['a', 'b']);
     bench.run(suspectAfterMs);
     expect(bench.count('c')).toBe(0);

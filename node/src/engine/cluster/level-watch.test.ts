@@ -34,7 +34,7 @@ it('keeps its timer running when a node upgrades to an even later release', () =
   expect(possible(levels, 9)).toEqual([2, 4]);
 });
 
-it('blocks a level raise while a node is unavailable, without resetting the timer if its release is unchanged', () => {
+it('blocks a level raise while a node is unavailable, but keeps the timer if the node returns with the same release', () => {
   const levels = watched();
   levels.onDisconnect(b);
   expect(possible(levels, 8)).toEqual([1, 0]);

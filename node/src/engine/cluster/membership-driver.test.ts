@@ -102,7 +102,7 @@ it('does not act on observations from an earlier term (P-I12)', async () => {
   expect(driven.sent).toEqual([]);
 });
 
-it('changes no group while the meta group has unapplied entries, because those may remove a replica (P-I12)', async () => {
+it('changes no group while the meta group has unapplied entries, which may remove a replica (P-I12)', async () => {
   const driven = new Driven(growing());
   driven.hasUnapplied = true;
   await driven.driver.attempt();
@@ -128,7 +128,7 @@ function needsQuorum(command: GroupCommand): boolean {
 }
 
 it.each(['its successor', 'no replica'])(
-  "removes no voter based on a deposed leader's report, when %s responds to the quorum check (P-I13)",
+  "removes no voter based on a deposed leader's report if %s responds to the quorum check (P-I13)",
   async (who) => {
     const groups = growing();
     const early = groups.observe();
@@ -142,7 +142,7 @@ it.each(['its successor', 'no replica'])(
   },
 );
 
-it('removes no replica if it loses meta group leadership while waiting for a quorum confirmation (P-I12)', async () => {
+it('removes no replica if the node loses meta group leadership during a quorum check (P-I12)', async () => {
   const driven = new Driven(givingUp());
   driven.onObserve = (command) => void (driven.term = needsQuorum(command) ? 3 : driven.term);
   await driven.driver.attempt();

@@ -67,7 +67,7 @@ describe('nodes whose addresses have changed', () => {
   });
 
   it.each([0, 1, 2])(
-    'announce the new address to nodes that keep running with their old configuration (n%i moves)',
+    'announce their new address, even to running nodes that have the old configuration (n%i moves)',
     async (mover) => {
       const cluster = await clusterWithLink(3);
       const places = moved.map((peer, i) => (i === mover ? peer : `n${i}:1`));
@@ -106,7 +106,7 @@ describe('nodes whose addresses have changed', () => {
     await expectConverged(cluster, moved);
   });
 
-  it('keep their new address in the map when a request claims the old address', async () => {
+  it('keep their new address in the cluster map, even if a request contains the old address', async () => {
     const cluster = await clusterWithLink(3);
     await cluster.stop(1);
     const places = ['n0:1', 'n1:2', 'n2:1'];

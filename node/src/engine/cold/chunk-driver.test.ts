@@ -164,7 +164,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('do not write to the object store until it has passed the safety check, but still vote on digests', async () => {
+  it('vote on digests but do not write to the object store until the store has passed the safety check', async () => {
     const chunks = await ChunkCluster.start({
       nodes: 3,
       checkpointEveryMs: 1,

@@ -58,7 +58,7 @@ it('each command declares the row of every link and key that it changes', () => 
   );
 });
 
-it('a command keeps its actors when the leader adds generated codes and cold rows to it', () => {
+it('a command keeps its actors when the leader adds generated codes and cold rows', () => {
   const actors = actorsOf(['ann', 'bo']);
   fc.assert(
     fc.property(anyCommand, (plain) => {

@@ -25,7 +25,7 @@ function ownersIn(shard: TestShard, entry: readonly Command[], earlier: readonly
   return points.list(tierOf(shard), () => earlier)[0]?.owners;
 }
 
-it('finds the creator of a link that was already in a chunk, or that moved to a chunk after the entry', () => {
+it("finds a link's creator whether the link moved to a chunk before or after the log entry", () => {
   const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
   shard.apply(createLink('a'));
   const whileHot = noted(shard, updateLink('a'));
@@ -36,7 +36,7 @@ it('finds the creator of a link that was already in a chunk, or that moved to a 
   expect(ownersIn(shard, [updateLink('a')], [])).toBeUndefined();
 });
 
-it('reports that a link has no owner only if the in-flight entries are known and none of them creates the link', () => {
+it('reports a link as ownerless only if the in-flight entries are known and none of them creates it', () => {
   const shard = new TestShard();
   const entry = noted(shard, deleteLink('a'));
   expect(ownersIn(shard, entry, [])).toEqual([]);
@@ -44,7 +44,7 @@ it('reports that a link has no owner only if the in-flight entries are known and
   expect(ownersIn(shard, entry, undefined)).toBeUndefined();
 });
 
-it('a create that cannot replace an existing link needs no storage read and no record of the previous owner', () => {
+it('if a create cannot replace an existing link, the previous owner is neither read nor recorded', () => {
   const shard = new TestShard();
   const getMany = vi.spyOn(shard.memory, 'getMany');
   const creates = [createLink('a'), createLink('b', { generated: true, reuseDeadCodes: true }), createLinks(['c'])];

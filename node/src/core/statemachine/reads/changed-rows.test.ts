@@ -52,7 +52,7 @@ it('returns no rows if they exceed the size limit of one response', () => {
   expect(read).toBeUndefined();
 });
 
-it('returns no rows if a changed row is written to a generation that was created after the read began', () => {
+it('returns no rows if a changed row is written to a new generation during the read', () => {
   const read = readWhile((put, pass, shard) => {
     if (pass === 0) put('counter', 'old');
     if (pass !== 1) return;

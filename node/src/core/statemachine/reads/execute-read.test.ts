@@ -26,7 +26,7 @@ function list(shard: TestShard, afterRevision = 0, limit = 100): { codes: string
 }
 
 describe('reading a link', () => {
-  it('reports a link as expired by the reader’s time, whether or not the link has been collected', () => {
+  it('reports a link as expired according to the reader’s clock, whether or not it has been collected', () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     expect(shard.read({ type: 'link', code: 'a' }, 1499).kind).toBe('link');
@@ -61,7 +61,7 @@ describe('reading a link', () => {
 });
 
 describe('listing the links of a creator', () => {
-  it("pages in creation order and omits deleted, expired and other creators' links", () => {
+  it('returns pages in creation order, and omits deleted links, expired links and links of other creators', () => {
     const shard = new TestShard();
     const codes = ['z', 'b', 'gone', 'y', 'late', 'a'];
     shard.applyAll(

@@ -82,7 +82,7 @@ describe('keys', () => {
     expect(prefix('ab').startsWith(prefix('a'))).toBe(false);
   });
 
-  it('of a live idempotency epoch are not covered by the range delete for earlier epochs', () => {
+  it('are not covered by the range delete for earlier idempotency epochs if their own epoch is live', () => {
     const scope = { shard: 1, slot: 1 };
     const range = idempotencyRangeBefore(scope, 500);
     expect(contains(range, idempotencyKey(scope, 499, new Uint8Array(16).fill(255)))).toBe(true);
@@ -91,7 +91,7 @@ describe('keys', () => {
     expect(contains(range, shardStateKey(scope))).toBe(false);
   });
 
-  it('of the next generation are outside the key range of the previous generation', () => {
+  it("are outside a generation's key range if they belong to the next generation", () => {
     const scope = { shard: 1, slot: 1 };
     const range = generationRange(namespaces.kv, scope, 255);
     expect(contains(range, generationKey(namespaces.kv, scope, 255, utf8('k')))).toBe(true);

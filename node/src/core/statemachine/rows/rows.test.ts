@@ -46,14 +46,14 @@ describe('a link row', () => {
     expect(toHex(encodeDeadLink({ reason: 'expired', timeMs: 6, revision: 5 }))).toBe('01030506');
   });
 
-  it('that is a tombstone keeps the removal reason, time and revision', () => {
+  it('keeps the removal reason, time and revision if it is a tombstone', () => {
     for (const reason of ['deleted', 'expired'] as const) {
       const dead = { reason, timeMs: 1_700_000_000_000, revision: 12 };
       expect(decodeLinkRow('x', encodeDeadLink(dead))).toEqual({ kind: 'dead', dead });
     }
   });
 
-  it('with a flag from a later version is rejected', () => {
+  it('is rejected if it has a flag from a later version', () => {
     expect(() => decodeLinkRow('x', Uint8Array.of(1, 0x11, 1, 1))).toThrow(DecodeError);
     expect(() => decodeLinkRow('x', Uint8Array.of(2, 1, 1, 1))).toThrow(DecodeError);
   });
@@ -136,7 +136,7 @@ describe('the shard state', () => {
     );
   });
 
-  it('without an active generation is rejected', () => {
+  it('is rejected if it has no active generation', () => {
     const sealed = { ...initialShardState(), generations: [{ ...newGeneration(1), state: 'sealed' as const }] };
     expect(() => decodeShardState(encodeShardState(sealed))).toThrow(DecodeError);
     expect(() => decodeShardState(encodeShardState({ ...sealed, generations: [] }))).toThrow(DecodeError);

@@ -25,14 +25,14 @@ const untagged: StreamHead = {
 const head: StreamHead = { ...untagged, fence: 'mine', marks: [{ number: 9, timeMs: 1000, bytes: 70 }] };
 const unknownField = (...value: number[]) => new ByteWriter().varint(300).bytes(Uint8Array.from(value)).finish();
 
-it('a head decodes with unknown tagged fields before or after the known ones', () => {
+it('a stream head is decoded even if unknown tagged fields precede or follow the known fields', () => {
   const fixed = encodeStreamHead(untagged);
   const known = encodeStreamHead(head).subarray(fixed.length);
   for (const unknown of [unknownField(), unknownField(4, 0xff, 0xff)])
     expect(decodeStreamHead(concatBytes(fixed, unknown, known, unknown))).toEqual(head);
 });
 
-it('a head that is truncated within an unknown field is rejected', () => {
+it('a stream head is rejected if it is truncated within an unknown field', () => {
   const bytes = concatBytes(encodeStreamHead(head), unknownField(1, 2, 3));
   expect(() => decodeStreamHead(bytes.subarray(0, -1))).toThrow(DecodeError);
 });

@@ -71,12 +71,12 @@ it('heldBytes is exact for an untrimmed stream and never underestimates', () => 
   );
 });
 
-it('message numbers skipped by a restore do not count towards the message limit', () => {
+it('if a restore skips message numbers, those numbers do not count towards the message limit', () => {
   const retention = { messages: 10, seconds: undefined, bytes: undefined };
   const next = 100 + numbersAfterRewind + 4;
   expect(firstKept({ first: 1, next, rewinds: [{ next: 100 }], retention, marks: [] }, 0)).toBe(94);
 });
 
-it('deleting a message that is not included in any retention sample does not make a byte count negative', () => {
+it('if no retention sample includes a message, deleting the message does not make a byte count negative', () => {
   expect(samplesWithout([{ number: 3, timeMs: 0, bytes: 1 }], 1, 1000)).toMatchObject([{ bytes: 0 }]);
 });

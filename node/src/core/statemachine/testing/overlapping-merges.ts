@@ -27,7 +27,7 @@ export class OverlappingMerges {
     this.#due = { entries, steps: [merged, ...(abandon ? [end] : replaceSteps(merged))] };
   }
 
-  /** Counts one applied entry, and finishes the pending merge once its chosen number of entries has passed. */
+  /** Counts one applied entry. Finishes the pending merge once the chosen number of entries has been applied. */
   endDue(): void {
     const due = this.#due;
     if (due === undefined || due.entries-- > 0) return;

@@ -18,7 +18,7 @@ interface Process {
 export class ChannelNetwork {
   readonly clock = new FakeTime();
   readonly timers = this.clock;
-  /** Returns true for a packet that the transport drops without a disconnect. */
+  /** Returns true if the transport should drop the packet without disconnecting. */
   drops: (from: NodeId, to: NodeId, payload: Uint8Array) => boolean = () => false;
   readonly #processes = new Map<NodeId, Process>();
   readonly #cut = new Set<string>();

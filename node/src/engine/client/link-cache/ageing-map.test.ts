@@ -24,7 +24,7 @@ it('does not count the bytes of a replaced value', () => {
   expect(map.bytes).toBe(90);
 });
 
-it('get alone does not prevent eviction', () => {
+it('calling get() alone does not protect an entry from eviction', () => {
   const map = new AgeingMap<typeof value>(1000);
   map.set('a', value);
   for (let i = 0; i < 20; i++) {

@@ -68,7 +68,7 @@ it('with chunks, codes are resolved independently', async () => {
   expect(cache.find('a', cold)).toEqual(found('a'));
 });
 
-it('a code is reread through a new view and is not cached if the chunk set changes during the read', async () => {
+it('if the chunk set changes during a read, the code is read again through a new view and is not cached', async () => {
   const { cache, reads, requests, open } = shardOf(() => 'outdated');
   const [a] = (await new ConfirmedResolver(cache, reads, shard, ['a']).resolve(cold)) ?? [];
   open('a');

@@ -32,7 +32,7 @@ it('returns a cached entry until the version of its code is incremented', () => 
   expect(cache.find('a', view)).toEqual(found('https://a.example/2'));
 });
 
-it('ignores an entry if the link changed after the version stamp was taken and before the entry was cached', () => {
+it('ignores an entry if the link changed between taking the version stamp and caching the entry', () => {
   const { versions, cache } = cached();
   const stamp = cache.stamp(shard, 'a');
   versions.increment(shard, utf8('a'));

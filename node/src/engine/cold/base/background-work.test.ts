@@ -41,7 +41,7 @@ it('runs the next step of an old generation before the first step of a newer one
   expect(begun).toEqual(['export 1', 'export 2', 'readback 1', 'export 3']);
 });
 
-it('retries failed work ahead of work that is queued later', async () => {
+it('gives priority to retrying failed work over work that was queued later', async () => {
   const { begun, start, end } = queue();
   start('old', 1);
   start('second', 2);
@@ -53,7 +53,7 @@ it('retries failed work ahead of work that is queued later', async () => {
   expect(begun).toEqual(['old', 'second', 'third', 'old', 'fourth']);
 });
 
-it('repeatedly failing work does not starve newer work', async () => {
+it('does not let repeatedly failing work starve newer work', async () => {
   const { begun, start, end } = queue();
   for (let i = 0; i < 3; i++) {
     start('old', 1);

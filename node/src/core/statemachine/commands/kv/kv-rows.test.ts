@@ -40,7 +40,7 @@ describe('a key', () => {
     expect(shard.apply(kvPut('k', 'w', { ifRevision: 0 })).kind).toBe('kv');
   });
 
-  it('leaves a tombstone when deleted only if an older generation or a chunk could contain the key', () => {
+  it('leaves a tombstone only if an older generation or a chunk could contain the deleted key', () => {
     const shard = new TestShard();
     shard.applyAll(kvPut('a', '1'), kvPut('b', '2'), kvDelete('a'));
     expect(kvRows(shard)).toBe(1);
@@ -80,7 +80,7 @@ describe('a batch of operations', () => {
     expect(shard.state.revision).toBe(1);
   });
 
-  it('checks all conditions before writing, and lets the last operation on a key win', () => {
+  it('checks all conditions before writing, and keeps the result of the last operation on each key', () => {
     const shard = new TestShard();
     expect(shard.apply(kvBatch(operation('a', '1', 0), operation('a', '2', 0))).kind).toBe('kvBatch');
     expect(get(shard, 'a')?.value).toEqual(utf8('2'));

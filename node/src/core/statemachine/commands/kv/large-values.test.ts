@@ -22,7 +22,7 @@ function bytesOf(values: readonly (Uint8Array | undefined)[]): number {
   return values.reduce((sum, value) => sum + (value?.length ?? 0), 0);
 }
 
-/** Returns the size in bytes of the largest single read from the store during `work`. */
+/** Runs `work` and returns the size in bytes of its largest single read from the store. */
 function largestRead({ memory }: TestShard, work: () => unknown): number {
   const getMany = vi.spyOn(memory, 'getMany');
   work();

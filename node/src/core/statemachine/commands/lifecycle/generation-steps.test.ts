@@ -76,7 +76,7 @@ describe('CL-I1: SEAL', () => {
     expect(verdict(shard, { type: 'seal', generation: 3, format })).toBe('early');
   });
 
-  it('is a no-op if all written rows have been deleted again', () => {
+  it('is a no-op if every row that was written has since been deleted', () => {
     const shard = new TestShard();
     shard.applyAll(kvPut('k', '1'), kvPut('k', '22'), kvDelete('k'), kvDelete('k'));
     expect(shard.state.generations).toEqual([{ id: 1, state: 'active', rows: 0, bytes: 0, startedAtMs: 0 }]);
@@ -96,7 +96,7 @@ describe('CL-I1: SEAL', () => {
 });
 
 describe('CL-I2: every lifecycle step of a generation', () => {
-  it('is a no-op if it is early, late, duplicated or for another object', () => {
+  it('is a no-op if it is early, late or duplicated, or if it refers to another object', () => {
     const shard = sealedShard();
     const steps = exportSteps(1, chunkObject('chunk-1'));
     expect(verdict(shard, { type: 'readback', generation: 1, object: 'chunk-1', digest: digestA })).toBe('early');
@@ -116,7 +116,7 @@ describe('CL-I2: every lifecycle step of a generation', () => {
 });
 
 describe('CL-I3: a generation references at most one object', () => {
-  it('accepts a second export only if it explicitly replaces the first object, which then becomes garbage', () => {
+  it('a second export must explicitly replace the first object, which then becomes garbage', () => {
     const shard = sealedShard();
     for (const step of exportSteps(1, chunkObject('chunk-1'))) shard.apply(step);
     expect(
@@ -127,7 +127,7 @@ describe('CL-I3: a generation references at most one object', () => {
     expect(shard.state.generations.at(-1)?.state).toBe('exported');
   });
 
-  it('discards an object whose read-back differs or fails, and waits for another export', () => {
+  it('if the read-back differs or fails, the shard discards the object and waits for another export', () => {
     for (const digest of [digestB, undefined]) {
       const shard = sealedShard();
       for (const step of exportSteps(1, chunkObject('chunk-1')).slice(0, 3)) shard.apply(step);
@@ -140,7 +140,7 @@ describe('CL-I3: a generation references at most one object', () => {
     }
   });
 
-  it('ignores a repeated EXPORTED command for a discarded object', () => {
+  it('a repeated EXPORTED command is ignored if its object was discarded', () => {
     const shard = sealedShard();
     for (const step of exportSteps(1, chunkObject('chunk-1')).slice(0, 3)) shard.apply(step);
     shard.apply({ type: 'readback', generation: 1, object: 'chunk-1', digest: undefined });
@@ -190,7 +190,7 @@ describe('CL-I4: RETIRE', () => {
     expect(verdict(oneHolder, retire(oneHolder)), 'the ring offers one node').toBe('done');
   });
 
-  it('is rejected for a stale chunk set version, for another object, or while an older generation is still hot', () => {
+  it('is rejected if its chunk set version is stale, it names another object, or an older generation is hot', () => {
     const shard = without(() => false);
     expect(verdict(shard, { ...retire(shard), chunkSetVersion: 7 } as Command)).toBe('stale');
     expect(verdict(shard, retire(shard, 'chunk-9'))).toBe('otherObject');
@@ -246,7 +246,7 @@ describe("CL-I7: the leader's cold check", () => {
     expect(shard.apply(createLink('y', { cold: cold(1) })).kind).toBe('link');
   });
 
-  it('is rejected as stale if the code was created and moved to a chunk between the check and the apply', () => {
+  it('is rejected as stale if the code was created and moved to a chunk after the check', () => {
     const shard = sealedShard();
     retireOldest(shard);
     const seen = cold(shard.state.chunkSetVersion);

@@ -91,7 +91,7 @@ describe('CL-I11: REPLACE', () => {
 });
 
 describe('CL-I2: every step of a merge', () => {
-  it('is a no-op if it is early, late, duplicated or for another merge', async () => {
+  it('is a no-op if it is early, late or duplicated, or if it refers to another merge', async () => {
     const shard = threeLinks();
     expect(verdict(shard, { type: 'merged', merge: 5, outputs: [], dropped: { rows: 0, checksum: '00' } })).toBe(
       'late',

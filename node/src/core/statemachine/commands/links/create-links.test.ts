@@ -21,7 +21,7 @@ function rowsOf(shard: TestShard, ...of: readonly number[]): string[] {
   return rows.map(({ key, value }) => `${toHex(key)} ${toHex(value)}`);
 }
 
-describe('creating links in a batch with an idempotency key for each link', () => {
+describe('a batch create with one idempotency key per link', () => {
   const links = [
     { url: 'https://example.com/1', creatorId: 'ada' },
     { url: 'https://example.com/2', creatorId: 'böb', expiresAtMs: 5000 },
@@ -95,7 +95,7 @@ describe('creating links in a batch', () => {
     expect(result).toMatchObject({ created: { firstRevision: 1, createdAtMs: 1000, notCreated: [] } });
   });
 
-  it('skips rows whose code is missing or is taken by a link or tombstone', () => {
+  it('skips a row if it has no code, or if a link or tombstone already uses its code', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('alive111'), createLink('dead2222'), deleteLink('dead2222'));
     const [result, next] = shard.applyAll(
@@ -147,7 +147,7 @@ describe('creating links in a batch', () => {
 });
 
 describe('idempotency of a batch create', () => {
-  it('a retry returns the original results, even if it has newly generated codes and a link has since been deleted', () => {
+  it('a retry returns the original results, even if its generated codes differ and a link has been deleted', () => {
     const shard = new TestShard();
     shard.apply(createLink('taken111'));
     const first = createLinks(['aaaa1111', 'taken111', undefined, 'bbbb2222']);

@@ -81,7 +81,7 @@ describe('blockLink', () => {
   });
 
   it.each([false, true])(
-    'is undone by unblocking, which restores disabled=%s, and restoring a version does not block the link again',
+    'can be undone, after which the link has disabled=%s again and stays unblocked if a version is restored',
     (disabled) => {
       [createLink('a'), updateLink('a', { disabled })].forEach(apply);
       block();
@@ -97,7 +97,7 @@ describe('blockLink', () => {
     ['before it is collected', 'in a chunk'],
     ['after it is collected', 'hot'],
     ['after it is collected', 'in a chunk'],
-  ])('stops redirecting to the expiredUrl of a link that is blocked %s (%s)', (when, where) => {
+  ])('stops redirects to the expiredUrl if the link is blocked %s (link: %s)', (when, where) => {
     apply(createLink('a', { expiresAtMs: 2000, attributes: { expiredUrl } }));
     if (when === 'before it expires') block();
     shard.timeMs = 3000;
@@ -117,7 +117,7 @@ describe('blockLink', () => {
     expect(linkOf(restore()).disabled).toBe(false);
   });
 
-  it('prevents the restore of a deleted link from the trash, and keeps the code reserved after a purge', () => {
+  it('prevents a deleted link from being restored, and keeps its code reserved after a purge', () => {
     [createLink('a'), deleteLink('a')].forEach(apply);
     block();
     expect(restore()).toEqual({ kind: 'blocked' });

@@ -40,7 +40,7 @@ function actions(): readonly string[] {
   return result.kind === 'linkHistory' ? result.versions.map(({ action }) => action) : [];
 }
 
-it('a link keeps its history, attributes and index rows when its versions are in separate chunks that are merged', async () => {
+it("if a link's versions are in separate chunks, a merge keeps its history, attributes and index rows", async () => {
   for (const command of [
     createLink('a', { attributes: { title: 'A' } }),
     updateLink('a', { disabled: true }),
@@ -59,7 +59,7 @@ it('a link keeps its history, attributes and index rows when its versions are in
   expect(trash()).toMatchObject({ removals: [] });
 });
 
-it.each(['collected', 'in a chunk'])('restoring an expired link that is %s clears its expiry time', (where) => {
+it.each(['collected', 'in a chunk'])('if an expired link is %s, restoring it clears its expiry time', (where) => {
   apply(createLink('a', { expiresAtMs: 2000 }));
   if (where === 'in a chunk') moveToChunk();
   shard.timeMs = 3000;
@@ -83,7 +83,7 @@ it('cannot restore a link that was deleted while history was disabled', () => {
   expect(apply(restore())).toEqual({ kind: 'notFound' });
 });
 
-it('a change to a hot link must be proposed again if the link moves to a chunk before the change is applied', () => {
+it('if a hot link moves to a chunk before a change is applied, the change must be proposed again', () => {
   apply(createLink('other'));
   moveToChunk();
   apply(createLink('a'));
@@ -93,7 +93,7 @@ it('a change to a hot link must be proposed again if the link moves to a chunk b
   expect(shard.apply(command)).toEqual({ kind: 'lookAgain' });
 });
 
-it('includes the cold rows of a link only once in a transaction that changes the link many times', () => {
+it("if a transaction changes a link many times, it includes the link's cold rows only once", () => {
   [createLink('a'), updateLink('a', { attributes: { notes: 'n'.repeat(4000) } })].forEach(apply);
   moveToChunk();
   const parts = Array.from({ length: 100 }, () => updateLink('a', { disabled: true }));

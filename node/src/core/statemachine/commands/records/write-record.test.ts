@@ -25,7 +25,7 @@ const key = recordSuffix('apiKey', 'k');
 const write = (value: Uint8Array | undefined, expiresAtMs?: number, ifRevision?: number) =>
   shard.apply(shard.coldChecked({ type: 'writeRecord', dedup: dedup(), key, value, expiresAtMs, ifRevision }));
 
-it.each(['deleted', 'expired'])('a row in an older chunk does not resurrect a record that was %s', async (how) => {
+it.each(['deleted', 'expired'])('if a record was %s, a row in an older chunk does not resurrect it', async (how) => {
   write(utf8('valid'));
   moveToChunk();
   expect(write(utf8('other'), undefined, 0)).toEqual({ kind: 'revisionMismatch', actual: 1 });

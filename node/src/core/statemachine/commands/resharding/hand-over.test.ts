@@ -38,7 +38,7 @@ describe('a new shard created by a split or merge', () => {
     );
   });
 
-  it('rejects a write before the shard opens, and applies a retry of that write afterwards', () => {
+  it('rejects a write until it opens, and then applies a retry of that write', () => {
     const shard = successor();
     const put = kvPut('k', 'v');
     shard.apply(inherit(1, 'a'));

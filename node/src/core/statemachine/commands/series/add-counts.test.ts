@@ -48,7 +48,7 @@ it("ignores a writer's repeated and delayed batches, even if the writer's record
   expect([totals(), bucket()]).toEqual([{ n: -6 }, { n: -6 }]);
 });
 
-it('ignores a batch that was already applied, under an earlier writer ID, before a split or merge', () => {
+it('after a split or merge, ignores a batch that was already applied under an earlier writer ID', () => {
   apply(batch(5, { n: 1 }));
   moveToChunk();
   for (const sequence of [5, 6, 6])

@@ -8,7 +8,7 @@ import { retireOldest } from '../../testing/lifecycle.ts';
 import { appendStream } from '../../testing/stream-commands.ts';
 import { TestShard } from '../../testing/test-shard.ts';
 
-it("collectStream deletes a stream that is stored only in chunks, once the shard's time reaches its expiry", () => {
+it('once a stream has expired in shard time, collectStream deletes it even if it is stored only in chunks', () => {
   const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
   const list = (prefix: string, timeMs?: number) =>
     shard.read({ type: 'streams', prefix, after: '', limit: 9 }, timeMs);
@@ -27,7 +27,7 @@ it("collectStream deletes a stream that is stored only in chunks, once the shard
   for (const prefix of ['', remindersPrefix]) expect(list(prefix, 0)).toMatchObject({ names: [] });
 });
 
-it('removes an expiry reminder whose stream has no head row, so that the reminder does not stay due forever', () => {
+it('removes an expiry reminder if its stream has no head row, so that it does not stay due forever', () => {
   const shard = new TestShard();
   const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: 5000, startsClosed: false };
   shard.apply(appendStream('a', ['x'], { create }));
