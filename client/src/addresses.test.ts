@@ -50,7 +50,7 @@ it('keeps the path prefix of an advertised live URL', async () => {
 });
 
 it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-resource"}'])(
-  "throws an error for a 404 response that is not the API's not-found error: %s",
+  "throws if a 404 response does not contain the API's not-found error: %s",
   async (body) => {
     respondWith(() => new Response(body, { status: 404 }));
     const shortlink = connect({ nodes: [proxy] });
@@ -73,7 +73,7 @@ it('rejects a write if the response is an HTML page or an opaque redirect', asyn
   await expect(shortlink.links.delete('a')).rejects.toThrow('redirects to another URL');
 });
 
-it('a watch reports the address of an unreachable node in its error', async () => {
+it("if a watch cannot reach a node, the error contains the node's address", async () => {
   respondWith(() => {
     throw new TypeError('fetch failed');
   });

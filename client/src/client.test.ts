@@ -58,7 +58,7 @@ it('sets, reads and deletes messages by their numbers', async () => {
   expect(await orders.get(3)).toMatchObject({ value: { item: '3' } });
 });
 
-it("an append with the expect option succeeds only if the option equals the stream's next message number", async () => {
+it("an append succeeds only if its `expect` option equals the stream's next message number", async () => {
   const log = shortlink.stream<string[]>('expecting');
   await expect(log.append(['a'], { expect: 42 })).rejects.toMatchObject({ status: 412 });
   expect(await log.append(['a', 'b'], { expect: 1 })).toEqual({ firstNumber: 1, nextNumber: 2 });

@@ -102,7 +102,7 @@ it('a response that is still arriving does not time out', async () => {
   expect(requests).toEqual([slow]);
 });
 
-it('the next call uses another node after the caller aborts a read from a hanging node', async () => {
+it('if the caller aborts a read while a node hangs, the next call uses another node', async () => {
   const shortlink = connectTo(silent);
   const stop = new AbortController();
   setTimeout(() => stop.abort(), 1000);
@@ -125,7 +125,7 @@ it('a watch connects first to the node that most recently responded', async () =
   expect(await after(0, shortlink.watch({ keys: ['a'] }).next())).toBe('done');
 });
 
-it('a call that times out during a retry reports the error of the previous attempt', async () => {
+it('if a call times out during a retry, it reports the error of the previous attempt', async () => {
   const hanging = fetch;
   vi.stubGlobal('fetch', vi.fn<typeof fetch>(hanging).mockResolvedValueOnce(new Response('', { status: 503 })));
   const shortlink = connect({ nodes: [silent], timeoutMs: 1000 });

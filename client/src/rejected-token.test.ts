@@ -18,8 +18,8 @@ afterEach(() => {
 });
 
 /**
- * Stubs two nodes that respond with the status that `statusFor` returns. Also stubs a token backend that issues the
- * tokens 1, 2, 3 and so on.
+ * Stubs two nodes and a token backend. `statusFor` determines the status of each node's response. The backend issues
+ * the tokens 1, 2, 3 and so on.
  */
 function start(statusFor: (token: string, node: string) => number, options: Partial<ConnectOptions> = {}) {
   const sent: string[] = [];
@@ -89,7 +89,7 @@ for (const [name, call] of Object.entries(calls)) {
   });
 }
 
-it('a watch resets its count of rejected tokens after each connection that delivers events', async () => {
+it('if a connection delivers events, the watch resets its count of rejected tokens', async () => {
   const { shortlink, sent } = start(() => (sent.length % 2 === 1 ? 401 : 200));
   const watching = shortlink.watch({ keys: ['a'] });
   for (let round = 0; round < 10; round++) expect(await outcomeOf(watching.next())).toBe('done');

@@ -7,8 +7,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { connect } from './index.ts';
 
 /**
- * Connects to a fake node that handles its first request with the first handler, its second request with the second,
- * and so on.
+ * Connects to a fake node. The node handles its first request with the first handler, its second request with the
+ * second handler, and so on.
  */
 async function connectTo(...handlers: readonly ((response: ServerResponse) => void)[]) {
   const urls: string[] = [];
@@ -19,7 +19,7 @@ async function connectTo(...handlers: readonly ((response: ServerResponse) => vo
   return { shortlink: connect({ nodes, live: nodes }), urls };
 }
 
-it('a publish is retried after a 503, but not after a broken connection, because its outcome is then unknown', async () => {
+it('a publish is retried after a 503, but not after a broken connection, which leaves the outcome unknown', async () => {
   const { shortlink, urls } = await connectTo(
     (response) => response.writeHead(503).end('{"type":"unavailable","detail":"try again"}'),
     (response) => response.end('{"subscribers":2}'),

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { nearHeader, RoutingHints } from './routing-hint.ts';
 
-/** Returns a fake node that offers the routing hint `hint`, and records in `sent` the hints that it receives. */
+/** Returns a fake node that offers the routing hint `hint`. The node appends each hint that it receives to `sent`. */
 function nodeWith(hint: string, sent: (string | undefined)[], status = 201) {
   return async (headers: Readonly<Record<string, string>>): Promise<Response> => {
     sent.push(headers[nearHeader]);

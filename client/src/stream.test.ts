@@ -38,7 +38,7 @@ it('a consumer receives numbered messages and deletion notices until the stream 
   ]);
 });
 
-it('consumers in excess of maxWaiting use short polling, and switch to long polling when a slot becomes free', async () => {
+it('if all maxWaiting slots are taken, a consumer uses short polling until a slot becomes free', async () => {
   const { url, stream } = await start('a');
   const nodes = [new URL(url).origin];
   const limited = connect({ nodes, live: nodes, maxWaiting: 1 }).stream<string>('a');
@@ -60,7 +60,7 @@ it('consumers in excess of maxWaiting use short polling, and switch to long poll
 });
 
 it.each([0, Infinity])(
-  'a consumer that starts past the end of the stream is rewound to the end, with maxWaiting %s',
+  'if a consumer starts past the end of the stream, it is rewound to the end (maxWaiting %s)',
   async (maxWaiting) => {
     const nodes = [new URL((await start('a')).url).origin];
     const stream = connect({ nodes, live: nodes, maxWaiting }).stream<string>('a');
@@ -68,7 +68,7 @@ it.each([0, Infinity])(
   },
 );
 
-it('a consumer that resumes is notified of every message that was deleted while it was offline', async () => {
+it('if messages are deleted while a consumer is offline, the consumer learns of each deletion when it resumes', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
   const { stream, streams } = await start('stays', ...deleted.map(String));
   const { next } = await take(stream.follow());
@@ -86,7 +86,7 @@ it('a read fails with 410 if the messages at its position have been trimmed', as
   expect(await Array.fromAsync(stream.read())).toEqual(['c']);
 });
 
-it('for a position from before a cluster rebuild, follow() reports a rewind and read() fails with 410', async () => {
+it('if a position predates a cluster rebuild, follow() reports a rewind and read() fails with 410', async () => {
   const { next } = await take((await start('a', 'lost')).stream.follow());
   const { stream, shards } = await start('a');
   shards.clusterId = 'rebuilt';
@@ -110,7 +110,7 @@ it('a non-JSON stream cannot be followed', async () => {
   await expect(shortlink.stream('text').follow().next()).rejects.toThrow('not JSON');
 });
 
-it('retrying a deletion after a lost response does not delete a new stream with the same name', async () => {
+it('if a deletion is retried after a lost response, it does not delete a new stream with the same name', async () => {
   const { stream } = await start('old');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -122,7 +122,7 @@ it('retrying a deletion after a lost response does not delete a new stream with 
   expect(await Array.fromAsync(stream.read())).toEqual(['new']);
 });
 
-it('a consumer that starts at the tail misses no message if the response to its first long poll is lost', async () => {
+it('if a consumer starts at the tail and its first long-poll response is lost, it still misses no message', async () => {
   const { stream, tails } = await start('old');
   const open = tails.open.bind(tails);
   const waiting = Promise.withResolvers<void>();
@@ -170,7 +170,7 @@ it('all stream objects of a client share one producer ID, and their appends are 
   expect(await Array.fromAsync(shortlink.stream('b').read())).toEqual(values);
 });
 
-it('an append that is retried after a lost response is written only once', async () => {
+it('if an append is retried after a lost response, it is written only once', async () => {
   const { stream } = await start('a');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -182,7 +182,7 @@ it('an append that is retried after a lost response is written only once', async
   expect(await Array.fromAsync(stream.read())).toEqual(['a', 'b', 'c']);
 });
 
-it('if the request of a failed append reaches the server after a later append, the server rejects it', async () => {
+it('the server rejects a delayed append request if a later append has already succeeded', async () => {
   const { stream } = await start('a');
   const late = Promise.withResolvers<Parameters<typeof fetch>>();
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {

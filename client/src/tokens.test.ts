@@ -6,7 +6,7 @@ import type { SignedToken } from './index.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it("a client reuses a token from its backend until three quarters of the token's lifetime have passed", async () => {
+it("a client reuses a token until three quarters of the token's lifetime have passed", async () => {
   await using stack = new AsyncDisposableStack();
   const api = await startApi();
   stack.defer(async () => api.server.close());

@@ -10,7 +10,7 @@ import { Transport } from './transport.ts';
 const [down, up] = ['http://down.invalid', 'http://up.invalid'];
 afterEach(() => void vi.unstubAllGlobals());
 
-it('requests that fail together all fail over to the next node', async () => {
+it('if concurrent requests fail on the same node, they all fail over to the next node', async () => {
   const requests: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
     requests.push(new URL(url).origin);
@@ -22,7 +22,7 @@ it('requests that fail together all fail over to the next node', async () => {
   expect(requests).toEqual([down, down, up, up]);
 });
 
-it('a stream call in a browser fails without retries if the live addresses are not configured', async () => {
+it('if the live addresses are not configured, a stream call in a browser fails without retries', async () => {
   const hidden = vi.fn<() => Promise<object>>(async () => ({ type: 'opaqueredirect', status: 0, body: null }));
   vi.stubGlobal('fetch', hidden);
   const stream = connect({ nodes: [up] }).stream('a');
@@ -32,7 +32,7 @@ it('a stream call in a browser fails without retries if the live addresses are n
 });
 
 it.each([301, 302, 307, 308])(
-  'the client does not follow a %i redirect that rewrites the path, which could modify another key',
+  'the client does not follow a %i redirect to a rewritten path, because that path could name another key',
   async (status) => {
     const paths: string[] = [];
     await using proxy = createServer(({ url = '' }, response) => {
@@ -79,7 +79,7 @@ it.each([408, 429])('live address discovery is retried after a proxy responds wi
   expect(requests).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
 });
 
-it('abort signals work without AbortSignal.any, which Node.js 20.0 lacks, and leak no listeners', async () => {
+it('abort signals leak no listeners, and do not need AbortSignal.any (missing in Node.js 20.0)', async () => {
   const { signal } = new AbortController();
   vi.stubGlobal('AbortSignal', {});
   vi.stubGlobal('fetch', async () => new Response('event: mark\nid: 1\ndata: {}\n\n'));
@@ -90,7 +90,7 @@ it('abort signals work without AbortSignal.any, which Node.js 20.0 lacks, and le
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-it('calls with the same signal share one abort listener, because Node.js 20 warns about more than ten listeners', async () => {
+it('calls with the same signal share one abort listener, which avoids the listener limit warning of Node.js 20', async () => {
   const stop = new AbortController();
   const left = new AbortController();
   const others = Array.from({ length: 12 }, () => new AbortController());

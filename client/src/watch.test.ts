@@ -19,8 +19,8 @@ afterEach(() => {
 });
 
 /**
- * Starts a watch on stub nodes. The nodes first return `responses`, and then an event stream that the test writes to
- * with `send`.
+ * Starts a watch on stub nodes. The nodes first return `responses`, and then return an event stream. The test writes to
+ * that stream with `send`.
  */
 async function watching(nodes: readonly string[], ...responses: Response[]) {
   const requests: { node: string; from: string | null }[] = [];
@@ -59,7 +59,7 @@ async function watching(nodes: readonly string[], ...responses: Response[]) {
   };
 }
 
-it('delivers changes after a delay if no bookmark follows them, and keeps the connection open', async () => {
+it('if no bookmark follows a change, delivers the change after a delay and keeps the connection open', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(1000);
@@ -101,7 +101,7 @@ it('delivers nothing after it is aborted, and leaves no timer running', async ()
   expect([watch.received, vi.getTimerCount()]).toEqual([[], 0]);
 });
 
-it('fails over from a node that becomes unresponsive after a change', async () => {
+it('fails over if a node sends a change and then becomes unresponsive', async () => {
   const watch = await watching([one, two]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(30_000);
@@ -117,7 +117,7 @@ it.each([408, 429])('reconnects after a proxy responds with status %i', async (s
 it.each([
   ['retry:', new Response(': full\nretry: 10000\n\n')],
   ['Retry-After', new Response('', { status: 503, headers: { 'retry-after': '10' } })],
-])('reconnects to a node only after the delay that the node requested with %s', async (_, response) => {
+])('if a node requests a delay with %s, waits for that delay before reconnecting to the node', async (_, response) => {
   const watch = await watching([one], response);
   await vi.advanceTimersByTimeAsync(9000);
   expect(watch.requests).toHaveLength(1);
@@ -131,7 +131,7 @@ it("connects to other nodes while one node's retry delay is pending", async () =
   expect(watch.requests.map(({ node }) => node)).toEqual([one, two, two]);
 });
 
-it('TypeScript narrows the type of a change both by the `deleted` property and by the `in` operator', () => {
+it('both the `deleted` property and the `in` operator narrow the TypeScript type of a change', () => {
   const changes: Changes['changes'] = [{ kind: 'link', id: 'a', deleted: true, revision: 1 }];
   const byProperty: string[] = changes.map((item) =>
     item.deleted ? item.id : item.kind === 'link' ? item.value.url : '',

@@ -25,7 +25,7 @@ describe('byte utilities', () => {
     );
   });
 
-  it('prefixEnd returns a key that sorts after every key with the given prefix', () => {
+  it('prefixEnd returns an upper bound for all keys that have the given prefix', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 4 }), fc.uint8Array({ maxLength: 4 }), (prefix, rest) => {
         const end = prefixEnd(prefix);
@@ -36,7 +36,7 @@ describe('byte utilities', () => {
     );
   });
 
-  it('prefixEnd does not modify its argument, even for a Buffer, whose slice method does not copy', () => {
+  it('prefixEnd does not modify its argument, even if the argument is a Buffer', () => {
     const prefix = Buffer.from('ab');
     expect(prefixEnd(prefix)).toEqual(utf8('ac'));
     expect(prefix.toString()).toBe('ab');

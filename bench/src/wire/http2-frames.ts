@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The frames of HTTP/2 (RFC 9113, sections 4 and 6) that a client of gRPC needs.
+// The HTTP/2 frames that a gRPC client needs (RFC 9113, sections 4 and 6).
 
 export const frameType = {
   data: 0,
@@ -89,8 +89,8 @@ export class FrameReader {
 }
 
 /**
- * Encodes header fields with HPACK (RFC 7541) without compression: fields of the static table by their index, others as
- * literals. No field enters the dynamic table, so the block is the same for every request.
+ * Encodes header fields with HPACK (RFC 7541), without compression. Fields in the static table are encoded by their
+ * index, and other fields as literals. No field enters the dynamic table, so the block is the same for every request.
  */
 export function encodeRequestHeaders(path: string, authority: string): Buffer {
   const text = (value: string): Buffer => Buffer.concat([Buffer.from([value.length]), Buffer.from(value, 'latin1')]);

@@ -17,7 +17,10 @@ const same = (bytes: Buffer): Buffer => bytes;
 
 type Reply = (error: object | null, message?: Buffer) => void;
 
-/** Connects to a new gRPC server that echoes unary and streamed messages, and rejects empty unary ones. */
+/**
+ * Starts a gRPC server and connects to it. The server echoes unary and streamed messages, but it rejects empty unary
+ * messages.
+ */
 async function openChannel(): Promise<Http2Connection> {
   const server = new Server();
   servers.push(server);
@@ -63,21 +66,21 @@ afterEach(async () => {
 });
 
 describe('unary calls over plain HTTP/2', () => {
-  test('complete concurrently against a real gRPC server when their total size exceeds the connection window', async () => {
+  test('all complete even if the total size of concurrent calls exceeds the connection window', async () => {
     const channel = await openChannel();
     const messages = Array.from({ length: 200 }, (_, i) => Buffer.alloc(2000, i));
     const responses = await Promise.all(messages.map((message) => callUnary(channel, path, message)));
     expect(responses.map((response) => Buffer.from(response))).toEqual(messages);
   });
 
-  test('reject on an error status without affecting later calls', async () => {
+  test('are rejected if the server returns an error status, and later calls still succeed', async () => {
     const channel = await openChannel();
     await expect(callUnary(channel, path, Buffer.alloc(0))).rejects.toThrow('failed the call');
     await expect(callUnary(channel, '/test.Echo/Unknown', Buffer.from('x'))).rejects.toThrow('failed the call');
     expect(Buffer.from(await callUnary(channel, path, Buffer.from('still here'))).toString()).toBe('still here');
   });
 
-  test('are rejected if the connection closes while they are in flight, or has already closed', async () => {
+  test('are rejected if the connection is already closed, or if it closes while they are in flight', async () => {
     const channel = await openChannel();
     await callUnary(channel, path, Buffer.from('ready'));
     const inFlight = callUnary(channel, path, Buffer.from('lost'));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures a backup, its verification and a restore, and compares the restore with creating the same links.
+// Measures a backup, its verification and a restore. Also compares the cost of the restore with the cost of creating
+// the same links.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -31,7 +32,10 @@ import type { BenchPlan } from './plan.ts';
 
 export interface BackupPlan extends BenchPlan {
   readonly links: number;
-  /** Node options as `option=value`. If objectStore.url or backup.url is not set, a local directory is used for it. */
+  /**
+   * Node options as `option=value`. If objectStore.url or backup.url is not set, that option defaults to a local
+   * directory.
+   */
   readonly settings: readonly string[];
 }
 

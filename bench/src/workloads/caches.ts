@@ -37,7 +37,7 @@ const clients = 50;
 const mib = 2 ** 20;
 const calibrationRequests = 20_000;
 
-/** Compares a cache with Redis under redis-benchmark, then measures its memory and its pauses. */
+/** Uses redis-benchmark to compare a cache with Redis, then measures the cache's memory use and pauses. */
 export async function benchCaches(
   plan: BenchPlan,
   processes: Processes,

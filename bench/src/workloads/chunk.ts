@@ -24,10 +24,10 @@ export interface ChunkReport {
   readonly text: string;
 }
 
-/** The target size of a link in a chunk, for URLs that average 44.5 bytes. */
+/** The target size of one link in a chunk. It applies to URLs that average 44.5 bytes. */
 const aimBytes = 30;
 
-/** Measures the size of links in a chunk, and the speed of writing and reading it. */
+/** Measures how much space links take in a chunk, and how fast the chunk is written and read. */
 export async function benchChunk(plan: ChunkPlan, processes: Processes): Promise<ChunkReport> {
   plan.progress('reading URLs');
   const links = linksOf(await realUrls(plan.packages, plan.links));

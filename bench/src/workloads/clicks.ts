@@ -42,7 +42,7 @@ interface Round {
   /** Number of redirects that are missing from the click statistics after the round. */
   readonly missing: number;
   readonly residentMib: number;
-  /** How long CPU time measurement continued after the load stopped. */
+  /** How long the CPU time was still measured after the load stopped. */
   readonly waitMs: number;
 }
 
@@ -54,7 +54,10 @@ interface Comparison {
 
 export interface ClicksReport {
   readonly comparisons: readonly Comparison[];
-  /** The cluster's CPU time that counting adds to a redirect under the Zipf load. */
+  /**
+   * The CPU time that click counting adds to each redirect, summed over the cluster. It is measured under the Zipf
+   * load.
+   */
   readonly addedClusterUs: number;
   /** The peak redirect rate with click counting, divided by the peak rate without click counting. */
   readonly peakRatio: number;
@@ -116,7 +119,10 @@ export async function benchClicks(plan: ClicksPlan, processes: Processes): Promi
   return { comparisons, addedClusterUs, peakRatio, historyReadsMs, text };
 }
 
-/** Returns the median over pairs of neighboring rounds, which ran under the most similar conditions. */
+/**
+ * Computes a figure for each pair of neighboring rounds, and returns the median. Neighboring rounds run under the most
+ * similar conditions.
+ */
 function paired({ on, off }: Comparison, figureOf: (on: Round, off: Round) => number): number {
   return median(on.map((round, i) => figureOf(round, defined(off[i], 'an uncounted round'))));
 }

@@ -26,7 +26,10 @@ export interface ColdClass {
   readonly reads: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** The average number and size in bytes of the ranged chunk reads that the object store received per redirect. */
+  /**
+   * The average number of ranged chunk reads that reached the object store per redirect. The next field is their size
+   * in bytes.
+   */
   readonly requestsPerRead: number;
   readonly bytesPerRead: number;
   readonly largestBytes: number;
@@ -43,7 +46,7 @@ const chunksMax = 12;
 /** Minimum number of chunks to read from each holder. */
 const chunksOfEach = 2;
 const creators = 10_000;
-/** A number of rows that is too large to fit in one block of 32,512 bytes. */
+/** This many rows do not fit in one block of 32,512 bytes. */
 const blockRows = 500;
 
 const settings = [

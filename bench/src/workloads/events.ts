@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the audit log: the CPU time of creates with and without events, and the time to read a page of a large log.
+// Measures the audit log: the CPU time that creates take with and without events, and the time to read one page of a
+// large log.
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';

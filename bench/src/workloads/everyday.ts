@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures three nodes with default settings under the load that the system is designed for. At these rates, few
-// operations are batched, so each costs more CPU time than at saturation.
+// Measures three nodes under the load that the system is designed for. The nodes use the default settings. At this
+// load, few operations are batched, so each operation costs more CPU time than it does at saturation.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
@@ -33,7 +33,7 @@ interface OperationResult {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Numbers of failed requests by message, including the warm-up. */
+  /** The number of failed requests for each error message. Failures during the warm-up are included. */
   readonly failures: Readonly<Record<string, number>>;
 }
 

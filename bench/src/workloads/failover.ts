@@ -36,13 +36,16 @@ export interface FailoverReport {
 const popular = 'popular';
 const edited = 'edited';
 /**
- * Before a leader is killed, the benchmark waits `settleMs` for the nodes to acquire read leases, and then
- * `visitorsFirstMs` for the visitors to start.
+ * Before the benchmark kills a leader, it waits `settleMs` so that the nodes can acquire read leases. It then waits
+ * `visitorsFirstMs` so that the visitors can start.
  */
 const settleMs = 3000;
 const visitorsFirstMs = 300;
 
-/** Repeatedly kills the leader. Measures the time until writes succeed again, and redirects during the failover. */
+/**
+ * Repeatedly kills the leader, and measures how long writes are unavailable. Also measures the redirects that are
+ * served during each failover.
+ */
 export async function benchFailover(plan: BenchPlan, processes: Processes): Promise<FailoverReport> {
   const cluster = await startCluster(processes, {
     directory: join(plan.directory, 'shortlink'),

@@ -21,7 +21,7 @@ interface IdleProcess extends ProcessMemory {
   readonly coresByThread: Readonly<Record<string, number>>;
 }
 
-/** The mean CPU seconds that a node uses until its cluster is ready. */
+/** The mean CPU time in seconds that a node uses before its cluster is ready. */
 interface Startup {
   /** The CPU time of the first start, which forms the cluster and runs with an empty compile cache. */
   readonly first: number;
@@ -70,8 +70,8 @@ export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<
 }
 
 /**
- * Starts the cluster twice, so that the measured nodes start with a populated compile cache. A node that starts with an
- * empty cache retains the memory that it used for compilation.
+ * Starts the cluster twice, so that the measured nodes start with a populated compile cache. If the cache is empty, a
+ * node retains the memory that it used for compilation.
  */
 async function startNodes(
   plan: BenchPlan,

@@ -109,7 +109,7 @@ async function digestOf(url: string): Promise<string> {
   return hash.digest('hex');
 }
 
-/** Samples the RSS of all nodes until `stop`, which returns the peak of any single node. */
+/** Samples the RSS of all nodes until `stop` is called. `stop` returns the highest RSS of any single node. */
 function memoryPeak({ pids }: TestCluster) {
   const startedMs = performance.now();
   let endedMs = startedMs;

@@ -42,7 +42,9 @@ const shownFiles = 20;
 /** Threads with a smaller share of the time are not shown. */
 const minBusy = 0.02;
 
-/** Runs the leader and a follower of a three-node cluster under the V8 profiler, for creates and for redirects. */
+/**
+ * Profiles creates and redirects with the V8 profiler. It profiles the leader and one follower of a three-node cluster.
+ */
 export async function profileNode(plan: BenchPlan, processes: Processes): Promise<ProfileReport> {
   const directory = join(plan.directory, 'shortlink');
   // Run from source, because a profile of the bundled build would not identify files or threads.

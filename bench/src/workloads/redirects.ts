@@ -100,8 +100,8 @@ export async function benchRedirects(plan: BenchPlan, processes: Processes): Pro
 }
 
 /**
- * Returns a function that runs wrk against a listener. Before switching from the cluster that counts clicks to another
- * server, the function waits until the pending clicks are committed.
+ * Returns a function that runs wrk against a listener. If the previous run counted clicks and the next run does not,
+ * the function first waits until the pending clicks are committed.
  */
 function loadRunner(wrk: Pick<WrkPlan, 'command' | 'connections'>, counting: Ours, uncounted: Ours) {
   let hasPendingClicks = false;

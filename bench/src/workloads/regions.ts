@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures each operation in a shard's home region and in another region, one request at a time, while the home region
-// handles 100 creates per second. The nodes delay their messages to simulate the latency between regions.
+// Measures each operation in a shard's home region and in another region, one request at a time. Meanwhile, the home
+// region handles 100 creates per second. The nodes delay their messages to simulate the latency between regions.
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -91,8 +91,8 @@ async function prepare(cluster: TestCluster): Promise<ReadonlyMap<string, Operat
 }
 
 /**
- * Returns three nodes: a voter in the home region, a reader in the other region, and a node in the other region without
- * a replica.
+ * Returns three nodes: a voter in the home region, a reader in the other region, and a second node in the other region.
+ * The last node has no replica.
  */
 async function placesOf(cluster: TestCluster): Promise<readonly TestNode[]> {
   const { nodes, shards } = await clientOf(cluster.node(0)).api.getCluster();

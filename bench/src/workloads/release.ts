@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares this checkout with the latest release in alternating rounds, both with default settings, to find regressions.
+// Compares this checkout with the latest release to find regressions. Both versions use the default settings and run in
+// alternating rounds.
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { releasedTree } from '../../../compat/tools/released-tree.ts';
@@ -23,15 +24,15 @@ import type { BenchPlan } from './plan.ts';
 const release = '0.3.0';
 const seed = 38;
 /**
- * With this few links, both versions commit their clicks every two seconds. The `clicks` workload measures traffic that
- * is spread over many links.
+ * Because so few links are visited, both versions commit their clicks every two seconds. The `clicks` workload measures
+ * traffic that is spread over many links.
  */
 const visitedLinks = 100;
 /** No workload should be more than 5% slower. */
 const targetRatio = 0.95;
 
 /**
- * Rounds are short, so that the two rounds of a pair run close together and changes in the machine's speed cancel out
+ * Rounds are short, so the two rounds of a pair run close together. Changes in the machine's speed therefore cancel out
  * in the ratio. The warm-up opens the connections.
  */
 const shortRound = { warmUpMs: 200, measureMs: 300 };
@@ -91,7 +92,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     const { warmUpMs, measureMs } = countsClicks ? plan : shortRound;
     const rounds = await interleave(
       runs.map((run) => async () => run(warmUpMs, measureMs)),
-      // Choose the number of short rounds so that both clusters together are measured for `plan.rounds *
+      // Choose the number of short rounds so that the total measurement time of both clusters equals `plan.rounds *
       // plan.measureMs`.
       countsClicks ? plan.rounds : Math.ceil((plan.rounds * plan.measureMs) / (2 * measureMs)),
     );

@@ -20,7 +20,7 @@ import { gauge, storeBytes, uploadOnce, Uploads } from '../shortlink/uploads.ts'
 import type { BenchPlan } from './plan.ts';
 
 export interface SealPlan extends BenchPlan {
-  /** `option=value` for the nodes: the object store, and other settings that differ from the defaults. */
+  /** Node options as `option=value`: the object store and any other non-default settings. */
   readonly settings: readonly string[];
 }
 
@@ -45,7 +45,7 @@ interface SealRound {
   readonly before: Latencies;
   readonly during: Latencies;
   readonly generations: number;
-  /** CPU cores used by thread name, summed over all nodes. */
+  /** The number of CPU cores that each thread used, keyed by thread name and summed over all nodes. */
   readonly coresBefore: ReadonlyMap<string, number>;
   readonly coresDuring: ReadonlyMap<string, number>;
   readonly full: Space;
@@ -54,9 +54,9 @@ interface SealRound {
 
 export interface SealReport {
   readonly machine: Machine;
-  /** Creates per second in the closed loop. */
+  /** The rate of creates per second in the closed loop. */
   readonly maxPerSecond: number;
-  /** Creates per second in the open loops. */
+  /** The rate of creates per second in the open loops. */
   readonly perSecond: number;
   readonly rounds: readonly SealRound[];
   /** The median p99 latency during uploads, divided by the median p99 latency without uploads. */
@@ -196,7 +196,7 @@ function render({ machine, rounds, maxPerSecond, perSecond, ratio }: Omit<SealRe
   ].join('\n');
 }
 
-/** Returns a table row for each thread with its median CPU use, busiest thread first. */
+/** Returns one table row per thread, which shows the thread's median CPU use. The busiest thread comes first. */
 function threadRows(rounds: readonly SealRound[]): string[][] {
   const names = new Set(rounds.flatMap(({ coresDuring }) => [...coresDuring.keys()]));
   const cores = (of: (round: SealRound) => ReadonlyMap<string, number>, name: string): number =>

@@ -44,7 +44,7 @@ const createClients = 64;
 const settleMs = 15_000;
 const buildTimeoutMs = 3_600_000;
 
-/** Each query is derived from a stored link, so words occur as often as they do in the data. */
+/** Each query is derived from a stored link, so a word is as frequent in the queries as it is in the data. */
 const queryKinds: Readonly<Record<string, (link: SeededLink, word: () => string, i: number) => Query>> = {
   'newest links': () => ({}),
   'one word': (_, word) => ({ q: word() }),
@@ -68,8 +68,8 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
     settings,
   });
   const node = cluster.node(0);
-  // A restart discards the heap garbage from earlier load, and disables indexing until the node receives its next
-  // search request.
+  // A restart discards the garbage that earlier load left on the heap. It also disables indexing until the node
+  // receives its next search request.
   const restart = async (): Promise<void> => {
     await node.terminate();
     await node.startUntilReady();

@@ -56,7 +56,7 @@ const pollMs = 250;
 /** Longer than the pause between two merges. */
 const mergesQuietMs = 10_000;
 
-/** Measures one node with `plan.links` links, and with a tenth as many. */
+/** Measures one node twice: with `plan.links` links, and with a tenth of that number. */
 export async function benchSize(plan: SizePlan, processes: Processes): Promise<SizeReport> {
   const results: SizeResult[] = [];
   for (const links of [Math.floor(plan.links / growth), plan.links]) {

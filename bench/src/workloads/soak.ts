@@ -34,7 +34,7 @@ export interface SoakReport {
   readonly minutes: number;
   readonly perSecond: number;
   readonly completed: number;
-  /** Numbers of failed requests by message. */
+  /** The number of failed requests for each error message. */
   readonly failures: Readonly<Record<string, number>>;
   readonly samples: readonly MemorySample[];
   readonly growth: Readonly<Record<'heap' | 'malloc', Growth>>;

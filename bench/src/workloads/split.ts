@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits a shard under load, with half of its links in the cold tier. Measures the duration, CPU time and memory of the
-// split, and the latency and errors that clients see.
+// Splits a shard under load while half of the shard's links are in the cold tier. Measures the duration, CPU time and
+// memory of the split. Also measures the latency and errors that clients see.
 import { Agent, get } from 'node:http';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';

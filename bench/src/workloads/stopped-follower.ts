@@ -36,8 +36,8 @@ const seed = 13_000_000;
 const settleMs = 3000;
 
 /**
- * Suspends a follower with SIGSTOP, and measures creates while link updates wait for the follower's read lease to
- * expire. Repeats the measurement on a cluster without read leases.
+ * Suspends a follower with SIGSTOP, so that link updates must wait until the follower's read lease expires. Measures
+ * the creates that run during this wait. Repeats the measurement on a cluster without read leases.
  */
 export async function benchStoppedFollower(plan: BenchPlan, processes: Processes): Promise<StoppedFollowerReport> {
   const start = async (hasLeases: boolean): Promise<TestCluster> => {

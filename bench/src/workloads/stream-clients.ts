@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures many consumers on many streams, and link creates during the upload of a large message.
+// Measures two loads: many consumers that read many streams, and link creates that run while a large message is
+// uploaded.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';

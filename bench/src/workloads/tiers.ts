@@ -44,7 +44,7 @@ const noMemory = 'redirect.cacheBytes=100KiB';
  */
 const clusterPorts = 10;
 
-/** Compares redirects of links in the serving thread's cache, in RocksDB and in a local chunk. */
+/** Compares redirects from three tiers: the serving thread's cache, RocksDB and a local chunk. */
 export async function benchTiers(plan: BenchPlan, processes: Processes): Promise<TiersReport | undefined> {
   const wrk = findProgram('wrk');
   if (wrk === undefined) {

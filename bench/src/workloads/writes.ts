@@ -57,8 +57,8 @@ const put: Protocol = { workload: 'put, gRPC stream', target: (cluster) => putTa
 const barePut = 'bare put, gRPC stream';
 
 /**
- * Compares durable writes over each protocol with unary puts to three etcd members, both after a warm-up and after a
- * cold start.
+ * Compares durable writes with the unary puts of a three-member etcd cluster. Each protocol is measured both after a
+ * warm-up and after a cold start.
  */
 export async function benchWrites(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
   const comparisons = await measureWarm(plan, processes);
@@ -96,9 +96,9 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   await warmUp({ clients: Math.max(...plan.clients), warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
   const comparisons: Comparison[] = [];
   for (const clients of plan.clients) {
-    // The concurrent warm-up batches its writes, so the code that runs once per batch has not yet been optimized by the
-    // JIT compiler. Warm that code up with sequential writes. Alternate between the systems, because a node that is
-    // idle for 30 s shrinks its heaps and discards optimized code.
+    // The concurrent warm-up batches its writes, so the JIT compiler has not yet optimized the code that runs once per
+    // batch. Warm that code up with sequential writes. Alternate between the systems, because a node shrinks its heaps
+    // and discards optimized code after 30 idle seconds.
     for (let done = 0; clients === 1 && done < plan.warmUpWrites; done += warmUpTurnWrites)
       await warmUp(sequential(Math.min(warmUpTurnWrites, plan.warmUpWrites - done)));
     const rounds = await interleave(
@@ -129,7 +129,10 @@ function costOfKeys(rows: readonly Comparison[]): Comparison[] {
   return [{ ...withKey, workload: 'create, HTTP, cost of a key', peer: without.ours }];
 }
 
-/** Measures the first writes to a new cluster for each protocol, before the JIT compiler has optimized anything. */
+/**
+ * For each protocol, measures the first writes to a new cluster. The JIT compiler has not optimized anything at that
+ * point.
+ */
 async function measureCold(plan: BenchPlan, processes: Processes, load: LoadPlan): Promise<Comparison[]> {
   const protocols = creates.filter(({ workload }) => plan.isSelected(`${workload}, cold`));
   if (protocols.length === 0) return [];

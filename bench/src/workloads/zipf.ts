@@ -34,8 +34,8 @@ const updateRates = [0, 100];
 /** The size of a cached link. The cache is sized for a tenth of the links. */
 const linkBytes = 300;
 /**
- * wrk's request list has this many entries per link, so rare links are evicted from the cache long before the list
- * repeats.
+ * wrk's request list has this many entries per link. Rarely requested links are therefore evicted from the cache long
+ * before the list repeats.
  */
 const requestsPerLink = 5;
 /** Threads report their metrics once a second. */

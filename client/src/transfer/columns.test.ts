@@ -29,7 +29,7 @@ describe('columns', () => {
     expect(await read(content)).toMatchObject([menu]);
   });
 
-  test('the short URL column is distinguished from the destination column by the form of its URLs', async () => {
+  test('the form of the URLs determines which column holds short URLs and which holds destinations', async () => {
     const rows = `https://s.example/a,${url}?x=1\nhttps://s.example/b,https://example.org/a/b`;
     for (const header of ['', 'URL,Ziel\n', 'URL,Link\n'])
       expect(await read(header + rows)).toMatchObject([{ code: 'a' }, { code: 'b' }]);
@@ -59,13 +59,13 @@ describe('columns', () => {
     expect(await read('/menu,/a\n/jobs,/b', { columns: { code: '1', url: '2' } })).toHaveLength(2);
   });
 
-  test('a possible code that first appears after line 200 is reported instead of being replaced by a generated code', async () => {
+  test('if a possible code first appears after line 200, the importer reports it and does not generate a code', async () => {
     const csv = `url,Kürzel\n${`${url},\n`.repeat(200)}${url},menu`;
     expect((await read(csv)).at(-1)).toContain('pass --columns code="Kürzel"');
     expect((await read(`${`${url}\n`.repeat(200)}${url};menu`)).at(-1)).toContain('pass --separator');
   });
 
-  test("regular-expression and non-redirect rows in a redirect plugin's export are skipped", async () => {
+  test("in a redirect plugin's export, a row is skipped if it uses a regular expression or is not a redirect", async () => {
     expect(await read(`source,target,regex,code\n^/a,${url},1,301\n/b,${url},0,403\n/menu,${url},0,301`)).toEqual([
       matching('regular expression'),
       matching('403'),
@@ -86,7 +86,7 @@ describe('columns', () => {
     ]);
   });
 
-  test('the text null means an absent value in a table cell, but is literal text in a JSON string', async () => {
+  test('the text "null" is treated as a missing value in a table cell, but as literal text in a JSON string', async () => {
     expect(await read(`key,url,expiresAt,title,description,tags\nmenu,${url},null,null,NULL,\\N`)).toEqual([menu]);
     expect(await read(JSON.stringify({ ...menu, title: 'null', notes: null }))).toEqual([{ ...menu, title: 'null' }]);
   });
@@ -124,7 +124,7 @@ describe('codes and destinations', () => {
   });
 });
 
-describe('columns that are not imported', () => {
+describe('unsupported columns', () => {
   const formats = {
     csv: (key: string, value: string) => `keyword,url,${key}\nmenu,${url},${value}\n`,
     ndjson: (key: string, value: string) => JSON.stringify({ ...menu, [key]: value }),
@@ -152,7 +152,7 @@ describe('columns that are not imported', () => {
       ['rules', 'staff only'],
       ['Nenosiri', '$2b$12$abc'],
       ['Mwisho', '2999-01-01'],
-    ])('the column %s prevents the link from being imported as public', async (key, value) => {
+    ])('such as %s prevent the link from being imported as public', async (key, value) => {
       const [row] = await read(render(key, value));
       if (typeof row === 'string') expect(row).toMatch(/invalid: .*pass --/);
       else expect(row).toMatchObject({ hasPassword: true });
@@ -166,7 +166,7 @@ describe('columns that are not imported', () => {
     expect(await read(csv, { ignore: ['Public'] })).toEqual([menu, menu]);
   });
 
-  test('device-specific destinations are imported as rules, but a row with country-specific destinations is rejected', async () => {
+  test('device-specific destinations are imported as rules, but country-specific destinations cause an error', async () => {
     const sink = { slug: 'menu', url, apple: `${url}/ios`, google: null, redirectWithQuery: true };
     expect(await read(JSON.stringify(sink))).toEqual([
       { ...menu, rules: [{ devices: ['ios'], url: `${url}/ios` }], forwardQuery: true },
@@ -174,7 +174,7 @@ describe('columns that are not imported', () => {
     expect(await read(JSON.stringify({ ...sink, geo: { DE: url } }))).toEqual([matching('"geo.DE" may restrict')]);
   });
 
-  test('a top-level password next to the list of links aborts the import', async () => {
+  test('the import fails if a JSON file has a top-level password next to its list of links', async () => {
     await expect(read(JSON.stringify({ password: 'x', links: [menu] }))).rejects.toThrow('may protect all links');
   });
 });
@@ -192,7 +192,7 @@ test.each([
     /^ignored columns: shortUrls.pagination$/,
   ],
 ])(
-  'detects which product exported %j, enables query forwarding and adds notices for that product',
+  'recognizes the product from its export, enables query forwarding and adds product-specific notices: %j',
   async (content, notices) => {
     const result = await readRows(content);
     expect(result.rows).toMatchObject([{ link: { ...menu, forwardQuery: true } }]);

@@ -76,8 +76,8 @@ async function check(text: string, expected: readonly Link[], hasPasswords: bool
 }
 
 /**
- * Runs `isImported` on generated files, and requires that the fraction of fully imported files exceeds `share`. Without
- * that requirement, an importer that rejected every file would pass.
+ * Runs `isImported` on generated files, and asserts that the fraction of fully imported files exceeds `share`. Without
+ * that assertion, an importer could pass by rejecting every file.
  */
 async function expectMostImported<T>(share: number, files: fc.Arbitrary<T>, isImported: (file: T) => Promise<boolean>) {
   const results: boolean[] = [];
@@ -110,8 +110,8 @@ test('a delimited table in any layout yields the original links or is rejected',
 
 test('a JSON file in any layout yields the original links or is rejected', async () => {
   const containers = [
-    // Wrap a single item in an array, because a lone object whose values are all URLs would be read as a map from codes
-    // to destinations.
+    // Wrap a single item in an array. If a lone object contained only URLs, it would be read as a map from codes to
+    // destinations.
     (items: object[]) => (items.length > 1 ? items : [items]).map((item) => JSON.stringify(item)).join('\n'),
     (items: object[]) => JSON.stringify(items),
     (items: object[]) => JSON.stringify(items, undefined, 2),

@@ -8,7 +8,7 @@ const url = 'https://example.com/a?b=1,2';
 const matching = (text: string) => expect.stringContaining(text) as string;
 
 describe('exports of other shorteners', () => {
-  test('a Bitly export is imported with both codes of each row, month-first dates and no deleted links', async () => {
+  test('a Bitly import keeps both codes of a row, reads dates as month-first and skips deleted links', async () => {
     const csv = `Link,Custom Link,Date Created,Title,Destination URL,,Engagements Max History (1/1/2020 - 2/2/2026),Status
 bit.ly/3abc,https://go.example.com/tea,3/4/2024,Tea,"${url}",,12,Active
 bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
@@ -68,7 +68,7 @@ INSERT INTO ${'`my_url`'} VALUES ('tea','example.com/tea','It\'s ''tea''; (hot)\
     ]);
   });
 
-  test('restricted links in a PostgreSQL dump of Kutt stay restricted, and other tables are ignored', async () => {
+  test('an import of a Kutt PostgreSQL dump keeps link restrictions and ignores unrelated tables', async () => {
     const dump = `--\n-- PostgreSQL database dump\n\\restrict abc\nCOPY public.users (id, apikey) FROM stdin;\n1\tsecret'\n\\.\n
 COPY public.links (address, banned, password, expire_in, target, visit_count) FROM stdin;
 open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\N\nlocked\tf\t$2a$12$x\t\\N\t${url}\t\\N\n\\.\n`;
@@ -202,7 +202,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('the date order is inferred from later rows, and an ambiguous date is an error only in the expiry column', async () => {
+  test('later rows determine the date order, and an ambiguous date is an error only in the expiry column', async () => {
     const row = (heading: string, ...dates: string[]) =>
       [`url,${heading}`, ...dates.map((date) => `https://example.com/,${date}`)].join('\n');
     const many = Array.from({ length: 300 }, () => '03/04/2024');
@@ -217,7 +217,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('any text round-trips through a CSV export, and no cell can be read as a formula with any separator', async () => {
+  test('any text survives a CSV export and import, and no cell can be read as a formula', async () => {
     const pieces = fc.constantFrom('\n', '\n'.repeat(300), ';', '\t', ',', '"', "'", ' ', '=', '-', '＝', `a,${url}`);
     const texts = fc.array(pieces).map((some) => `${some.join('').trimStart()}.`);
     const property = fc.asyncProperty(texts, async (notes) => {

@@ -29,7 +29,7 @@ describe('golink', () => {
     },
   );
 
-  test('warns that capital letters and slash encoding are handled differently than in golink', async () => {
+  test('warns that shortlink and golink differ in how they handle capital letters and encode slashes', async () => {
     const { rows } = await readRows(file(`${url}/{{PathEscape .Path}}`, 'Wiki'));
     expect(rows).toMatchObject([{ warnings: [expect.stringMatching(/capital letters.*encodes slashes/)] }]);
   });

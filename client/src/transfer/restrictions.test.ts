@@ -6,7 +6,7 @@ const url = 'https://example.com/menu';
 const menu = { code: 'menu', url };
 const matching = (text: string) => expect.stringContaining(text) as string;
 
-/** Each function renders a file with one row from the given column names and values. */
+/** Each function takes column names and values, and renders them as a file with one row. */
 const formats = {
   csv: (keys: string[], values: string[]) => `${keys.join()}\n${values.join()}\n`,
   json: (keys: string[], values: string[]) =>
@@ -87,7 +87,7 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
   );
 });
 
-test('a row with a nested enabled flag that is false is rejected as possibly restricted', async () => {
+test('if a nested `enabled` field is false, the row is rejected as possibly restricted', async () => {
   expect(await read(JSON.stringify({ ...menu, settings: { enabled: false } }))).toEqual([matching('may restrict')]);
 });
 
@@ -100,7 +100,7 @@ test("the boolean password field of Kutt's API is imported as hasPassword", asyn
 });
 
 test.each(['FALSE', '-', 'None', 'NULL'])(
-  'the value %s in a password column means that the link has no password, which a notice reports',
+  'the value %s in a password column is read as "no password" and is reported in a notice',
   async (cell) => {
     expect(await readRows(`code,url,password\nmenu,${url},${cell}\n`)).toMatchObject({
       rows: [{ link: expect.not.objectContaining({ hasPassword: true }) as object }],

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// e2e/scenarios/import-servers.e2e.ts compares the import of generated files with the behaviour of real nginx and
-// Apache servers.
+// e2e/scenarios/import-servers.e2e.ts imports generated files, and compares the results with the behaviour of real
+// nginx and Apache servers.
 import { describe, expect, test } from 'vitest';
 import { read, readRows } from '../testing/read-import.ts';
 
@@ -147,7 +147,7 @@ server {
     },
   );
 
-  test('treats a pattern with catastrophic backtracking as shadowing every path that the pattern might match', async () => {
+  test('if a pattern can backtrack catastrophically, every path that it might match is treated as shadowed', async () => {
     const code = 'a'.repeat(100);
     const config = `rewrite ^/aa(a+)+b$ /x last;\nlocation = /${code} { return 301 ${url}; }\nlocation = /b { return 301 ${url}b; }`;
     expect(await read(config)).toEqual([skipped(1, 'not a redirect'), skipped(2, 'line 1'), link('b')]);

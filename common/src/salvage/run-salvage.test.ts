@@ -45,7 +45,7 @@ function salvage(options: Partial<SalvageOptions<Member>> = {}, silent?: string,
 }
 
 describe('runSalvage', () => {
-  it('reports the newest copy of each shard, and which data may be missing', async () => {
+  it('reports the newest copy of each shard and the data that may be missing', async () => {
     const { report, requests } = salvage();
     expect(salvageText(await report, 'next').split('\n\n')[1]).toMatchInlineSnapshot(`
       "SHARD  SOURCE  TERM  INDEX  KEPT UNTIL                MAY BE MISSING
@@ -65,7 +65,7 @@ describe('runSalvage', () => {
     expect((await salvage({}, undefined, known).report).shards).toMatchObject([{ source: 'b', isComplete: false }]);
   });
 
-  it('does not tell any survivor to leave Raft in a dry run, or if a survivor fails its checks (SV-I3)', async () => {
+  it('leaves all survivors in Raft if the salvage is a dry run or if any survivor fails its checks (SV-I3)', async () => {
     const dry = salvage({ dryRun: true });
     await dry.report;
     const failed = salvage({}, 'b');
@@ -73,7 +73,7 @@ describe('runSalvage', () => {
     expect([...dry.requests, ...failed.requests].filter(({ dryRun }) => !dryRun)).toEqual([]);
   });
 
-  it('rejects an unknown node, and a salvage without survivors', async () => {
+  it('fails if a node is unknown or if no node survives', async () => {
     await expect(salvage({ lost: ['f'] }).report).rejects.toThrow('node "f" not found');
     await expect(salvage({ lost: ['a', 'b', 'c', 'd', 'e'] }).report).rejects.toThrow('names every node');
   });
