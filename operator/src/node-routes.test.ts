@@ -91,7 +91,7 @@ describe('a node whose pod has a TLS port', () => {
     expect(node.tokens).toEqual(['Bearer secret']);
   });
 
-  it('receives no token if its certificate is from another CA or for another cluster', async () => {
+  it('receives no token if its certificate comes from another CA or belongs to another cluster', async () => {
     const authority = newAuthority();
     const nodes = [
       await startNode(newAuthority()),

@@ -8,9 +8,7 @@ import { ManualClock, settle } from './runtime/testing/manual-clock.ts';
 import { MemoryKubeApi } from './runtime/testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 
-/**
- * Starts an operator that holds the lease. List requests hang, except for resources for which `responses` returns true.
- */
+/** Starts an operator that holds the lease. A list request hangs unless `responses` returns true for its resource. */
 function rig(responses: (resource: string) => boolean) {
   const api = new MemoryKubeApi();
   api.before = async ({ verb, resource }, signal) => {

@@ -353,14 +353,15 @@ const components: Readonly<Record<string, Component>> = {
       const delays = [node.zoneWaitMs, cluster.removalNoticeMs, raft.tickMs, peer.simulatedRoundTripMs];
       for (const delayMs of [...delays, shutdown.lameDuckMs, shutdown.timeoutMs])
         clearTimeout(setTimeout(() => {}, delayMs));
-      // Node.js emits warnings asynchronously. A timer whose delay is too large causes a warning and fires immediately.
+      // Node.js emits warnings asynchronously. If a timer's delay is too large, the timer causes a warning and fires
+      // immediately.
       await new Promise((resolve) => setImmediate(resolve));
       expect(warnings).toEqual([]);
     },
   },
 };
 
-it('assigns every numeric option to a component that is tested at both extremes', () => {
+it('every numeric option belongs to a component that is tested at both extremes', () => {
   const taken = Object.values(components).flatMap(({ takes }) => takes);
   expect(taken.toSorted()).toEqual(numericOptions.map(({ name }) => name).toSorted());
 });

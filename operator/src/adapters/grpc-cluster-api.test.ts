@@ -199,7 +199,7 @@ describe("the operator's admin service client", () => {
     expect(calls[0]?.token).toBe('Bearer secret');
   });
 
-  it('counts generations awaiting upload and returns the oldest start time', async () => {
+  it('counts the generations that await upload, and returns the oldest start time', async () => {
     expect(await clusterApi.uploads(address, signal)).toEqual([
       { shard: 1, waiting: 2, oldestStartMs: 7005, chunkCount: 3, chunkBytes: 300 },
       { shard: 2, waiting: 0, oldestStartMs: undefined, chunkCount: 0, chunkBytes: 0 },
@@ -305,7 +305,7 @@ describe("the operator's admin service client", () => {
     relay.close();
   });
 
-  it("ignores the environment's proxy when connecting to a pod", async () => {
+  it('ignores proxy environment variables when it connects to a pod', async () => {
     const contacts: string[] = [];
     const proxy = createServer((socket) => {
       contacts.push('proxy');

@@ -43,7 +43,7 @@ describe('node options', () => {
     });
   });
 
-  test('are the same whether a default is omitted or written in any notation', () => {
+  test('are the same whether a field is omitted or set to its default value in any notation', () => {
     const written = {
       ring: { downAfter: '15000ms' },
       chunks: { sealAfterSize: '262144Ki' },

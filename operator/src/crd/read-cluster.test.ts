@@ -45,8 +45,8 @@ describe('a ShortLinkCluster', () => {
     expect(read).toMatchObject({ cluster: { spec: { ring: { outAfter: '1h', downAfter: '15s' } } } });
   });
 
-  // Unquoted numbers must be rejected early. Otherwise the API server would reject the StatefulSet that contains them,
-  // which would block every other change to that StatefulSet.
+  // Unquoted numbers must be rejected early. Otherwise, the API server would reject the StatefulSet that contains them.
+  // That rejection would block every other change to the StatefulSet.
   test.each<[string, object]>([
     ['containers[0].env[0].value', { containers: [{ name: 'node', env: [{ name: 'FEATURE', value: 1 }] }] }],
     ['containers[0].args[1]', { containers: [{ name: 'node', args: ['--level', 1] }] }],

@@ -31,7 +31,7 @@ function everySchema({ path, schema }: At): At[] {
 }
 
 const schemas = everySchema({ path: '', schema: crd });
-/** Fields that exist in the schema only so that a validation rule can reject any use of them. */
+/** These fields exist in the schema only so that a validation rule can reject any use of them. */
 const rejected = schemas
   .filter(({ schema }) => schema.description?.startsWith('Not allowed') === true)
   .map(({ path }) => path);
@@ -40,7 +40,7 @@ const rules = schemas.flatMap(({ path, schema }) =>
 );
 
 describe('the rules of the CustomResourceDefinition', () => {
-  test('each have at least one accepted and one rejected test case, and no test case names an unknown rule', () => {
+  test('each have an accepted and a rejected test case, and every test case names a known rule', () => {
     const withCase = (isAccepted: boolean): string[] =>
       [
         ...new Set(
@@ -95,9 +95,9 @@ describe('the schema', () => {
     expect(silent.map(({ path }) => path).filter((path) => !rejected.includes(path))).toEqual([]);
   });
 
-  // The API server validates a default before it applies nested defaults, so a rule sees only the fields in the default
-  // itself.
-  test("gives each object a default that agrees with the defaults of the object's fields", () => {
+  // The API server validates a default before it applies nested defaults. A rule therefore sees only the fields that
+  // the default itself sets.
+  test('gives each object a default that matches the defaults of its fields', () => {
     for (const { path, schema } of schemas) {
       if (!isFields(schema.default) || path === 'spec.resources') continue;
       expect(withDefaults(schema, schema.default), path).toEqual(withDefaults(schema, {}));

@@ -94,7 +94,7 @@ describe('a validation problem', () => {
     expect(schemaProblems(schema, {})).toEqual([{ path: 'size', message: 'is required' }]);
   });
 
-  test('is reported for an unknown field named like an Object.prototype member', () => {
+  test('is reported for an unknown field, even if Object.prototype has a member with that name', () => {
     expect(problems({ constructor: 1 })).toEqual([expect.stringContaining('constructor: is not a field')]);
   });
 
@@ -112,7 +112,7 @@ describe('the schema of the cluster', () => {
     ...(at.additionalProperties === undefined ? [] : patterns(at.additionalProperties)),
   ];
 
-  test('has only patterns that compile in JavaScript, and uses every pattern listed in patternWords', () => {
+  test('uses every pattern in patternWords, and all of its patterns compile in JavaScript', () => {
     const all = patterns(shortLinkClusterSchema);
     expect(Object.keys(patternWords).filter((pattern) => !all.includes(pattern))).toEqual([]);
     for (const pattern of all) expect(() => new RegExp(pattern, 'u'), pattern).not.toThrow();

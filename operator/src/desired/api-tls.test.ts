@@ -47,7 +47,7 @@ describe('TLS ports on pods', () => {
     expect(inputOf('shortlink/node:0.2.0', { mode: 'Disabled' }).offersTls).toBe(false);
   });
 
-  it('restart the pods when TLS becomes required, but not when TLS is merely offered', () => {
+  it('cause a restart when TLS becomes required, but not when TLS is merely offered', () => {
     const hashOf = (...given: Parameters<typeof inputOf>): string => podHash(inputOf(...given).pod);
     const [before, after] = [formed, { ...formed, level: { current: 2 } }];
     expect(hashOf(digest, {}, before)).toBe(hashOf(digest, {}, after));
@@ -65,7 +65,7 @@ describe('TLS ports on pods', () => {
     [true, '0.2.0'],
     [true, undefined],
   ])(
-    'depend on the running version if the image has no version tag: requiresTls is %s for node version %s',
+    'follow the running version if the image has no version tag (requiresTls: %s, node version: %s)',
     (expected, version) => {
       const status = version === undefined ? formed : { ...formed, version };
       expect(inputOf(digest, { api: 'Required' }, status).pod.requiresTls).toBe(expected);
@@ -79,7 +79,7 @@ describe('the API Service', () => {
     return (spec['ports'] as readonly { readonly port: number }[]).map(({ port }) => port);
   };
 
-  it('has TLS ports, except that a LoadBalancer Service has them only if TLS is required', () => {
+  it('has TLS ports, but if its type is LoadBalancer, it has them only when TLS is required', () => {
     expect(portsOf({}, 'ClusterIP')).toEqual([80, 8082, 8084, 443, 8086, 8087]);
     expect(portsOf({}, 'LoadBalancer')).toEqual([80, 8082, 8084]);
     expect(portsOf({ api: 'Required' }, 'LoadBalancer')).toEqual([443, 8086, 8087, 80, 8082, 8084]);

@@ -96,7 +96,7 @@ it('uses the Secrets named in the spec', () => {
   expect(inputOf(minimal({ tls: { mode: 'Disabled' } })).pod.tlsSecret).toBeUndefined();
 });
 
-it('a cluster object with every field set populates every optional field of the pod input', () => {
+it('if the cluster object sets every field, every optional field of the pod input is populated', () => {
   const input = inputOf(readFixture(root, 'full.yaml'));
   const wanted: readonly (keyof ClusterInput['pod'])[] = [
     'credentialsSecret',
@@ -118,7 +118,7 @@ it("restoring in Adopt mode uses the cluster's own object store", () => {
   expect(inputOf(minimal()).rebuild).toBeUndefined();
 });
 
-it('the init container restores a backup with the options and credentials of spec.backup', () => {
+it('the init container uses the options and credentials of spec.backup to restore a backup', () => {
   const backup = { url: 's3://backups/links', pathStyle: 'Never', credentialsSecretRef: { name: 'keys' } };
   const fromObjectStore = { url: backup.url, backup: 'latest', copy: true };
   const { spec } = podTemplate(inputOf(minimal({ backup, bootstrap: { fromObjectStore } })), { formed: false });

@@ -49,7 +49,7 @@ describe('the objects of a cluster', () => {
     }
   });
 
-  it('include a Service that publishes unready pods, which proxies can use as a fallback', () => {
+  it('include a fallback Service for proxies, which also publishes unready pods', () => {
     const { publishNotReadyAddresses, ports } = nodesService(minimalCluster).spec;
     expect([publishNotReadyAddresses, ports]).toMatchObject([true, [{ targetPort: 'redirect' }, {}, {}, {}, {}, {}]]);
   });
@@ -62,7 +62,7 @@ describe('the objects of a cluster', () => {
     ]);
   });
 
-  it('each have the apiVersion and kind of the resource that they are listed under', () => {
+  it('each have the apiVersion and kind that match their resource type', () => {
     for (const { resource, object } of desiredObjects(minimalCluster, newFacts).present)
       expect([object.apiVersion, object.kind]).toEqual([resource.apiVersion, resource.kind]);
   });
@@ -112,7 +112,7 @@ describe('the objects of a cluster', () => {
 });
 
 describe('for compatibility with Kubernetes platforms, the desired objects', () => {
-  it('omit the user and group IDs if the spec says that the namespace assigns them', () => {
+  it('omit the user and group IDs if, according to the spec, the namespace assigns them', () => {
     const context = (cluster: ClusterInput) => podTemplate(cluster, formedFacts).spec['securityContext'];
     expect(context(minimalCluster)).toMatchObject({ runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 });
     expect(context(withPod({ hasNamespaceIds: true }))).toEqual({
@@ -122,7 +122,7 @@ describe('for compatibility with Kubernetes platforms, the desired objects', () 
     });
   });
 
-  it('include ServiceAccount annotations in the pod hash, so that a new IAM role replaces the pods', () => {
+  it('include ServiceAccount annotations in the pod hash, so that pods are replaced when the IAM role changes', () => {
     const cluster = withPod({ accountAnnotations: { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::1:role/links' } });
     const account = desiredObjects(cluster, formedFacts).present.find(({ object }) => object.kind === 'ServiceAccount');
     expect(account?.object.metadata.annotations).toEqual(cluster.pod.accountAnnotations);
@@ -249,7 +249,7 @@ describe('for every cluster', () => {
 });
 
 describe('a cluster restored from an object store', () => {
-  it('restores the data onto a single initial node, and drops the init container once the cluster has formed', () => {
+  it('starts with a single initial node, and drops the init container once the cluster has formed', () => {
     const specOf = (facts: Facts) => statefulSet(rebuiltCluster, facts).spec.template.spec;
     expect(specOf(newFacts)['initContainers']).toMatchObject([{ name: 'rebuild' }]);
     expect(specOf(formedFacts)['initContainers']).toBeUndefined();
@@ -302,13 +302,13 @@ describe('node.yaml', () => {
     expect(optionsOf(minimalCluster, formedFacts)['cluster.initialNodes']).toEqual([]);
   });
 
-  it('keeps the initial nodes if the cluster is scaled before it has formed, and lists all pods as join addresses', () => {
+  it('keeps the same initial nodes if the cluster is scaled before it forms, and lists all pods as join addresses', () => {
     const options = optionsOf(minimalCluster, { ...newFacts, replicas: 5 });
     expect(options['cluster.initialNodes']).toHaveLength(3);
     expect(options['cluster.join']).toHaveLength(5);
   });
 
-  it('limits the lists of initial nodes and join addresses to the lengths that a node accepts', () => {
+  it('lists no more initial nodes or join addresses than a node accepts', () => {
     const options = optionsOf(minimalCluster, {
       replicas: 64,
       initialReplicas: 64,

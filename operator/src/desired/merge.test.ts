@@ -10,7 +10,7 @@ it('merges maps by key and removes null values', () => {
   });
 });
 
-it('merges containers by name, but replaces same-named environment variables and volumes entirely', () => {
+it('merges containers by name, but replaces an environment variable or volume entirely if the names match', () => {
   const base = {
     containers: [{ name: 'node', image: 'a', env: [{ name: 'A', value: '1' }], securityContext: { x: 1 } }],
     volumes: [{ name: 'v', configMap: { name: 'c' } }],

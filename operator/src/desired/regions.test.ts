@@ -46,7 +46,7 @@ describe('the objects of a region', () => {
     expect(dnsNames).toEqual(expect.arrayContaining(['*.us.example.com', '*.links-us-nodes.web.svc']));
   });
 
-  it('wait for a certificate that covers the peer host', () => {
+  it('require a certificate that covers the peer host', () => {
     const tls = tlsIntentOf(clusterWith({ region: us }));
     const problemWith = (...dnsNames: readonly string[]): string | undefined => {
       const certificates = { nodes: { kind: 'whole', content: { dnsNames } } } as CertificatesState;
@@ -56,14 +56,14 @@ describe('the objects of a region', () => {
     expect(problemWith('*.us.example.com')).toBeUndefined();
   });
 
-  it('allow traffic from other regions only to the peer port', () => {
+  it('allow other regions to reach only the peer port', () => {
     const { ingress } = networkPolicy(inputWith({ region: { ...us, peerCIDRs: ['10.20.0.0/16'] } })).spec;
     expect((ingress as readonly object[]).filter((rule) => JSON.stringify(rule).includes('ipBlock'))).toEqual([
       { ports: [{ protocol: 'TCP', port: 8083 }], from: [expect.anything(), { ipBlock: { cidr: '10.20.0.0/16' } }] },
     ]);
   });
 
-  it('change the pod hash only for region fields that nodes read at startup', () => {
+  it('get a new pod hash only if nodes read the changed region field at startup', () => {
     const hash = (region: object, regions?: object): string =>
       podHash(inputWith({ region, ...(regions && { regions }) }).pod);
     expect(hash({ ...us, peerCIDRs: ['10.20.0.0/16'], leave: true })).toBe(hash(us));

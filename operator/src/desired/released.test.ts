@@ -47,13 +47,16 @@ function optionsOf(written: Fields): string[] {
 }
 
 describe('pods of release 0.1', () => {
-  it.each(['minimal', 'full'])("get only options that 0.1 knows, for that release's %s fixture", (name) => {
-    const options = optionsOf(readFixture(release, `${name}.yaml`));
-    expect(options).toContain('peer.advertise');
-    expect(options.filter((option) => !known.has(option))).toEqual([]);
-  });
+  it.each(['minimal', 'full'])(
+    'get only options that 0.1 supports when the spec is the %s fixture of that release',
+    (name) => {
+      const options = optionsOf(readFixture(release, `${name}.yaml`));
+      expect(options).toContain('peer.advertise');
+      expect(options.filter((option) => !known.has(option))).toEqual([]);
+    },
+  );
 
-  it('get only options that 0.1 knows, for every object that the CRD rules of 0.1 accept', () => {
+  it('get only options that 0.1 supports, for any spec that was valid in 0.1', () => {
     const accepted = readRuleCases(release).filter(({ isAccepted }) => isAccepted);
     const options = new Set(accepted.flatMap(({ after }) => optionsOf(after)));
     expect([...options].filter((option) => !known.has(option))).toEqual([]);

@@ -68,7 +68,10 @@ function whole<T>(content: T) {
   return { kind: 'whole', content } as const;
 }
 
-/** Summarizes each step as `issue`, `trust` or its action kind, followed by the condition that the plan waits for. */
+/**
+ * Summarizes each step as `issue`, `trust` or its action kind. The last item is the condition that the plan waits for,
+ * if any.
+ */
 function plan(certificates: Partial<CertificatesState>, change: Partial<TlsIntent> = {}): readonly string[] {
   const { steps, waitingFor } = planCertificates(seen(certificates), { ...intent, tls: { ...tls, ...change } });
   const words = steps.map(({ action }) => {
@@ -145,8 +148,8 @@ describe('during CA rotation (K-I11), the new CA', () => {
 
   it('is added to the trusted CAs before it signs a certificate', () => {
     expect(plan({ authority: next })).toEqual(['trust']);
-    // The same applies if the certificate is due for renewal, because the old CA's key no longer exists to sign a new
-    // certificate.
+    // This also applies if the certificate is due for renewal. The old CA cannot sign a new certificate, because its
+    // key no longer exists.
     expect(plan({ authority: next, nodes: whole({ ...leaf, notAfterMs: nowMs + dayMs }) })).toEqual(['trust']);
   });
 
@@ -165,7 +168,7 @@ describe('during CA rotation (K-I11), the new CA', () => {
     expect(plan({ authority: next, nodes: missing })).toEqual(['issue']);
   });
 
-  it('becomes the only trusted CA once all nodes present a certificate signed by the new CA', () => {
+  it('becomes the only trusted CA once it has signed the certificate that every node presents', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - propagationMs + 1 }) })).toEqual([
       'wait: all nodes to use a certificate signed by the new CA, which may take 10 minutes',
     ]);
@@ -196,7 +199,7 @@ describe('externally managed certificates', () => {
   it.each([
     ['CertManager', 'Secret links-nodes-tls, which cert-manager creates'],
     ['Secret', 'Secret links-nodes-tls, which spec.tls.secretRef refers to'],
-  ] as const)('in mode %s are not written by the operator, and must exist before pods are created', (mode, what) => {
+  ] as const)('must be provided externally in mode %s, and must exist before pods are created', (mode, what) => {
     const wanted = { ...intent, tls: { ...tls, mode } };
     expect(certificatesProblem(seen({ nodes: whole(leaf) }), wanted)).toBeUndefined();
     expect(certificatesProblem(seen({ nodes: damaged }), wanted)).toContain(

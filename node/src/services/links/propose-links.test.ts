@@ -128,7 +128,7 @@ test.each([
   { level: 4, commands: 12 },
   { level: 5, commands: 2 },
 ])(
-  '12 creates with idempotency keys use $commands commands at level $level, and a retry may batch them differently',
+  '12 creates with idempotency keys need $commands commands at level $level; a retry may use different batches',
   async (one) => {
     shards.level = one.level;
     const first = await outcomesOf(keyedRows);

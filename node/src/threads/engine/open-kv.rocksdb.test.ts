@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-it('reports that another process uses the store only if the lock is held', async () => {
+it('reports "another process is using this data directory" only if the lock is held', async () => {
   const config = configWith({ 'data.dir': directory });
   const store = await openKv(config);
   await expect(openKv(config)).rejects.toThrow(/^another process is using this data directory; stop it/);

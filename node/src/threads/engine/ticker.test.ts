@@ -6,8 +6,8 @@ const tickMs = 100;
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {
-  // Restore mocks first. Otherwise Vitest removes the setTimeout spy only after this file, which reinstalls the fake
-  // setTimeout for later files.
+  // Restore the mocks first. Otherwise, Vitest would remove the setTimeout spy after this file has finished. That
+  // removal would reinstall the fake setTimeout for later files.
   vi.restoreAllMocks();
   vi.useRealTimers();
 });

@@ -47,19 +47,16 @@ test('stops waiting when a zone is written', async () => {
 test.each([
   ['from the start', ['-\n', '-']],
   ['while the node waits', ['', '-']],
-])(
-  'stops waiting if the file states "no zone" %s, and still accepts a zone that is written later',
-  async (_when, texts) => {
-    const [before = '', after = ''] = texts;
-    writeFileSync(path, before);
-    const file = open();
-    await file.wait(longMs, () => writeFileSync(path, after));
-    expect(file.zone).toBeUndefined();
-    expect(lines.join('')).not.toContain('zone unknown');
-    writeFileSync(path, 'a');
-    await vi.waitUntil(() => file.zone === 'a', { timeout: 15_000 });
-  },
-);
+])('if the file states "no zone" %s, stops waiting but still accepts a later zone', async (_when, texts) => {
+  const [before = '', after = ''] = texts;
+  writeFileSync(path, before);
+  const file = open();
+  await file.wait(longMs, () => writeFileSync(path, after));
+  expect(file.zone).toBeUndefined();
+  expect(lines.join('')).not.toContain('zone unknown');
+  writeFileSync(path, 'a');
+  await vi.waitUntil(() => file.zone === 'a', { timeout: 15_000 });
+});
 
 test('continues without a zone after the timeout, and logs that the zone is unknown', async () => {
   const file = open();

@@ -35,7 +35,7 @@ it('passes calls, errors and unsubscriptions to the hub', async () => {
   });
 });
 
-it('limits the events queued for a stalled thread, and sends "interrupted" to its subscribers when it resumes', async () => {
+it('limits the event queue of a stalled thread, and sends "interrupted" to subscribers when the thread resumes', async () => {
   const { rooms, remote, thread } = start();
   const seen: string[][] = [[], []];
   for (const types of seen) await remote.subscribe({ rooms: ['r'], patterns: [] }, ({ type }) => types.push(type));

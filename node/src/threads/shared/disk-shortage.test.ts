@@ -33,7 +33,7 @@ it('explicit options override the automatic reserves', () => {
 });
 
 it.each([0, 20 * gib])(
-  'spaceForStreams returns the minimum free space at which appends are allowed (streams.minFreeBytes: %i)',
+  'spaceForStreams returns the minimum free space that appends require (streams.minFreeBytes: %i)',
   (minFreeBytes) => {
     const config = { data: { minFreeBytes: 0 }, streams: { minFreeBytes } };
     const sizeBytes = 100 * gib;

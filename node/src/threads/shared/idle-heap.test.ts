@@ -14,7 +14,7 @@ async function collections(): Promise<[Collected, Collected]> {
 }
 
 test(
-  'threads that become idle at the same time all shrink their heaps, but only after a sustained idle period',
+  'if several threads become idle together, each shrinks its heap, but only after a sustained idle period',
   { tags: ['slow'] },
   async () => {
     keepOptimizedCode();

@@ -87,7 +87,7 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
     expect(followed.value).toBe(before);
   });
 
-  it('are renewed even if the CA file already in use is damaged', async () => {
+  it('are renewed even if the current CA file is damaged', async () => {
     const ca = text('old.pem') + text('new.pem').slice(0, 300);
     const { followed } = follow({ ca });
     write({ ca, cert: text('old.pem'), key: text('old.key') });

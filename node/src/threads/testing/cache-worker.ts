@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fills each cache that stores JavaScript objects with twice its capacity, and posts a message if the heap was not
-// exhausted.
+// Writes twice its capacity to each cache of JavaScript objects. Posts a message if the heap was not exhausted.
 import { parentPort, workerData } from 'node:worker_threads';
 import { fitToComponents, heapCacheBytes } from '../../config/component-limits.ts';
 import type { Config } from '../../config/options.ts';

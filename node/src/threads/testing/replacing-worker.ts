@@ -4,8 +4,8 @@ import { parentPort } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
 import { collectionsDuring } from './collections.ts';
 
-// Keeps 80 MB of rows and replaces them one by one, to imitate idle watches, which keep replacing the objects that they
-// wait on. Reports the number of major garbage collections.
+// Keeps 80 MB of rows and replaces them one by one. This imitates idle watches, which keep replacing the objects that
+// they wait on. Reports the number of major garbage collections.
 
 const template = Array.from({ length: 100 }, () => 0);
 const rows = Array.from({ length: 100_000 }, (_, at) => template.with(0, at));

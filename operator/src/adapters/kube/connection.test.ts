@@ -63,7 +63,7 @@ test('when credentials change, in-flight requests finish and idle connections ar
   await server.close();
 });
 
-test('watches use separate connections from other requests', async () => {
+test('watches do not share connections with other requests', async () => {
   const target = await connect({}, { token: 't' }).target();
   expect(target.watchAgent).not.toBe(target.callAgent);
 });

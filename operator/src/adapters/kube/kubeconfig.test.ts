@@ -37,7 +37,7 @@ afterEach(() => void vi.unstubAllEnvs());
 // The expectations match the output of `kubectl config view --raw` and `kubectl config current-context` for the same
 // files.
 describe('with several kubeconfig files', () => {
-  test('the first file that defines an entry supplies all fields of that entry', async () => {
+  test('if several files define the same entry, the first file supplies all of its fields', async () => {
     write('staging', configOf('staging'));
     write('prod', configOf('prod', { cluster: { 'tls-server-name': 'other' } }));
     listed('staging', 'prod');
@@ -50,7 +50,7 @@ describe('with several kubeconfig files', () => {
     expect(loadKubeconfig().getCurrentContext()).toBe('prod');
   });
 
-  test("a context from the second file uses the first file's cluster if both files define that cluster name", () => {
+  test("if both files define the same cluster name, a context in the second file uses the first file's cluster", () => {
     write('staging', configOf('staging'));
     write('prod', configOf('prod'));
     listed('staging', 'prod');
@@ -110,7 +110,7 @@ test('ignores an invalid cluster entry that the current context does not use', (
   expect(loadKubeconfig({ file: write('partly', config) }).getCurrentCluster()?.server).toBe('https://a');
 });
 
-describe('loadKubeconfig gives an actionable error for', () => {
+describe('loadKubeconfig errors', () => {
   const rejected: readonly (readonly [string, () => unknown, string])[] = [
     ['a chosen file that is missing', () => loadKubeconfig({ file: at('missing') }), 'missing cannot be read: ENOENT'],
     ['broken YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
@@ -142,18 +142,18 @@ describe('loadKubeconfig gives an actionable error for', () => {
       'which require "as"',
     ],
   ];
-  test.each(rejected)('%s', (_what, load, why) => {
+  test.each(rejected)('gives an actionable error for %s', (_what, load, why) => {
     expect(load).toThrow(why);
   });
 
-  test('invalid YAML, and does not quote the file because it may contain credentials', () => {
+  test('reports invalid YAML without quoting the file, which may contain credentials', () => {
     const file = write('broken', 'users: [{name: u, user: {token: secret-token');
     expect(() => loadKubeconfig({ file })).toThrow(
       expect.objectContaining({ message: expect.not.stringMatching(/secret|\n/) }),
     );
   });
 
-  test('a KUBECONFIG that lists only missing files', () => {
+  test('gives an actionable error if KUBECONFIG lists only missing files', () => {
     listed('missing', 'gone');
     expect(() => loadKubeconfig()).toThrow(`file ${at('missing')} or ${at('gone')} not found; set KUBECONFIG`);
   });

@@ -26,7 +26,8 @@ class FakeTunnel extends EventTarget implements Tunnel {
 }
 
 /**
- * A pod that echoes its input. Like client-node's tunnels, it first sends a frame with the port number on each channel.
+ * A pod that echoes its input. Like client-node's tunnels, it starts each channel with a frame that contains the port
+ * number.
  */
 function echo(tunnels: FakeTunnel[]): OpenTunnel {
   return async (socket, errorStream) => {

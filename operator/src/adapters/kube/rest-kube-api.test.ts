@@ -65,7 +65,7 @@ describe('requests', () => {
     });
   });
 
-  test('create, replace and apply send the whole object', async () => {
+  test('contain the whole object for create, replace and apply', async () => {
     const api = await serve();
     expect(await api.create(maps, object, never)).toEqual(object);
     expect(lastRequest()).toMatchObject({
@@ -81,7 +81,7 @@ describe('requests', () => {
     expect(lastRequest().headers['content-type']).toBe('application/apply-patch+yaml');
   });
 
-  test('a deletion carries its preconditions', async () => {
+  test('carry the preconditions of a deletion', async () => {
     const api = await serve();
     const options = { uid: 'u', resourceVersion: '7', gracePeriodSeconds: 5, propagation: 'Orphan' } as const;
     expect(await api.delete(maps, key, options, never)).toBe(true);
@@ -96,7 +96,7 @@ describe('requests', () => {
     expect(JSON.parse(lastRequest().body)).toEqual({ apiVersion: 'v1', kind: 'DeleteOptions' });
   });
 
-  test('an eviction goes to the pod, with its preconditions', async () => {
+  test("send an eviction and its preconditions to the pod's path", async () => {
     const api = await serve();
     await api.evict({ namespace: 'ns', name: 'p' }, { uid: 'u' }, never);
     expect(lastRequest().line).toBe('POST /api/v1/namespaces/ns/pods/p/eviction');
@@ -108,7 +108,7 @@ describe('requests', () => {
     });
   });
 
-  test('connections are reused', async () => {
+  test('reuse connections', async () => {
     const api = await serve();
     for (let i = 0; i < 5; i++) await api.get(maps, key, never);
     expect(await server.connections()).toBe(1);
@@ -189,7 +189,7 @@ describe('failures', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('a 429 with a long retry delay in the header or Status details is not retried, and the error reports the delay', async () => {
+  test('if a 429 asks for a long delay (in the header or the Status), the call fails and reports the delay', async () => {
     const details = { retryAfterSeconds: 70 };
     const headers = [{ 'retry-after': '30' }, {}];
     const api = await serve((_request, response) => {

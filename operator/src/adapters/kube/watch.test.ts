@@ -80,7 +80,7 @@ test('parses events across arbitrary chunk boundaries', async () => {
   );
 });
 
-test('a watch request that the server rejects throws an error with the returned Status', async () => {
+test('if the server rejects a watch request, the watch throws an error with the returned Status', async () => {
   server = await startServer((_request, response) => {
     json(response, 410, { kind: 'Status', code: 410, reason: 'Expired', message: 'too old resource version' });
   });
@@ -100,8 +100,8 @@ test('an ERROR event throws the Status that it carries', async () => {
   expect(error).toMatchObject({ name: 'KubeError', status: 410, reason: 'Expired' });
 });
 
-describe('a watch fails instead of ending normally on', () => {
-  test('invalid JSON (client-node 0.1(h))', async () => {
+describe('watch failures', () => {
+  test('a watch fails on invalid JSON (client-node 0.1(h))', async () => {
     const { seen, error } = await watch({
       begin: (response) => {
         response.write(line('ADDED', item('a', '6')));
@@ -118,17 +118,17 @@ describe('a watch fails instead of ending normally on', () => {
     ['an object without a name', line('ADDED', { metadata: {} })],
     ['a bookmark without a version', line('BOOKMARK', { metadata: {} })],
     ['a list', '[]\n'],
-  ])('%s', async (_title, text) => {
+  ])('a watch fails if it receives %s', async (_title, text) => {
     const { error } = await watch({ begin: (response) => response.end(text) });
     expect(error).toMatchObject({ name: 'KubeError', status: 0, reason: 'Malformed' });
   });
 
-  test('a truncated last line', async () => {
+  test('a watch fails if its last line is truncated', async () => {
     const { error } = await watch({ begin: (response) => response.end(line('ADDED', item('a', '6')).slice(0, 20)) });
     expect(error).toMatchObject({ name: 'KubeError', status: 0, reason: 'Truncated' });
   });
 
-  test('a connection reset', async () => {
+  test('a watch fails if its connection is reset', async () => {
     const { seen, error } = await watch({
       begin: (response) => response.write(line('ADDED', item('a', '6'))),
       onEvent: (response) => response.socket?.resetAndDestroy(),
@@ -137,7 +137,7 @@ describe('a watch fails instead of ending normally on', () => {
     expect(error).toMatchObject({ name: 'KubeError', status: 0 });
   });
 
-  test('a connection that closes before the last chunk', async () => {
+  test('a watch fails if its connection closes before the last chunk', async () => {
     const { seen, error } = await watch({
       begin: (response) => response.write(line('ADDED', item('a', '6'))),
       onEvent: (response) => response.socket?.end(),
@@ -146,7 +146,7 @@ describe('a watch fails instead of ending normally on', () => {
     expect(error).toMatchObject({ name: 'KubeError', status: 0 });
   });
 
-  test('a timeout while waiting for headers', async () => {
+  test('a watch fails if the response headers do not arrive in time', async () => {
     const clock = new ManualClock();
     const arrived = Promise.withResolvers<void>();
     server = await startServer(() => arrived.resolve());
@@ -157,7 +157,7 @@ describe('a watch fails instead of ending normally on', () => {
     expect(error).toMatchObject({ name: 'KubeError', status: 0, reason: 'Timeout' });
   });
 
-  test('an overlong line', async () => {
+  test('a watch fails on an overlong line', async () => {
     const endless = async function* () {
       for (;;) yield Buffer.alloc(100, 'x');
     };

@@ -64,7 +64,7 @@ describe('the fence and drain commands', () => {
   });
 
   it(
-    'drain makes the operator remove a node, and undrain adds it back with an empty volume',
+    'drain makes the operator remove a node, and undrain adds the node back with an empty volume',
     { tags: ['slow'] },
     async () => {
       const before = (await scene.cluster()).status?.nodes ?? [];
@@ -224,8 +224,8 @@ describe('ring', () => {
   });
 });
 
-describe('logs', { tags: ['slow'] }, () => {
-  it('are merged from all nodes in time order, formatted or raw', async () => {
+describe('the logs command', { tags: ['slow'] }, () => {
+  it('merges the logs of all nodes in time order, and prints them formatted or raw', async () => {
     const line = (time: number, msg: string) =>
       JSON.stringify({ level: 30, time: `2030-01-01T00:00:0${time}Z`, node: 'x', msg, n: 1 });
     rig.pods.lines.set('links-0', [line(1, 'first'), line(3, 'third'), 'no json']);
@@ -251,9 +251,9 @@ describe('logs', { tags: ['slow'] }, () => {
   };
   const response = (status: number) => () => Promise.resolve(new KubeError('no log', { status, reason: 'NoLog' }));
 
-  describe.each(['logs', 'logs -f'])('printed by "%s"', (line) => {
+  describe.each(['logs', 'logs -f'])('run as "%s"', (line) => {
     it.each([0, 400, 404, 500])(
-      "include the other pods when one pod's log request fails with status %d",
+      'prints the logs of the other pods if the request for one pod fails with status %d',
       async (status) => {
         failLogs(/links-1/, response(status));
         const result = await rig.run(line);
@@ -262,23 +262,23 @@ describe('logs', { tags: ['slow'] }, () => {
       },
     );
 
-    it.each([401, 403])('are aborted with an error if the API server denies access with status %d', async (status) => {
+    it.each([401, 403])('fails if the API server denies access with status %d', async (status) => {
       failLogs(/links-1/, response(status));
       expect(await rig.run(line)).toMatchObject({ exitCode: 1 });
     });
 
-    it("fail with exit code 5 if no pod's log can be read", async () => {
+    it("exits with code 5 if no pod's log can be read", async () => {
       failLogs(/links/, response(500));
       expect(await rig.run(line)).toMatchObject({ exitCode: 5, err: expect.stringContaining('links-2: no log') });
     });
   });
 
-  it('succeed with --previous when no pod has a previous log', async () => {
+  it('succeeds with --previous even if no pod has a previous log', async () => {
     failLogs(/links/, response(400));
     expect(await rig.run('logs --previous')).toMatchObject({ exitCode: 0, out: '' });
   });
 
-  it("include the other pods when one pod's log request times out", { tags: ['slow'] }, async () => {
+  it('prints the logs of the other pods if the request for one pod times out', { tags: ['slow'] }, async () => {
     failLogs(/links-1/, async (signal) => once(signal, 'abort').then((): unknown => signal.reason));
     expect(await rig.run('logs --timeout 1s')).toMatchObject({
       exitCode: 0,
@@ -310,7 +310,7 @@ describe('Kubernetes API errors', { tags: ['slow'] }, () => {
 
 const never = new AbortController().signal;
 
-it('objects created under an older CRD get the defaults of newer fields', async () => {
+it('if an object was created under an older CRD, it gets the defaults of newer fields', async () => {
   const old = new Scene();
   await old.want({});
   await old.settle();

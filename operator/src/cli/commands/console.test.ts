@@ -30,13 +30,13 @@ it('prints the URL and the token command, and reports a missing permission', asy
   expect(result).toMatchObject({ forwarded: [8081], exitCode: 1, err: expect.stringContaining('pods/portforward') });
 });
 
-it('forwards the TLS port if TLS is required, and also forwards the redirect port if there is no public URL', async () => {
+it('forwards the TLS port if TLS is required, and adds the redirect port if there is no public URL', async () => {
   const result = await run('console --port 9000', { tls: { api: 'Required' } });
   expect(result).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
 });
 
 it(
-  'warns if the local redirect port is in use, and fails if the port given with --port is in use',
+  'warns if the local redirect port is in use, but fails if --port names a port that is in use',
   { tags: ['slow'] },
   async () => {
     expect(await run('console', {}, 8080)).toMatchObject({

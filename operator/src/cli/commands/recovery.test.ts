@@ -39,7 +39,7 @@ describe('kubectl shortlink backup', () => {
 });
 
 describe('the status of backups', () => {
-  it("reflects the nodes' reports, and keeps the last known backup times while the nodes do not respond", async () => {
+  it("reflects the nodes' reports, and keeps the last known backup times if the nodes stop responding", async () => {
     const { scene, rig } = await running(withBackups);
     const after = async (change: Partial<typeof scene.nodes.backupReport>) => {
       scene.nodes.backupReport = { ...scene.nodes.backupReport, ...change };
@@ -114,7 +114,7 @@ describe('kubectl shortlink salvage', () => {
     expect(out).toMatch(/delete slc\/links --namespace default\n {2}helm upgrade prod .* --namespace default$/);
   });
 
-  it('does not salvage if --lost omits a lost pod, or if deleting the cluster would delete the surviving volume', async () => {
+  it('is rejected if --lost omits a lost pod, or if the surviving volume would be deleted with the cluster', async () => {
     const { scene, rig, calls } = await afterLoss(withBackups);
     expect((await rig.run('salvage --lost links-0')).err).toMatch(/links-1 .* add it to --lost/s);
     await scene.want({ deletionPolicy: 'DeleteVolumes' });

@@ -43,7 +43,7 @@ async function secret(name: string, data: Readonly<Record<string, string>>): Pro
   await scene.kubectl.create(resources.secret, object, never);
 }
 
-/** Returns all known secrets in the encodings in which they might leak into logs. */
+/** Returns all known secrets in every encoding that might leak into logs. */
 function careless(): string {
   const known = [adminToken, seeds.s3Id, seeds.s3Key, seeds.ownToken, seeds.registry];
   return known.flatMap((one) => [one, Buffer.from(one).toString('base64'), encodeURIComponent(one)]).join(' ');
@@ -70,7 +70,7 @@ beforeAll(async () => {
   const found = token as { readonly stringData?: { token: string }; readonly data?: { token: string } } | undefined;
   adminToken = found?.stringData?.token ?? Buffer.from(found?.data?.token ?? '', 'base64').toString('utf8');
   const note = `${careless()} Authorization: Bearer ${seeds.bearer}`;
-  // Put secrets on the cluster object too, in an annotation and in kubectl's last-applied configuration.
+  // Also put secrets on the cluster object: in an annotation and in kubectl's last-applied configuration.
   await scene.want(
     {},
     { note, 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify({ spec: { sidecar } }) },
@@ -143,7 +143,7 @@ describe('report', () => {
     expect(await rig.run(`report -f ${path}`)).toMatchObject({ exitCode: 4, err: expect.stringContaining('EEXIST') });
   });
 
-  it('lists the resources that the user cannot read, and falls back to pattern-based redaction without Secret access', async () => {
+  it('if the user cannot read Secrets, reports the missing permission and redacts by pattern instead', async () => {
     const eve = new PluginRig(scene);
     eve.pods.lines.set('links-0', [`password=${seeds.flag} Bearer ${seeds.bearer}`]);
     eve.kube = withoutPermissions(scene.kubectl, ['secrets', 'nodes'], (plural) => {

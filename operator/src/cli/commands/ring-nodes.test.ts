@@ -21,7 +21,7 @@ const member = (name: string) =>
     name,
   );
 
-it('ring hold, ring release and ring hasten work on a node that is down, and do not change the operator epoch', async () => {
+it('the ring commands hold, release and hasten work on a down node, and do not change the operator epoch', async () => {
   const { operatorEpoch } = JSON.parse((await rig.run('ring -o json')).out) as { operatorEpoch: number };
   const node = member('links-3');
   node.liveness = 'down';

@@ -62,7 +62,7 @@ describe('status', () => {
   });
 
   describe('without a running operator', () => {
-    it('shows when the operator last reported, if pod readiness has changed since that report', async () => {
+    it("shows the time of the operator's last report if pod readiness has changed since then", async () => {
       const left = new Scene();
       await left.want({});
       await left.settle();
@@ -117,7 +117,7 @@ describe('status', () => {
     expect((await otherRig.run('status links')).out).toMatch(/^certificates +Valid until 2030-04-01T00:00:00Z;/m);
   });
 
-  it('omits resources that the user has no permission to read, and reports the missing permission', async () => {
+  it('if the user may not read a resource, omits it and reports the missing permission', async () => {
     const eve = new PluginRig(scene);
     eve.kube = withoutPermissions(scene.kubectl, ['pods'], forbidden);
     const { out, err, exitCode } = await eve.run('status links');

@@ -19,7 +19,7 @@ export interface RuleCase {
 /** Returns the messages of the rules that an object breaks; empty when it is valid. */
 export type RuleValidator = (before: Fields | undefined, after: Fields) => Promise<readonly string[]>;
 
-/** The format of crds/fixtures/rules: patches (RFC 7396) of the smallest valid object. */
+/** The format of the files in crds/fixtures/rules. Each case is a patch (RFC 7396) to the smallest valid object. */
 interface WrittenCases {
   readonly rule: string;
   readonly message: string;

@@ -15,7 +15,7 @@ export interface Received {
   readonly method: string;
   readonly url: URL;
   readonly headers: IncomingMessage['headers'];
-  /** The headers, with a separate value for each time that a header name occurs. */
+  /** The request headers. If a header name occurs several times, each value is listed separately. */
   readonly headersDistinct: IncomingMessage['headersDistinct'];
   readonly body: string;
 }
