@@ -41,7 +41,7 @@ async function run(flags: readonly string[]): Promise<{ readonly code: unknown; 
   return { code, lines: output.trimEnd().split('\n') };
 }
 
-describe('a node that cannot start explains why in one sentence', { tags: ['slow'] }, () => {
+describe('a node that cannot start', { tags: ['slow'] }, () => {
   it.each([
     ['a file as its data directory', () => ['--data.dir', join(directory, 'text')], /cannot use data directory/],
     ['an invalid tokens file', () => ['--auth.tokensFile', join(directory, 'text')], /tokens file: line 1 must/],
@@ -52,11 +52,11 @@ describe('a node that cannot start explains why in one sentence', { tags: ['slow
       /are not a CA, a certificate and its key in PEM/,
     ],
     ['a redirect port that is in use', () => ['--redirect.address', takenAddress], /cannot listen on .*already in use/],
-  ])('with %s', async (_mistake, flags, sentence) => {
+  ])('explains the failure in one sentence if it is given %s', async (_mistake, flags, sentence) => {
     expect(await run(flags())).toEqual({ code: 1, lines: [expect.stringMatching(sentence)] });
   });
 
-  it('with a peer port that is in use', { tags: ['slow'] }, async () => {
+  it('explains the failure in one sentence if its peer port is in use', { tags: ['slow'] }, async () => {
     const { code, lines } = await run(['--peer.address', takenAddress]);
     expect(code).toBe(1);
     // The gRPC library logs a line of its own first.

@@ -21,7 +21,7 @@ it.each([
   { failing: 'put', message: 'injected failure', marks: 0 },
   { failing: undefined, message: 'reached the volume step', marks: 1 },
 ] as const)(
-  'a restore marks the old cluster as superseded only if the new object store is usable (failing call: $failing)',
+  'a restore marks the old cluster as superseded only if the new store is usable (failing call: $failing)',
   async (test) => {
     const old = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(old, 'a');

@@ -12,7 +12,7 @@ import { apiToken, startApi } from './testing/api-fixture.ts';
 
 const reading = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 
-/** Gives every shard the replicas a, b and c, of which c is down. */
+/** Gives every shard the replicas a, b and c. Replica c is down. */
 function withReplicaDown(shards: FakeShards) {
   const map = shards.map();
   if (map?.nodes[0] === undefined) throw new Error('the cluster is not formed');
@@ -81,7 +81,7 @@ describe('the HTTP API', () => {
     },
   );
 
-  test('reports the replica count of a shard that has too few replicas for the acknowledgement level', async () => {
+  test("reports the shard's replica count if that count is too low for the acknowledgement level", async () => {
     const { request, shards } = await start();
     const map = shards.map();
     const limitReplicas = (...counts: number[]) =>
@@ -125,7 +125,7 @@ describe('gRPC', () => {
   }
   const put = create(PutRequestSchema, { key: utf8('k'), value: utf8('v') });
 
-  test('reports in the trailers that a write was committed although a replica did not acknowledge it', async () => {
+  test("reports in the trailers that the write was committed if a replica's acknowledgement is missing", async () => {
     const { kvClient, options, kv } = await start('all');
     await expect(kvClient.put(put, options)).rejects.toSatisfy(
       (error: { metadata: { get(name: string): unknown[] } }) =>
@@ -188,7 +188,7 @@ describe('the live listener', () => {
     expect((await live.request('POST', 'log', append('none'))).status).toBe(202);
   });
 
-  test('counts an append as lost if it was accepted at acknowledgement level "none" and is rejected later', async () => {
+  test('counts an append as lost if it fails after it was accepted at acknowledgement level "none"', async () => {
     await using live = await serveStreams();
     expect((await live.request('POST', 'missing', append('none'))).status).toBe(202);
     await expect.poll(() => live.lostAppends).toMatchObject([{ kind: 'notFound' }]);

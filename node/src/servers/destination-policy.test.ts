@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that every API that sets a destination rejects hosts that the destination policy forbids.
+// Checks that the destination policy is enforced by every API that can set a destination.
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
@@ -20,7 +20,10 @@ const patterns = { allowed: ['*.corp.example'], blocked: ['bücher.corp.example'
 const open = { codeLength: 8, destinations: { schemes: new Set(['http', 'https']), ownHosts: new Set<string>() } };
 const policy = { ...open, destinations: { ...open.destinations, hostLists: new HostLists(patterns) } };
 const dependencies = fakeDependencies(new FakeShards(['i']));
-/** Writes links without the host lists, to simulate links that were created before the lists were configured. */
+/**
+ * Writes links without checking the lists of allowed and blocked hosts. This simulates links that were created before
+ * the lists were configured.
+ */
 const unrestricted = newLinksService(dependencies, open);
 const options = { timeoutMs: 1000 };
 const good = 'https://wiki.corp.example/';

@@ -46,7 +46,8 @@ export function describeChunkCodecContract(name: string, codec: ChunkCodec): voi
     });
 
     it('does not allocate the huge window that a frame header claims', () => {
-      // The header of a frame of unknown length with a window of 2 GiB (RFC 8878, 3.1.1), and one empty last block.
+      // These bytes are a frame header and one empty last block. The header declares no content length and a window of
+      // 2 GiB (RFC 8878, 3.1.1).
       const greedy = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xa8, 0x01, 0x00, 0x00);
       const before = process.memoryUsage().rss;
       expect(() => codec.decompress(greedy, 100, undefined)).toThrow(DecodeError);

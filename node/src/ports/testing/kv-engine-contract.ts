@@ -8,8 +8,8 @@ export interface KvEngineFixture {
   /** Opens the store. Every call opens the same data. */
   open(): Promise<KvEngine>;
   /**
-   * Stops the store as kill -9 would, which may lose data that is not durable, and reopens it. Undefined if the fixture
-   * cannot simulate this.
+   * Stops the store as kill -9 would, and reopens it. Data that is not durable may be lost. Undefined if the fixture
+   * cannot simulate a crash.
    */
   readonly crashAndReopen?: ((engine: KvEngine) => Promise<KvEngine>) | undefined;
   /** Removes everything. */
@@ -313,7 +313,7 @@ function describeCursors(engine: () => KvEngine): void {
       expect(pages).toEqual([['a', 'b', 'c'], ['d'], ['e'], []]);
     });
 
-    it('over an empty range return nothing', () => {
+    it('return nothing for an empty range', () => {
       const cursor = engine().cursor('state', range('b', 'a'));
       expect(cursor.next(5)).toEqual([]);
       cursor.close();
@@ -369,7 +369,7 @@ function describeDurability(engine: () => KvEngine, reopen: () => Promise<void>,
       for (const column of columns) expect(getText(engine(), column, 'k')).toBe(column);
     });
 
-    it('keeps synchronous writes, and all writes before them, after a crash', async (context) => {
+    it('keeps each synchronous write and all earlier writes across a crash', async (context) => {
       putAll(engine(), 'state', { before: '1' });
       putAll(engine(), 'raft', { synced: '2' }, true);
       putAll(engine(), 'state', { after: '3' });

@@ -50,7 +50,7 @@ function describeCreation(stores: Stores): void {
       expect(await textOf(store, 'a')).toBe('first');
     });
 
-    it('is created by exactly one of several concurrent writers, and the others get the result "exists"', async () => {
+    it('is created by exactly one of several concurrent writers, and the other writers get the result "exists"', async () => {
       const { store, other } = stores();
       for (const size of [10, 200_000]) {
         const name = `race-${size}`;
@@ -75,7 +75,7 @@ function describeCreation(stores: Stores): void {
       expect(await bodyOf(store, 'all')).toEqual(all);
     });
 
-    it('contains the bytes as they were when put was called, even from a view into a larger buffer', async () => {
+    it('contains the bytes as they were at the time of the call, even if they are a view into a larger buffer', async () => {
       const { store } = stores();
       const buffer = Buffer.from('..hello..');
       const body = buffer.subarray(2, 7);
@@ -113,7 +113,7 @@ function describeCreation(stores: Stores): void {
 
 function describeReads(stores: Stores): void {
   describe('reads', () => {
-    it('of missing objects return undefined, even if the name resembles that of an existing object', async () => {
+    it('return undefined for a missing object, even if an object with a similar name exists', async () => {
       const { store } = stores();
       await putText(store, 'a/b', 'x');
       for (const name of ['c', 'a', 'a/b/c', 'a/bb', 'a/b.']) {
@@ -123,7 +123,7 @@ function describeReads(stores: Stores): void {
       }
     });
 
-    it('of a range return exactly that range', async () => {
+    it('return exactly the requested range', async () => {
       const { store } = stores();
       const body = pattern(100_000);
       await store.put('a', body, call);
@@ -140,7 +140,7 @@ function describeReads(stores: Stores): void {
       }
     });
 
-    it('of a range past the end fail as corrupt', async () => {
+    it('fail as corrupt if the range extends past the end of the object', async () => {
       const { store } = stores();
       await store.put('a', pattern(1000), call);
       await store.put('empty', new Uint8Array(0), call);
@@ -150,7 +150,7 @@ function describeReads(stores: Stores): void {
       expect(await kindOf(store.getRange('empty', { offset: 0, length: 1 }, call))).toBe('corrupt');
     });
 
-    it('of an invalid range are rejected', async () => {
+    it('reject an invalid range', async () => {
       const { store } = stores();
       await store.put('a', pattern(1000), call);
       for (const [offset, length] of [
@@ -164,14 +164,14 @@ function describeReads(stores: Stores): void {
       }
     });
 
-    it('of a whole object fail if the object exceeds maxBytes', async () => {
+    it('fail if they request a whole object that exceeds maxBytes', async () => {
       const { store } = stores();
       await store.put('a', pattern(1000), call);
       expect(await kindOf(store.get('a', { ...call, maxBytes: 999 }))).toBe('invalid');
       expect(await store.get('a', { ...call, maxBytes: 1000 })).toHaveLength(1000);
     });
 
-    it('of metadata (head) return the name, size and creation time', async () => {
+    it('return the name, size and creation time for a head request', async () => {
       const { store } = stores();
       await store.put('a/b', pattern(1234), call);
       const head = await store.head('a/b', call);
@@ -256,7 +256,7 @@ function describeDeletes(stores: Stores, { racesOnEmptyDirectories = false }: St
       expect(await textOf(store, 'a/c')).toBe('y');
     });
 
-    it('leave nothing that blocks reusing the name or its parent path', async () => {
+    it('allow the name and its parent path to be reused', async () => {
       const { store } = stores();
       await putText(store, 'a/b/c', 'x');
       await store.delete('a/b/c', call);

@@ -7,7 +7,7 @@ import type { ObjectInfo, ObjectStore, ObjectStoreErrorKind } from '../object-st
 export interface ObjectStoreFixture {
   /** An empty store. */
   readonly store: ObjectStore;
-  /** A second store over the same objects, as another process would open it. */
+  /** A second store that shares the objects of the first, as if another process had opened it. */
   readonly other: ObjectStore;
   /** Closes the stores and removes everything. */
   dispose(): Promise<void>;

@@ -32,7 +32,7 @@ async function writeAll({ upload, parts }: Begun): Promise<void> {
 
 async function expectBody(store: ObjectStore, name: string, body: Uint8Array): Promise<void> {
   const found = await bodyOf(store, name);
-  // toEqual would take minutes to describe how two large bodies differ.
+  // Avoids `toEqual`, which would take minutes to describe how two large bodies differ.
   expect(found?.length).toBe(body.length);
   expect(found !== undefined && Buffer.compare(found, body)).toBe(0);
 }
@@ -69,7 +69,7 @@ export function describeUploads(stores: Stores): void {
       await expectBody(store, 'a', whole);
     });
 
-    it('of one short part creates an object', async () => {
+    it('creates an object from a single short part', async () => {
       const { store } = stores();
       const begun = await begin(store, 'a', 1);
       await writeAll(begun);
@@ -99,7 +99,7 @@ export function describeUploads(stores: Stores): void {
       await expectBody(store, 'a', whole);
     });
 
-    it('rejects invalid part numbers and sizes, and completion with a gap', async () => {
+    it('rejects invalid part numbers and sizes, and cannot be completed while a part is missing', async () => {
       const { store } = stores();
       const { upload, partBytes, parts } = await begin(store, 'a', 2);
       for (const number of [0, -1, 1.5, 10_001]) {
@@ -179,7 +179,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       expect(await other.abortUploads({ prefix: 'a/b', startedBeforeMs: Date.now() + 3_600_000 }, call)).toEqual([]);
     });
 
-    it('that was abandoned can be aborted by its name prefix and age', async () => {
+    it('can be aborted by name prefix and age after it has been abandoned', async () => {
       const { store, other } = stores();
       const hourAgo = Date.now() - 3_600_000;
       const inAnHour = Date.now() + 3_600_000;

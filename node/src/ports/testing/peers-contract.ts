@@ -36,7 +36,7 @@ export class RecordingHandler implements PeerHandler {
   readonly disconnects: NodeId[] = [];
   /** The events of arriving snapshots, in order. */
   readonly snapshotEvents: string[] = [];
-  /** Rejects the snapshot with this header, or the part with this text. */
+  /** The handler rejects a snapshot whose header is `rejectHeader`, and a part whose text is `rejectPart`. */
   rejectHeader: string | undefined;
   rejectPart: string | undefined;
 
@@ -89,7 +89,8 @@ export function appendOf(index: number, data: Uint8Array = new Uint8Array(0)): M
 }
 
 /**
- * A snapshot source whose parts are strings. It records how it was closed, and throws when it reaches the part `throw`.
+ * A snapshot source whose parts are strings. It records how it was closed, and throws when it reaches a part whose text
+ * is `throw`.
  */
 export class TextSource implements SnapshotSource {
   readonly header: Uint8Array;
@@ -242,7 +243,7 @@ function describeConnections(world: () => World): void {
     await fixture.until(() => handlers.a.frames.length === 1);
   });
 
-  it('never connects nodes of different clusters, or a node without a cluster', async () => {
+  it('never connects nodes of different clusters, and never connects a node that has no cluster', async () => {
     const { fixture, handlers } = world();
     const a = await fixture.addNode({ nodeId: 'node-a', clusterId: cluster, handler: handlers.a });
     const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'cluster-2', handler: handlers.b });
@@ -255,7 +256,7 @@ function describeConnections(world: () => World): void {
     }
   });
 
-  it('fails snapshots and calls, and reports no disconnects, after it has been closed', async () => {
+  it('fails snapshots and calls once it is closed, and reports no further disconnects', async () => {
     const { fixture, handlers } = world();
     const { a, b } = await world().pair();
     await a.peers.close();

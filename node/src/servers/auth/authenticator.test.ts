@@ -31,7 +31,7 @@ test.each([
   `live ${hash('a')} x | delete stream=a`,
   `limited ${hash('a')} x | watch code=a, append code=b`,
   `live ${hash('a')} x | watch key=%`,
-])('the invalid line %j is rejected with an error that gives its line number but not its content', (line) => {
+])('the error for the invalid line %j gives the line number but not the content', (line) => {
   expect(() => parseTokens(`# first\n${line}`)).toThrow(
     'tokens file: line 2 must have the form "api|admin sha256hex name" or "limited',
   );
@@ -50,7 +50,7 @@ test('a token grants only its own scope, except that the admin scope includes th
   }
 });
 
-test('an empty tokens file rejects all clients, but all clients are admitted if no authentication is configured', () => {
+test('an empty tokens file rejects all clients, but a node without authentication admits all clients', () => {
   const credentials = { authorization: 'Bearer a', hasClientCertificate: false };
   expect(newAuthenticator(() => []).authenticate(credentials, 'api').kind).toBe('unauthenticated');
   expect(newAuthenticator(undefined)).toMatchObject({ isConfigured: false });
@@ -124,7 +124,7 @@ test.each(['limited', 'live'])('a token with the %s scope has only its grants', 
   expect(authenticator.authenticate(credentials, 'api').kind).toBe('forbidden');
 });
 
-test('a tokens file loads with a warning for each wildcard that can never match', () => {
+test('a tokens file is loaded despite wildcards that can never match, and each of them causes a warning', () => {
   const warnings: string[] = [];
   const line = `limited ${'0'.repeat(64)} page | watch code=*, read stream=news/*, read stream=news.*, read key=%2A`;
   expect(parseTokens(line, (warning) => warnings.push(warning))).toHaveLength(1);

@@ -32,7 +32,7 @@ function fixture(keys = testKeys()) {
 const colour: Permission = { action: 'read', item: 'key', value: 'colour/red' };
 const shape: Permission = { action: 'read', item: 'key', value: 'shape' };
 
-test('a signed token has its grants, the name of its issuer, and no scope', () => {
+test("a signed token has its own grants and its issuer's name, but no scope", () => {
   const { issue, authorize, authenticator, of } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   expect(authorize(token, colour)).toMatchObject({ kind: 'granted', actor: { name: 'shop' } });
@@ -77,7 +77,7 @@ test('removing a signing key invalidates the tokens that it signed, even during 
   ).toThrow('not in the cluster map');
 });
 
-test('a token with an unknown signing key is reported as expired until a day after its expiry time', () => {
+test("if a token's signing key is unknown, the token is reported as expired for up to a day after its expiry", () => {
   const { issue, authorize, signed, clock } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   const forged = `${token.slice(0, -86)}${'A'.repeat(86)}`;
@@ -92,7 +92,7 @@ test('a token with an unknown signing key is reported as expired until a day aft
 });
 
 test.each([0, 1, 2])(
-  'a token derived through three nodes becomes invalid when the signing key of node %d is removed',
+  'if a token was derived through three nodes, removing the signing key of node %d invalidates the token',
   (removed) => {
     const privateKeys = [0, 1, 2].map(() => generateKeyPairSync('ed25519').privateKey);
     const publicKeys = privateKeys.map(publicKeyText);
@@ -107,7 +107,7 @@ test.each([0, 1, 2])(
   },
 );
 
-test('exchanging a token at the node that signed it returns a token with the same number of characters', () => {
+test('a token does not grow when it is exchanged at the node that signed it', () => {
   const { issue } = fixture();
   const { token } = issue('a', ['read key=a']);
   expect(issue(token, ['read key=a']).token).toHaveLength(token.length);
@@ -117,16 +117,19 @@ test.each([
   ['the admin token', 'admin token'],
   ['client certificates', 'client certificate'],
   ['another token after truncation', `${'x'.repeat(128)} one`],
-])('removing a static token invalidates its derived tokens, even if it has the same name as %s', (_, name) => {
-  const { issue, file, signed, of } = fixture();
-  const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
-  file.text = `api ${hash('a')} ${name}\n${other}`;
-  const credentials = of(issue('a', ['read prefix=colour/']).token);
-  const authenticator = newAuthenticator(() => [...parseTokens(file.text), parseAdminToken('z')], true, signed);
-  expect(authenticator.authorize(credentials, [colour]).kind).toBe('granted');
-  file.text = other;
-  expect(authenticator.authorize(credentials, [colour])).toEqual({ kind: 'unauthenticated' });
-});
+])(
+  'removing a static token invalidates its derived tokens, even if the static token shares its name with %s',
+  (_, name) => {
+    const { issue, file, signed, of } = fixture();
+    const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
+    file.text = `api ${hash('a')} ${name}\n${other}`;
+    const credentials = of(issue('a', ['read prefix=colour/']).token);
+    const authenticator = newAuthenticator(() => [...parseTokens(file.text), parseAdminToken('z')], true, signed);
+    expect(authenticator.authorize(credentials, [colour]).kind).toBe('granted');
+    file.text = other;
+    expect(authenticator.authorize(credentials, [colour])).toEqual({ kind: 'unauthenticated' });
+  },
+);
 
 const fixturePrincipal = {
   name: 'shop',
@@ -178,7 +181,7 @@ test('revocation affects open requests and derived tokens, but no other token', 
   expect(authorize(neighbour.token, colour).kind).toBe('granted');
 });
 
-test("when an issuer's revocation list overflows, its existing tokens expire but new tokens are valid", () => {
+test("when an issuer's revocation list overflows, the issuer's existing tokens expire but new tokens are valid", () => {
   const { issue, authorize, signed, clock } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ token, expiresAtMs }, ofOther] = [issue('a', grants), issue('b', grants)];

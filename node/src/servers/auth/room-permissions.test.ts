@@ -17,7 +17,7 @@ it.each([
   expect(coversRooms(granted, required)).toBe(isCovered);
 });
 
-it('a grant never covers a pattern that matches a room outside the grant', () => {
+it('a grant covers a pattern only if it covers every room that the pattern matches', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '*', '?', '\\', '[', ']'), maxLength: 3 });
   const escapes = (granted: string, required: string, room: string): boolean =>
     coversRooms(granted, required) && matchesGlob(required, room) && !matchesGlob(granted, room);

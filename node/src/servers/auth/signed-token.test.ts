@@ -38,7 +38,7 @@ test('a token is a standard EdDSA JWT that WebCrypto can verify', async () => {
   expect(await webcrypto.subtle.verify('Ed25519', key, Buffer.from(signature, 'base64url'), signed)).toBe(true);
 });
 
-test('rejects a token with an unknown key, altered claims, another algorithm, a bad format or excessive length', () => {
+test('rejects a token that is malformed, altered, too long, or signed with an unknown key or another algorithm', () => {
   const [header = '', payload = '', signature = ''] = token.split('.');
   const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const more = encode({ sub: 'Ann’s page', iss: 'line:a', via: [], grants: ['write prefix='], exp: 1_800_000_000 });

@@ -31,7 +31,7 @@ test.each(['', 'a.b', idOf(1e12)])('rejects the invalid ID %j', async (id) => {
   await expect(fixture().revoke(admin, id)).rejects.toMatchObject({ kind: 'invalid' });
 });
 
-test('concurrent sign-outs are batched into one cluster map change, and cannot block revocations by the issuer', async () => {
+test("concurrent sign-outs share one cluster map change, and cannot block the issuer's revocations", async () => {
   const { revoke, batches } = fixture();
   const waiting = Array.from({ length: revocationLimits.idsOfIssuer }, async (_, i) => revoke(page(i), idOf(i)));
   await expect(revoke(page(999), idOf(999))).rejects.toMatchObject({ kind: 'overloaded' });

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { fakeServices } from '../testing/api-fixture.ts';
 import { asAdmin, asApp, startGrpc, withToken } from './testing/grpc-fixture.ts';
 
-it('the audit log records admin calls by authenticated clients, except for read-only calls', async () => {
+it('the audit log records the admin calls of authenticated clients, except for read-only calls', async () => {
   const { events } = fakeServices(true, 86_400_000);
   const grpc = await startGrpc({ events });
   onTestFinished(async () => grpc.close());

@@ -91,7 +91,7 @@ it('a large message is rejected if its permission is revoked during the upload',
 });
 
 it.each([1, 2])(
-  'a watch is rejected if its token is revoked during authorization, after %d token lookups',
+  'a watch is rejected if its token is revoked during authorization (token lookups before the revocation: %d)',
   async (lookups) => {
     const { state, grpc } = await startWithTokens();
     const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));

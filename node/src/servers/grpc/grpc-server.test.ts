@@ -172,7 +172,7 @@ describe('streams', () => {
   }
 
   test(
-    'each of 2,000 pipelined puts and gets is matched by its request ID, and a failure does not close the stream',
+    '2,000 pipelined puts and gets get responses with matching IDs, and a failure does not close the stream',
     { tags: ['slow'] },
     async () => {
       const puts = Array.from({ length: 2000 }, (_, i) => {
@@ -226,7 +226,7 @@ describe('streams', () => {
     expect(order).toEqual([2n, 1n]);
   });
 
-  test('links can be written and read over pipelined streams, and an empty request does not affect other requests', async () => {
+  test('links can be written and read over pipelined streams, and an empty request affects no other request', async () => {
     const mutations: MessageInitShape<typeof linksProto.MutateRequestSchema>['mutation'][] = [
       { case: 'create', value: { link: { url, code: 'a' } } },
       { case: 'batchCreate', value: { links: [{ url, code: 'b' }] } },

@@ -61,7 +61,7 @@ describe('health and reflection', () => {
     await ended;
   });
 
-  test('a health watch reports an unknown service, and watches over the limit are rejected', async () => {
+  test('a health watch reports an unknown service, and the number of watches is limited', async () => {
     const other = await startGrpc({ limits: { maxWatchers: 1 } });
     const watch = (service: string) => {
       return serviceClient(Health, other.client).watch(create(HealthCheckRequestSchema, { service }));

@@ -77,7 +77,7 @@ it('a message of any size is written and read in pieces', async () => {
   await expect(valueOf(3n)).rejects.toThrow('message not found');
 });
 
-it('rejects an oversized message, and a call that sends a piece before the append request', async () => {
+it('rejects an oversized message, and rejects a piece that precedes the append request', async () => {
   await expect(appendAll(Buffer.alloc(9 * mib))).rejects.toThrow('message must be at most');
   const { call, response } = client.appendLarge(asApp);
   call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: new Uint8Array(1) } }));
@@ -119,7 +119,7 @@ it('a call that is cancelled midway leaves no data behind', async () => {
 it.each([
   ['before its first request', () => client.appendLarge(asApp)],
   ['before its first piece', () => open(newStream)],
-])('a writer that stalls %s times out', async (_, begin) => {
+])('a writer times out if it stalls %s', async (_, begin) => {
   const time = new FakeTime();
   const tools = { ...fakeDependencies(fixture.shards), clock: time, timers: time, maxMessageBytes: 8 * mib };
   const largeMessages = newLargeMessages({ ...tools, newSha256: () => createHash('sha256') }, fixture.streams);

@@ -14,7 +14,7 @@ it('converts the title, tags and notes of create and update requests', () => {
   expect(changed(attributes)).toEqual(attributes);
 });
 
-it('leaves attributes unchanged in an update from a client that does not know about them', () => {
+it('leaves attributes unchanged if an update comes from a client that does not support attributes', () => {
   expect(changed({ disabled: true })).toEqual({ disabled: true });
 });
 

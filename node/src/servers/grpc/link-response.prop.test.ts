@@ -29,7 +29,7 @@ const requestId = fc.oneof(
   fc.constantFrom(0n, 127n, 128n, 2n ** 53n - 1n, 2n ** 53n, 2n ** 64n - 1n),
 );
 
-test('encodeLinkResponse produces the same bytes as the generic encoder, for both create and get responses', () => {
+test('encodeLinkResponse matches the output of the generic encoder for create and get responses', () => {
   fc.assert(
     fc.property(requestId, link, (id, value) => {
       const bytes = encodeLinkResponse(id, value);

@@ -109,7 +109,7 @@ test('a watch is closed when it loses its permission, and other watches continue
   grpc.client.close();
 });
 
-test('following a stream stops when the permission is lost', async () => {
+test('a Follow call stops when the client loses its permission', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const streams = serviceClient(streamsProto.StreamService, grpc.client);
   const message = { stream: 'news.a', create: {}, messages: [{ value: utf8('a') }] };

@@ -37,7 +37,9 @@ function createLink(requestId: number, code: string, idempotencyKey = '') {
   return create(linksProto.MutateRequestSchema, { requestId: BigInt(requestId), mutation: { case: 'create', value } });
 }
 
-/** Makes enough round trips for the server to process every message that back-pressure does not hold back. */
+/**
+ * Makes several round trips, so that the server has time to process every message that is not blocked by back-pressure.
+ */
 async function roundTrips({ client }: GrpcFixture): Promise<void> {
   const health = serviceClient(Health, client);
   for (let i = 0; i < 20; i++) await health.check(create(HealthCheckRequestSchema));
@@ -134,7 +136,7 @@ function framed(message: Uint8Array): Buffer {
 }
 
 describe('the outcome of a message', () => {
-  test('concurrent creates are batched into shared proposals, but each keeps its own idempotency key and response', async () => {
+  test('concurrent creates share proposals, but each create keeps its own idempotency key and response', async () => {
     const server = await start();
     const call = server.linkCalls.mutate(asApp);
     const { replies, ended } = collectResponses(call);
@@ -155,7 +157,7 @@ describe('the outcome of a message', () => {
     expect(Math.max(...server.shards.calls.map(({ count }) => count))).toBeGreaterThan(1);
   });
 
-  test('a write with an unknown outcome fails with a retryable timeout, and other failures keep their error kind', async () => {
+  test("if a write's outcome is unknown, it fails with a retryable timeout; other failures keep their error kind", async () => {
     const server = await start();
     server.shards.failures.set(1, new ServiceError('timeout', 'no quorum'));
     server.shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
@@ -174,7 +176,7 @@ describe('the outcome of a message', () => {
     expect(error).toMatchObject({ code: status.DEADLINE_EXCEEDED });
   });
 
-  test('an unexpected exception is reported to onError, and the client gets an internal error without details', async () => {
+  test('an unexpected exception is reported to onError, and the client gets a generic internal error', async () => {
     const server = await start();
     server.shards.write = async () => Promise.reject(new TypeError('secret'));
     const kv = server.kvCalls.mutate(asApp);
@@ -210,7 +212,7 @@ describe('the outcome of a message', () => {
 });
 
 describe('the end of a stream', () => {
-  test('messages that the server has not yet read when the client cancels are never executed', async () => {
+  test('if the client cancels the stream, the server never executes the unread messages', async () => {
     const server = await start({ limits: { streamMaxMessages: 1 } });
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
@@ -226,7 +228,7 @@ describe('the end of a stream', () => {
   });
 
   test(
-    "the stream's deadline limits the timeout of each message, and closes the stream when it expires",
+    "the stream's deadline limits the timeout of each message, and the stream closes at that deadline",
     { tags: ['slow'] },
     async () => {
       const server = await start();

@@ -43,7 +43,7 @@ test('a client can read the largest pages of keys', async () => {
 });
 
 test(
-  'a batch is applied even if its response is too large, and a retry with a higher client limit gets the response',
+  'if a batch response is too large for the client, a retry with a higher limit gets the response',
   { tags: ['slow'] },
   async () => {
     // Percent-encoding makes the stored URL three times as long.

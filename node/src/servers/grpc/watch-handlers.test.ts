@@ -52,7 +52,7 @@ function remove(call: Call, watchId: number): void {
   call.write(create(WatchRequestSchema, { watchId: BigInt(watchId), request: { case: 'remove', value: {} } }));
 }
 
-/** Returns the events that the client received for a watch, one line each. */
+/** Returns one line for each event that the client received from the given watch. */
 function linesOf(replies: readonly WatchResponse[], watchId: number): string[] {
   return replies
     .filter((reply) => reply.watchId === BigInt(watchId))
@@ -117,7 +117,7 @@ describe('a stream of watches', () => {
     second.cancel();
   });
 
-  test('keeps delivering events for its remaining watches after the client has half-closed the call', async () => {
+  test('keeps delivering the events of existing watches after the client has half-closed the call', async () => {
     const { open, put, watches } = await start();
     const call = open();
     const { replies, ended } = collectResponses(call);
@@ -163,7 +163,7 @@ describe('an error', () => {
     call.cancel();
   });
 
-  test('closes both watches if they have the same ID, because their events would be ambiguous', async () => {
+  test('closes two watches that have the same ID, because their events would be ambiguous', async () => {
     const { open, watches } = await start();
     const call = open();
     const { replies, ended } = collectResponses(call);
@@ -218,8 +218,8 @@ describe('an error', () => {
   });
 });
 
-describe('a stream of watches closes with UNAVAILABLE', () => {
-  test('when the node shuts down', async () => {
+describe('a stream of watches during a shutdown', () => {
+  test('closes with UNAVAILABLE', async () => {
     const { open, server, watches } = await start();
     const call = open();
     const { replies, ended } = collectResponses(call);
@@ -231,7 +231,7 @@ describe('a stream of watches closes with UNAVAILABLE', () => {
   });
 });
 
-test('a watch fails as unavailable if its shard is unreachable for 15 s, and other watches continue', async () => {
+test('if a shard is unreachable for 15 s, its watch fails as unavailable and other watches continue', async () => {
   const shards = new FakeShards(['m']);
   const time = new FakeTime();
   const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
@@ -337,7 +337,7 @@ describe('a client that stops reading', () => {
   });
 });
 
-test('large values are split into messages that fit the default client limit, and the last message has the token', async () => {
+test('large values are sent in messages that fit the default client limit, and the last message has the token', async () => {
   const { open, put } = await start();
   for (let i = 0; i < 6; i++) await put(`k${i}`, new Uint8Array(1024 * 1024));
   const call = open();

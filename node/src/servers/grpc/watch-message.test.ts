@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { eventMessages } from './watch-message.ts';
 
-it('a scan that has found no matches yet still sends its resume token', () => {
+it('a scan sends its resume token even if it has found no matches yet', () => {
   expect([...eventMessages({ type: 'changes', changes: [], token: 'here' })]).toMatchObject([
     { case: 'changes', value: { changes: [], token: 'here' } },
   ]);

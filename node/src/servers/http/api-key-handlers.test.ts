@@ -32,7 +32,7 @@ async function newKey(fields: object, headers = {}): Promise<CreatedApiKey> {
 }
 
 describe('an API key', () => {
-  test('shares its rate limit with the signed tokens that it issues, and the limit can be removed', async () => {
+  test('shares its rate limit with its signed tokens, and the limit can be removed', async () => {
     const { id, token } = await newKey({ role: 'editor', requestsPerMinute: 3 });
     const other = await newKey({ role: 'editor', requestsPerMinute: 3 });
     const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
@@ -102,7 +102,7 @@ describe('an API key', () => {
     expect(body).toMatchObject({ status: 'revoked', lastUsedAt: expect.any(String) });
   });
 
-  test('that is revoked on another node stops working, and so do its signed tokens', async () => {
+  test('stops working when it is revoked on another node, and so do its signed tokens', async () => {
     const { id, token } = await newKey({ role: 'viewer' });
     const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
     expect(await status(signed.token, 'GET /links/a')).toBe(404);
@@ -111,7 +111,7 @@ describe('an API key', () => {
     expect([await status(signed.token, 'GET /links/a'), await status(token, 'GET /links/a')]).toEqual([401, 401]);
   });
 
-  test('keeps working during a short outage of its shard, and gets 503 if the outage exceeds the grace period', async () => {
+  test('keeps working during a shard outage until the grace period ends, and is then rejected with 503', async () => {
     const { token } = await newKey({ role: 'viewer' });
     for (const shard of [1, 2]) api.shards.failures.set(shard, new ServiceError('unavailable', 'no quorum'));
     api.shards.nowMs += graceMs - freshMs;
@@ -184,7 +184,7 @@ describe('a member', () => {
     await call(apiToken, 'DELETE /links/bob-gone');
   });
 
-  test('owns the links that it creates by any route', async () => {
+  test('owns the links that it creates, regardless of the route', async () => {
     await call(token, 'POST /links', { url, code: 'a' });
     await call(token, 'POST /links:batch', { links: [{ url }] });
     await call(token, 'POST /changes', [{ createLink: { url, code: 'b' } }]);
@@ -228,7 +228,7 @@ describe('a member', () => {
     expect(await status(token, request, body)).toBe(403);
   });
 
-  test("sees no other creator's link in the trash", async () => {
+  test('does not see the links of other creators in the trash', async () => {
     expect((await call(token, 'GET /links:trash')).body).toEqual({ links: [] });
   });
 

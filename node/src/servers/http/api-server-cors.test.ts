@@ -13,7 +13,10 @@ const preflight = {
 };
 const authorization = `Bearer ${apiToken}`;
 
-/** Returns a function that sends a request for a key, and returns the response status and CORS headers. */
+/**
+ * Starts an API server and returns a function. That function requests a key, and returns the response status and the
+ * CORS headers.
+ */
 async function start(options: Partial<ApiServerOptions>) {
   const times = { timeoutMs: 5000, idleTimeoutMs: 60_000 };
   const server = new ApiServer({ ...fakeServices(), ...times, metrics: noMetrics, onError: () => {}, ...options });

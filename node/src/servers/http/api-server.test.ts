@@ -186,7 +186,7 @@ describe('HTTP details', () => {
     ['POST /api/v1/links:batch', 'application/json', 413],
     ['POST /api/v1/links:batch', 'text/plain', 415],
     ['POST /openapi.json', 'application/json', 405],
-  ])('a client can read the response after it sends a 20 MB body (%s, %s, status %i)', async (line, type, status) => {
+  ])('a client that sends a 20 MB body can still read the response (%s, %s, status %i)', async (line, type, status) => {
     const fields = `Host: a\r\nAuthorization: Bearer ${apiToken}\r\nContent-Type: ${type}\r\nContent-Length: 20000000`;
     const response = await sendThenRead(`${line} HTTP/1.1\r\n${fields}\r\n\r\n${' '.repeat(20_000_000)}`);
     expect(response).toMatch(new RegExp(`^HTTP/1\\.1 ${status} [^]*"status":${status}`));
@@ -219,7 +219,7 @@ describe('bad input', () => {
     expect(response).toMatchObject({ status: 422, body: { field: '__proto__' } });
   });
 
-  test('invalid JSON returns 400, an unsupported content type 415, and an oversized body 413', async () => {
+  test('the API returns 400 for invalid JSON, 415 for an unsupported content type and 413 for an oversized body', async () => {
     expect((await api.request('POST', '/api/v1/links', { body: '{"url":' })).body).toMatchObject(
       problem('malformed', 400),
     );

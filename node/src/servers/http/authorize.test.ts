@@ -65,7 +65,7 @@ test.each([
   expect(responses[0]).toEqual(responses[1]);
 });
 
-test('creatorId grants allow creating and listing links, but not access by code', async () => {
+test('creatorId grants allow a client to create and list links, but not to access a link by its code', async () => {
   const created = await api.request('POST', '/api/v1/links', { token: pageToken, body: { url, creatorId: 'ann' } });
   const path = `/api/v1/links/${(created.body as { readonly code: string }).code}`;
   const responses = await Promise.all([

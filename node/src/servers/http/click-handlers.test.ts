@@ -93,7 +93,7 @@ test('groups clicks by day in the requested time zone, and reports that breakdow
   expect((await get('clicks?timeZone=Asia/Kolkata')).caveats).toEqual(['roundedOffset']);
 });
 
-test('sums the links of a tag, and ranks links by their clicks in the period', async () => {
+test('sums the clicks of all links with a tag, and ranks links by their clicks in the period', async () => {
   await create('old', 'bob', ['A']);
   await create('untagged', 'bob');
   await add('old', { at: '2029-01-01', count: 100 }, { count: 1, country: 'DE' });
@@ -171,12 +171,12 @@ test.each([
   expect(await get(`clicks?${query}`)).toMatchObject({ status, detail: expect.stringContaining(detail) });
 });
 
-test('below feature level 4, a statistics request fails with an error that names the required level', async () => {
+test('below feature level 4, a statistics request fails, and the error names the required level', async () => {
   api.shards.level = 3;
   expect(await get('clicks?code=hello')).toMatchObject({ status: 412, detail: expect.stringContaining('level 4') });
 });
 
-test('callers see only the clicks of links that they may read, and only administrators can import clicks', async () => {
+test('callers see the clicks of a link only if they may read it, and only administrators can import clicks', async () => {
   await create('other', 'bob', ['b']);
   await add('hello', { count: 2 });
   await add('other', { count: 7 });

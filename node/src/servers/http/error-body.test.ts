@@ -15,7 +15,7 @@ it.each([
   ['unavailable', 503, 'Backup store unavailable'],
   ['denied', 412, 'Precondition failed'],
 ] as const)(
-  'a backup store error of kind %s from another thread is mapped to the right status and title',
+  'if another thread reports a backup store error of kind %s, the response has the right status and title',
   async (kind, status, title) => {
     const openStore = async () => Promise.reject(new ObjectStoreError(kind, 'cannot list'));
     const backups: Backups = new BackupRequests(

@@ -33,7 +33,7 @@ async function allPages(query: string): Promise<string[]> {
   return all;
 }
 
-it("records who changed which fields of a link, but never the link's password", async () => {
+it("records who changed which fields of a link, but never records the link's password", async () => {
   await create('a');
   await api.request('PATCH', '/api/v1/links/a', { body: { url: `${url}2`, password: 'hunter22' }, token: adminToken });
   await api.request('DELETE', '/api/v1/links/a');
@@ -77,7 +77,7 @@ it('never skips an event of a shard whose clock is behind', async () => {
   expect(await list(`cursor=${second.cursor}`)).toEqual({ ...second, events: [] });
 });
 
-it('reports missed events only for a cursor that was last used before the retention period', async () => {
+it('reports missed events only if the cursor is older than the retention period', async () => {
   await create('a');
   const { cursor } = await list();
   let polled = cursor;
@@ -94,7 +94,7 @@ it('reports missed events only for a cursor that was last used before the retent
   expect(subjects(await list())).toEqual(['b']);
 });
 
-it('erases the URLs of a purged link, even from a change that races with the purge', async () => {
+it('erases the URLs from all events of a purged link, even if an update races with the purge', async () => {
   await create('a');
   await create('ab');
   const write = api.shards.write.bind(api.shards);
@@ -117,7 +117,7 @@ it('below feature level 5, writes succeed but record no events', async () => {
   expect((await list()).events).toEqual([]);
 });
 
-it('rejects callers without the admin scope, and invalid queries', async () => {
+it('rejects invalid queries, and rejects callers that lack the admin scope', async () => {
   expect((await api.request('GET', '/api/v1/events')).status).toBe(403);
   const { cursor } = await list();
   const queries = ['cursor=x', 'cursor=', `order=newest&cursor=${cursor}`, 'limit=0', 'type=link', 'since=1h', 'code='];

@@ -96,7 +96,7 @@ it('limits the number of passwords in a batch, and uses a different salt for eac
   expect(new Set(page.links.map(({ passwordHash }) => passwordHash)).size).toBe(20);
 });
 
-it('only an admin export includes the password hash, and importing the link without the hash disables it', async () => {
+it('only an admin export includes the password hash, and a link is disabled if it is imported without its hash', async () => {
   const link = await api.links.create({ url, code: 'moved', password: 'p', maxVisits: 2 }, { timeoutMs: 1000 });
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   const exported = async (code: string, token?: string) => {

@@ -65,7 +65,7 @@ it.each(['live', 'deleted', 'expired'])(
   },
 );
 
-it("a purge discards the link's clicks that are still buffered", async () => {
+it("a purge discards the link's buffered clicks", async () => {
   const link = await api.links.create({ url, code: 'a' }, options);
   click(link, 1);
   await purge('a');
@@ -81,7 +81,7 @@ it('a purge requires an administrator and an existing code', async () => {
   expect((await api.request('GET', '/api/v1/links/a')).status).toBe(200);
 });
 
-it('a purge that fails midway reports that it may be incomplete, and can be repeated', async () => {
+it('if a purge fails midway, it reports that it may be incomplete, and it can be repeated', async () => {
   await api.links.create({ url, code: 'a' }, options);
   const write = api.shards.write.bind(api.shards);
   const failing = vi.spyOn(api.shards, 'write').mockImplementation(async (shard, commands, ...rest) => {

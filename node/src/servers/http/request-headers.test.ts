@@ -32,7 +32,7 @@ test.each([
   expect((await (await start()).request(method, `/api/v1${path}`, { headers: { [name]: value } })).status).toBe(status);
 });
 
-test('a declared charset is decoded, and a content encoding is rejected', async () => {
+test('a body is decoded with its declared charset, and a compressed body is rejected', async () => {
   const api = await start();
   const put = async (headers: Record<string, string>): Promise<Response> =>
     fetch(`${api.origin}/api/v1/keys/k`, { method: 'PUT', headers, body: Buffer.from('{"value":"Müller"}', 'latin1') });
@@ -64,7 +64,7 @@ test('behind a proxy, Location includes X-Forwarded-Prefix, and stream names may
   expect((await api.request('GET', '/api/v1/streams/news/to:day/messages/1')).body).toMatchObject({ value: 7 });
 });
 
-test('appendStream without messages can create and close a stream', async () => {
+test('appendStream can create and close a stream without appending messages', async () => {
   const body = [{ appendStream: { stream: 's', create: true, close: true } }];
   expect((await (await start()).request('POST', '/api/v1/changes', { body })).status).toBe(200);
 });

@@ -39,7 +39,7 @@ afterAll(async () => {
 });
 
 it.each(['eu', 'us'])(
-  'a link created in region %s gets a code from a shard whose home is that region',
+  'a create request in region %s gets a code from a shard whose home is that region',
   async (region) => {
     for (let i = 0; i < 5; i++) {
       const hinted = { 'idempotency-key': `${region}${i}`, 'x-shortlink-near': (await hintOf(region)) ?? '' };
@@ -70,7 +70,7 @@ it('a retry through another region returns the first result (RG-I4)', async () =
   expect(retry).toEqual(first);
 });
 
-it('a create with "X-Shortlink-Near: ask" returns a routing hint and creates no link if the node has a hint', async () => {
+it('if the node has a routing hint, "X-Shortlink-Near: ask" returns the hint instead of creating a link', async () => {
   const response = await create('eu', { 'x-shortlink-near': 'ask' }, { code: 'asked' });
   expect([response.status, response.headers.get('x-shortlink-near')]).toEqual([
     412,

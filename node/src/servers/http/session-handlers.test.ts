@@ -20,7 +20,7 @@ async function signIn(token = adminToken): Promise<{ readonly cookie: string }> 
   return { ...marker, cookie: headers.get('set-cookie')?.split(';')[0] ?? expect.fail('no cookie') };
 }
 
-test('a session is valid until sign-out, even if its token had surrounding spaces or a proxy adds Basic credentials', async () => {
+test('a session is valid until sign-out, despite spaces around its token or Basic credentials from a proxy', async () => {
   const session = { ...(await signIn(` ${adminToken}\r\n`)), authorization: 'Basic YTpi' };
   expect((await call('GET', session)).body).toMatchObject({ name: 'root', role: 'admin' });
   expect((await call('DELETE', session)).headers.get('set-cookie')).toContain('Max-Age=0');

@@ -6,7 +6,10 @@ import { adminToken, apiToken, fakeServices } from '../../testing/api-fixture.ts
 import { GrpcServer } from '../grpc-server.ts';
 import type { GrpcServerOptions } from '../grpc-server.ts';
 
-/** A server on a free loopback port, with a client. It serves a fake cluster of two shards, split at "i". */
+/**
+ * A server on a free loopback port, together with a client. The server is backed by a fake cluster of two shards that
+ * are split at "i".
+ */
 export interface GrpcFixture extends ReturnType<typeof fakeServices> {
   readonly server: GrpcServer;
   readonly client: Client;
@@ -52,7 +55,7 @@ export function withToken(token: string): { readonly metadata: Metadata } {
 export const asApp = withToken(apiToken);
 export const asAdmin = withToken(adminToken);
 
-/** The responses of a stream so far, and a promise for its end. */
+/** The responses that a stream has delivered so far, and a promise for the end of the stream. */
 export interface CollectedResponses<O> {
   readonly replies: O[];
   /** Resolves to undefined if the stream ends without an error. */
