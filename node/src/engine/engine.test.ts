@@ -56,7 +56,7 @@ describe('engine', () => {
     expect((await read(cluster, engineAt(cluster, 1), 'kept')).kind).toBe('link');
   });
 
-  it('a replica that was unavailable for a long time catches up by snapshot while the others keep serving', async () => {
+  it('after a long outage, a replica catches up by snapshot while the other replicas keep serving', async () => {
     const cluster = await formedCluster(3);
     const offline = cluster.engines.findIndex((engine) => engine.host.replicasByShard.get(1)?.isLeader !== true);
     cluster.network.cut(engineAt(cluster, offline).nodeId);

@@ -65,7 +65,7 @@ test("a node's disk shortage stops blocking appends after that node has stopped"
   expect(await proposed(appendStream('log', ['4']))).toMatchObject({ verdict: 'done' });
 });
 
-test('a stopped node with a full disk still counts as full, so creates are rejected when a second node fills up', async () => {
+test("a stopped node's full disk still counts, so creates are rejected when a second disk fills up", async () => {
   cluster.shortagesByNode.set(2, 'rows');
   await awaitHeartbeats();
   await cluster.stop(2);

@@ -21,7 +21,7 @@ async function clusterWithStreams(): Promise<TestCluster> {
   return cluster;
 }
 
-/** Returns the nodes that consider themselves leader, which can include a crashed node. */
+/** Returns the nodes that consider themselves leader. The result can include a crashed node. */
 const leadersOf = ({ engines }: TestCluster): readonly number[] =>
   engines.flatMap(({ host }, i) => (host.replicasByShard.get(1)?.isLeader === true ? [i] : []));
 

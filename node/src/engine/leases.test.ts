@@ -67,8 +67,8 @@ async function visitorsAt(cluster: TestCluster, engine: Engine) {
 }
 
 /**
- * Starts three nodes that hold read leases. `visitors` contains one serving thread per node, starting with that of the
- * shard leader.
+ * Starts three nodes that hold read leases. `visitors` contains one serving thread per node, and the shard leader's
+ * thread is first.
  */
 async function leasedCluster() {
   const cluster = await formedCluster(3);
@@ -88,7 +88,7 @@ async function tookMs(cluster: TestCluster, work: () => Promise<unknown>): Promi
   return cluster.nowMs - startMs;
 }
 
-it('a follower that is always an entry behind the quorum keeps its lease', async () => {
+it('a follower keeps its lease even if it is always one entry behind the quorum', async () => {
   const { cluster, leader, visitors } = await leasedCluster();
   const createNow = async (code: string): Promise<void> => {
     const payload = encodeList([create(code, old)], encodeCommand);
@@ -150,7 +150,7 @@ describe('read leases', () => {
     expect(visitor?.first()).toBe(next);
   });
 
-  it("make an update, but not a create, wait until a partitioned replica's lease expires", async () => {
+  it("delay an update until a partitioned replica's lease expires, but do not delay a create", async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     expect(await tookMs(cluster, async () => write(cluster, leader, create('b', old)))).toBeLessThan(500);
@@ -168,7 +168,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', old)))).toBeLessThan(500);
   });
 
-  it("hide a transaction's key writes until no node serves the link that the transaction changed (L-I3)", async () => {
+  it('hide the keys that a transaction wrote until no node serves the old version of its link (L-I3)', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const dedup = { key: new Uint8Array(16).fill(1), fingerprint: new Uint8Array(8) };
@@ -184,7 +184,7 @@ describe('read leases', () => {
     expect(await Promise.all(responses)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
   });
 
-  it('delay a rejection that would reveal an unreleased change, but do not delay writes to other keys (L-I3)', async () => {
+  it('delay a rejection if it would reveal an unreleased change, but do not delay writes to other keys (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     await write(cluster, leader, create('b', old));
     cluster.network.cut(other.nodeId);
@@ -227,7 +227,7 @@ describe('read leases', () => {
     await change;
   });
 
-  it('of an old leader expire before a new leader releases a change', async () => {
+  it('expire before a new leader releases a change, if the old leader granted them', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(leader.nodeId);
     await cluster.until('a new leader', () => [follower, other].some(({ replicas }) => replicas.leads(shard)));
@@ -242,7 +242,7 @@ describe('read leases', () => {
     expect(visitors[0]?.now()).toBe(next);
   });
 
-  it('of an old leader do not delay changes once every replica follows the new leader', async () => {
+  it('do not delay changes after a leader change, once every replica follows the new leader', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     await transferTo(cluster, leader, follower);
     expect(visitors.map(({ now }) => now())).toEqual([old, old, old]);
@@ -251,7 +251,7 @@ describe('read leases', () => {
       expect(now()).not.toBe(old);
       expect(await follow()).toBe(next);
     }
-    // A replica that has not acknowledged a change may still have a lease of the old leader.
+    // If a replica has not acknowledged a change, it may still hold a lease from the old leader.
     await transferTo(cluster, follower, leader);
     cluster.network.cut(other.nodeId);
     const response = write(cluster, leader, update('a', old));
@@ -262,7 +262,7 @@ describe('read leases', () => {
     expect(visitors[2]?.now()).toBeUndefined();
   });
 
-  it('of a leader that shuts down gracefully do not delay changes under the next leader', async () => {
+  it('do not delay changes under the next leader if the old leader shuts down gracefully', async () => {
     const { cluster, leader, follower } = await leasedCluster();
     const drained = leader.drain(20);
     await cluster.until('a new leader', () => !leader.replicas.leads(shard));
@@ -272,7 +272,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, follower, update('a', next)))).toBeLessThan(500);
   });
 
-  it('of a removed replica expire before a new leader releases a change', async () => {
+  it('expire before a new leader releases a change, even if a removed replica holds them', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     // The replica does not learn that it was removed.
     cluster.network.cut(other.nodeId);
@@ -289,7 +289,7 @@ describe('read leases', () => {
     expect(visitors[2]?.now()).toBeUndefined();
   });
 
-  it('are not renewed while a configuration change is unapplied, because the change may remove lease holders', async () => {
+  it('are not renewed while a configuration change is unapplied, because it may remove lease holders', async () => {
     const { cluster, leader } = await leasedCluster();
     const raw = leader.replicas.byShard.get(shard)?.raw;
     if (raw === undefined) throw new Error('a replica');
@@ -301,7 +301,7 @@ describe('read leases', () => {
     expect(areHeld()).toEqual([false, false, false]);
   });
 
-  it('are returned by a node that shuts down, so that changes do not wait for its leases to expire', async () => {
+  it('are returned when a node shuts down, so that changes do not wait for them to expire', async () => {
     const { cluster, leader, other } = await leasedCluster();
     const drained = other.drain(5);
     await cluster.run(2);
@@ -311,7 +311,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', next)))).toBeLessThan(500);
   });
 
-  it('are not acquired and do not delay changes if they are disabled', async () => {
+  it('are not acquired and delay no changes if the feature is disabled', async () => {
     const cluster = await formedCluster(3, { hasLeases: false });
     await write(cluster, engineAt(cluster, 0), create('a', old));
     await cluster.run(60);

@@ -139,7 +139,7 @@ describe('the feature level of a cluster', () => {
     });
   });
 
-  it('prevents a node with a lower supported level from joining, and the node reports the reason', async () => {
+  it('prevents a node from joining if the node supports only a lower level, and the node reports why', async () => {
     const cluster = await formedCluster(3);
     await cluster.until('the newest level', () => levelsOf(cluster).every((level) => level === newestLevel));
     const late = cluster.start(3, old);
@@ -162,8 +162,8 @@ describe('a newly formed cluster', () => {
   }
 
   /**
-   * Starts all nodes with the current release. Returns their feature levels a few seconds after the level could first
-   * be raised.
+   * Starts all nodes with the current release. Waits until a few seconds after the earliest possible level raise, and
+   * returns the nodes' feature levels.
    */
   async function levelsAfterStart(cluster: TestCluster): Promise<number[]> {
     for (const i of [0, 1, 2]) cluster.start(i, { supportedLevel: newestLevel });
@@ -215,7 +215,7 @@ describe('a log entry that raises the feature level', () => {
     return responses;
   }
 
-  /** Returns the versions of all entries in the log of the meta group, which release 0.1 has to read. */
+  /** Returns the versions of all entries in the meta group's log. Release 0.1 must be able to read this log. */
   function versionsOf(leader: Engine): ReadonlySet<unknown> {
     const log = leader.replicas.byShard.get(metaShardId)?.log ?? expect.fail('no meta group');
     const entries = log.entries(log.firstIndex(), log.lastIndex() + 1, Number.MAX_SAFE_INTEGER);
@@ -261,7 +261,7 @@ describe('a log entry that raises the feature level', () => {
   });
 });
 
-it('a cluster with stream shards does not form until every initial node supports streams', async () => {
+it('if a cluster has stream shards, it does not form until every initial node supports streams', async () => {
   const cluster = new TestCluster(3, { initialShards: { links: 1, streams: 1 } });
   await cluster.stop(2);
   cluster.start(2, old);

@@ -114,7 +114,7 @@ it('pending requests fail once the quorum is lost, and a proposed write reports 
   for (const { tookMs } of outcomes) expect(tookMs).toBeLessThanOrEqual(6000);
 });
 
-/** Returns the nodes that have a replica of the shard, and a client of the node that has no replica. */
+/** Returns the nodes that have a replica of the shard. Also returns a client of the node that has no replica. */
 async function outsideClient(overrides: Partial<EngineConfig> = {}) {
   const cluster = await formedCluster(4, overrides);
   const has = (engine: Engine): boolean => engine.replicas.byShard.has(shard);
@@ -135,7 +135,7 @@ it('a node without the shard also fails fast when the quorum is lost', async () 
   }
 });
 
-it('a node without the shard tries other replicas if the last known leader is partitioned from its followers', async () => {
+it('if the last known leader is partitioned from its followers, a node without the shard tries other replicas', async () => {
   // The long timeouts keep the ring from marking the partitioned node as suspect or DOWN. This simulates a meta group
   // leader that still receives the node's heartbeats.
   const ring = { ...testConfig.ring, suspectAfterMs: 600_000, downAfterMs: 600_000 };

@@ -10,8 +10,8 @@ import { create, engineAt, formedCluster, write } from './testing/engine-client.
 import { TestCluster } from './testing/test-cluster.ts';
 import { encodeList } from './wire/shard-payload.ts';
 
-// A peer may be corrupt or run a later release. Its requests must not crash this node or, through the Raft log, the
-// other nodes.
+// A peer may be corrupt or run a later release. Its requests must not crash this node, and must not crash other nodes
+// through the Raft log.
 
 const stale = Uint8Array.of(1);
 const policy = { shardReplicas: 3, reuseDeadCodes: false };
@@ -89,7 +89,7 @@ it('ignores a malformed cluster map', async () => {
   expect(engine.volume.map?.nodes).toHaveLength(1);
 });
 
-it('rejects a promise request for a cluster formation with too many initial shards', async () => {
+it('during cluster formation, rejects a promise request that specifies too many initial shards', async () => {
   // The second initial node never starts.
   const cluster = new TestCluster(1, {}, {});
   const engine = cluster.start(1, {

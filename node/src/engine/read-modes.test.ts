@@ -140,7 +140,7 @@ it('stale: a read reports the maximum staleness of its result', async () => {
   expect((await api.read('stale', { type: 'link', code: 'b' })).result).toMatchObject({ kind: 'notFound' });
 });
 
-it('stale: without leases, staleness is measured from the last write received', async () => {
+it('stale: without leases, staleness is the time since the replica last received a write', async () => {
   const cluster = await formedCluster(3, { hasLeases: false });
   await write(cluster, engineAt(cluster, 0), create('a', old));
   await cluster.run(100);

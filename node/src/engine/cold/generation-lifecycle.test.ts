@@ -24,8 +24,8 @@ async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Pr
 }
 
 /**
- * Checks that the node takes part in the lifecycle. The generations in progress must retire, followed by a new
- * generation that cannot retire without this node's vote.
+ * Checks that the node takes part in the lifecycle. First, the generations in progress must retire. The check then
+ * seals a new generation, which cannot retire without this node's vote.
  */
 async function expectDuties(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
   const replica = lifecycle.replica(node)?.key.replicaId;
@@ -81,8 +81,8 @@ const absences: readonly Absence[] = [
   },
 ];
 
-describe('C9 and CL-I15: a replica that misses lifecycle commands while it is unavailable', () => {
-  it.each(absences)('catches up by snapshot and resumes its work after missing $across', async (absence) => {
+describe('C9 and CL-I15: a replica that was partitioned', () => {
+  it.each(absences)('catches up by snapshot and resumes its work (missed: $across)', async (absence) => {
     const lifecycle = await LifecycleCluster.start(absence.config);
     await lifecycle.advance(absence.from);
     const node = absence.leads === true ? lifecycle.leader : lifecycle.follower;
@@ -102,30 +102,37 @@ describe('C9 and CL-I15: a replica that misses lifecycle commands while it is un
   });
 });
 
-describe('C9 and CL-I15: a learner that joins', () => {
-  it.each(stages.map((stage) => ({ stage })))('at the stage "$stage" replaces a voter', async ({ stage }) => {
-    const lifecycle = await LifecycleCluster.start();
-    await lifecycle.advance(stage);
-    await lifecycle.compact();
-    const { cluster } = lifecycle.chunks;
-    const leaving = lifecycle.follower;
-    const node = lifecycle.chunks.join();
-    const { nodeId } = leaving.engine;
-    await cluster.until('it to be a member', () => node.engine.volume.map !== undefined);
-    const ordered = lifecycle.leader.engine.member.driver.propose({ type: 'setNodeState', nodeId, state: 'draining' });
-    await cluster.until('its replica', () => lifecycle.replica(node) !== undefined);
-    expect(await ordered).toMatchObject({ ok: true });
-    expect(lifecycle.replica(node)?.machine.appliedIndex).toBe(0);
-    await expectConverged(lifecycle, node);
-    await cluster.until('its vote', () => {
-      const { key, machine } = defined(lifecycle.replica(node), 'replica');
-      const { voters, votersOutgoing } = machine.confState;
-      return voters.includes(key.replicaId) && voters.length === 3 && votersOutgoing.length === 0;
-    });
-    await cluster.until('the other replica to be removed', () => lifecycle.replica(leaving) === undefined);
-    lifecycle.leave(leaving, false);
-    await lifecycle.rounds(1);
-    expect(lifecycle.stage()).toBe(stage);
-    await expectDuties(lifecycle, node);
-  });
+describe('C9 and CL-I15: a new learner', () => {
+  it.each(stages.map((stage) => ({ stage })))(
+    'replaces a voter while the newest generation is at the stage "$stage"',
+    async ({ stage }) => {
+      const lifecycle = await LifecycleCluster.start();
+      await lifecycle.advance(stage);
+      await lifecycle.compact();
+      const { cluster } = lifecycle.chunks;
+      const leaving = lifecycle.follower;
+      const node = lifecycle.chunks.join();
+      const { nodeId } = leaving.engine;
+      await cluster.until('it to be a member', () => node.engine.volume.map !== undefined);
+      const ordered = lifecycle.leader.engine.member.driver.propose({
+        type: 'setNodeState',
+        nodeId,
+        state: 'draining',
+      });
+      await cluster.until('its replica', () => lifecycle.replica(node) !== undefined);
+      expect(await ordered).toMatchObject({ ok: true });
+      expect(lifecycle.replica(node)?.machine.appliedIndex).toBe(0);
+      await expectConverged(lifecycle, node);
+      await cluster.until('its vote', () => {
+        const { key, machine } = defined(lifecycle.replica(node), 'replica');
+        const { voters, votersOutgoing } = machine.confState;
+        return voters.includes(key.replicaId) && voters.length === 3 && votersOutgoing.length === 0;
+      });
+      await cluster.until('the other replica to be removed', () => lifecycle.replica(leaving) === undefined);
+      lifecycle.leave(leaving, false);
+      await lifecycle.rounds(1);
+      expect(lifecycle.stage()).toBe(stage);
+      await expectDuties(lifecycle, node);
+    },
+  );
 });

@@ -7,7 +7,7 @@ import { TestStream } from './testing/test-stream.ts';
 
 const newest = 20;
 
-/** Returns a cluster with a stream whose newest message is hot and whose older messages are all in chunks. */
+/** Returns a cluster with one stream. The newest message is hot, and all older messages are in chunks. */
 async function withColdMessages(faults?: ObjectFaults): Promise<{ chunks: ChunkCluster; stream: TestStream }> {
   const chunks = await ChunkCluster.start({ nodes: 3, faults });
   const stream = new TestStream(chunks, 1);

@@ -17,7 +17,7 @@ it('exposes a lease to other threads until it expires', () => {
   expect(lease && theirs.holds(lease, 7, 4999.1)).toBe(false);
 });
 
-it('a lease stays valid when it is renewed, but not when it is replaced, withdrawn or evicted by another shard', () => {
+it("a lease is invalidated by replacement, withdrawal or another shard's lease, but not by renewal", () => {
   const board = new LeaseBoard();
   const lease = { number: 3, endMs: 5000, slot: 2, timeMs, publishedMs };
   board.publish(7, lease);

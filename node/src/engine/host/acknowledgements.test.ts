@@ -17,7 +17,7 @@ it('suppresses acknowledgements of an already acknowledged index until the next 
   expect(acknowledgements.admit(response(8))).toBe(true);
 });
 
-it('admits rejections, other message types, and messages for another leader or term', () => {
+it('admits rejections, messages of other types, and messages for another leader or term', () => {
   const acknowledgements = new Acknowledgements();
   expect(acknowledgements.admit(response(7))).toBe(true);
   expect(acknowledgements.admit(response(7, { reject: true }))).toBe(true);

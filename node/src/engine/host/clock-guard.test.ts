@@ -66,7 +66,7 @@ describe('the clock guard', () => {
     { nodes: 3, running: 1 },
     { nodes: 7, running: 3 },
   ])(
-    'distrusts its clock at startup if it is ahead of all $running running peers in a cluster of $nodes',
+    'distrusts its clock at startup if it is ahead of every running peer (peers: $running, nodes: $nodes)',
     ({ nodes, running }) => {
       const { clock, guard } = guarded();
       expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
@@ -75,7 +75,7 @@ describe('the clock guard', () => {
     },
   );
 
-  it("trusts its clock at startup if the only other running node's clock is ahead, so that one node can lead", () => {
+  it('trusts its clock at startup if the only running peer has a clock that is ahead, so that one node can lead', () => {
     const { clock, guard } = guarded();
     guard.observe('a', clock.wallMs + 3_600_000);
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);

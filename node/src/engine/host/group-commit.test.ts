@@ -116,7 +116,7 @@ describe('log entries proposed in quick succession (ADR 0040)', () => {
     },
   );
 
-  it('incur a single delay of 5 ms when the follower chosen for the quorum stops responding', async () => {
+  it('are delayed once by 5 ms if the leader has chosen an unresponsive follower for the quorum', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     // Waits for the 5 ms timer to expire, so that only the 25 ms timer for committed entries is still running.
@@ -130,7 +130,7 @@ describe('log entries proposed in quick succession (ADR 0040)', () => {
     for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
   });
 
-  it('are sent to all replicas immediately if they change a link, which requires every lease holder to acknowledge', async () => {
+  it('are sent to all replicas immediately if they change a link, because every lease holder must acknowledge them', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     const dedup = { key: new Uint8Array(16).fill(7), fingerprint: new Uint8Array(8) };

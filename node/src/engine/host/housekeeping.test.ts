@@ -4,10 +4,10 @@ import { proposeHousekeeping } from './housekeeping.ts';
 import type { HousekeepingReplica } from './housekeeping.ts';
 import type { Router } from './router.ts';
 
-/** Creates a shard leader that always has housekeeping to propose, and whose log has 10 applied entries. */
+/** Creates a shard leader that always has housekeeping to propose. Its log has 10 applied entries. */
 function startLeader() {
   const log = { lastIndex: 10, appliedIndex: 10 };
-  /** Records, for each call to the state machine's `housekeeping`, whether it requested a search for expired links. */
+  /** Records whether each call to the state machine's `housekeeping` requested a search for expired links. */
   const searches: boolean[] = [];
   const responses: ((reply: Uint8Array | undefined) => void)[] = [];
   const machine = {
@@ -55,7 +55,7 @@ it('proposes housekeeping again only after the previous commands have been appli
   expect(leader.round()).toBe(2);
 });
 
-it('proposes no new housekeeping while an earlier proposal is unapplied, even if its request has failed', async () => {
+it("proposes no new housekeeping while an earlier proposal is unapplied, even if that proposal's request failed", async () => {
   const leader = startLeader();
   leader.round();
   leader.log.lastIndex = 11;
@@ -74,7 +74,7 @@ it('does not wait for housekeeping entries that another leader has overwritten',
   expect(leader.round()).toBe(2);
 });
 
-it('postpones the search for expired links until other housekeeping has finished, and then runs the search once', async () => {
+it('postpones the search for expired links until other housekeeping has finished, and then searches once', async () => {
   const leader = startLeader();
   leader.round();
   leader.round(true);

@@ -13,7 +13,7 @@ const delta = { series: 's', caps: [], defaultRetentionMs: undefined, totals: ne
 const counts: Command = { type: 'addCounts', writer: 'w', sequence: 1, earlier: [], deltas: [delta], coldLookups: [] };
 const link = createLink('a');
 
-it('an overloaded shard rejects counter updates while it still accepts link writes', () => {
+it('an overloaded shard rejects counter updates but still accepts link writes', () => {
   const queue = new ProposalQueue();
   const isAccepted = (payload: Uint8Array): boolean => {
     const before = queue.waitingCount;
@@ -43,7 +43,7 @@ it.each([
     },
   ],
 ] as const)(
-  'a shard with a nearly full %s rejects counter updates while it still accepts link writes',
+  'if its %s is nearly full, a shard rejects counter updates but still accepts link writes',
   (full, capacity) => {
     const verdicts = [counts, link].map((command) => fullnessFor(additionOf([command]) ?? 'rows', capacity)?.full);
     expect(verdicts).toEqual([full, undefined]);

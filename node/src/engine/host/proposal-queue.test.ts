@@ -60,7 +60,7 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['a ok x,y', 'b ok z']);
   });
 
-  it('holds a response that reveals a change until the change is released, and sends the others immediately', () => {
+  it('holds a response until the change that it reveals is released, but sends other responses immediately', () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');
@@ -87,7 +87,7 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['a unavailable the leader changed before the write was committed']);
   });
 
-  it("reports an unknown outcome for a write if this replica reuses the write's log index in a later term", () => {
+  it("reports a write's outcome as unknown if this replica reuses the write's log index in a later term", () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');

@@ -64,7 +64,7 @@ describe('the read tracker', () => {
     expect(served).toEqual(['early', 'late']);
   });
 
-  it('ignores confirmations that are malformed, meant for another replica, or from before a restart', () => {
+  it('ignores a confirmation if it is malformed, is meant for another replica, or predates a restart', () => {
     const { tracker, served, add, start } = tracked();
     add('a');
     start();
@@ -111,7 +111,7 @@ describe('the read tracker', () => {
     }
     expect(contexts).toHaveLength(2);
     expect(tracker.waitingCount).toBe(20);
-    // A confirmed round that is only waiting for its index to be applied does not count towards the limit.
+    // Once a round is confirmed, it does not count towards the limit, even if its index has not been applied yet.
     for (const context of contexts) tracker.confirm(context, 9);
     const next = tracker.startRound();
     if (next !== undefined) tracker.confirm(next, 8);

@@ -37,7 +37,7 @@ function responseTo(to: number): Message {
 const persistFirst = ['sendEarly', 'persist', 'sendDurable', 'apply', 'respond'];
 const persistLast = ['sendEarly', 'apply', 'respond', 'persist', 'sendDurable'];
 
-it('persists first when another replica waits for a message that depends on the batch', async () => {
+it('persists the batch first if another replica is waiting for a message that depends on it', async () => {
   expect(await orderOf(appending({ responses: [responseTo(self), responseTo(2)] }))).toEqual(persistFirst);
 });
 
@@ -45,7 +45,7 @@ it.each([
   { bytes: 300, order: ['sendEarly', 'persist', 'sendDurable', 'flushed', 'apply', 'respond'] },
   { bytes: 3000, order: persistFirst },
 ])(
-  'flushes acknowledgements before applying entries only if the entries are small ($bytes bytes)',
+  'flushes acknowledgements before the apply step, but only if the entries are small ($bytes bytes)',
   async ({ bytes, order }) => {
     const work = appending({ responses: [responseTo(2)] });
     const entry = { type: 'normal', index: 1, term: 1, data: new Uint8Array(bytes) } as const;
@@ -59,7 +59,7 @@ it('persists first when the batch installs a snapshot', async () => {
   expect(await orderOf(appending({ snapshot }))).toEqual(persistFirst);
 });
 
-it('responds to committed writes before the leader’s fsync of later entries', async () => {
+it('responds to committed writes before the leader calls fsync for later entries', async () => {
   expect(await orderOf(appending({ responses: [responseTo(self)] }))).toEqual(persistLast);
   expect(await orderOf(newTurnWork())).toEqual(persistLast);
 });

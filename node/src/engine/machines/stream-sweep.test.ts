@@ -43,7 +43,7 @@ it('frees trimmed, expired and deleted messages, and keeps all readable messages
   expect(step()).toEqual([]);
 });
 
-it('skips a long retained stream, and stays busy until a deleted stream is completely freed', () => {
+it('skips a long stream whose messages are retained, and stays busy until a deleted stream is completely freed', () => {
   const { shard, sweep, step, fill, rows } = newWorld();
   fill('{a}', 2500);
   fill('{b}', 1500);
@@ -56,7 +56,7 @@ it('skips a long retained stream, and stays busy until a deleted stream is compl
   expect(rows()).toBe(2502);
 });
 
-it("keeps a producer's row if the producer writes to the recreated stream after the sweep step was planned", () => {
+it("keeps a producer's row if the producer writes to the recreated stream after the step was planned", () => {
   const { shard, step } = newWorld();
   shard.applyAll(appendStream('a', ['old'], { producer }), changeStream('a', 'delete'));
   shard.applyAll(appendStream('a', ['new'], { producer }), ...step());
@@ -74,7 +74,7 @@ it('a reader gets the new stream head if the sweep frees batches during the read
   expect(read('a')).toMatchObject({ head: { first: 5 }, batches: [{ number: 5 }] });
 });
 
-it('one step skips many long retained streams', () => {
+it('one step skips many long streams if their messages are retained', () => {
   const { shard, step, fill } = newWorld();
   for (let i = 0; i < 20; i++) fill(`{a}.${i}`, 200);
   fill('{b}', 3);
@@ -91,7 +91,7 @@ it('a sweep step stops after 1 MiB, even if it has read only a few rows', () => 
 
 const keepFor = (seconds: number) => changeStream('a', 'keep', { retention: { ...keepAll, seconds } });
 
-it('an idle shard frees expired messages, and the sweep writes log entries only when they expire', () => {
+it('an idle shard frees expired messages, and the sweep writes log entries only when messages expire', () => {
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));
@@ -103,7 +103,7 @@ it('an idle shard frees expired messages, and the sweep writes log entries only 
   expect(entries).toEqual([0, 0, 1, 1, 0]);
 });
 
-it('messages that appear expired are kept if an in-flight entry extends their retention', () => {
+it('if an in-flight entry extends the retention, messages are kept even though they appear expired', () => {
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));

@@ -33,7 +33,8 @@ async function load(chunks: ChunkCluster, from: number, to: number): Promise<voi
 }
 
 /**
- * Returns whether at least `generations` generations have retired, no merge is due or running, and no garbage is left.
+ * Returns whether all work is done: at least `generations` generations have retired, no merge is due or running, and no
+ * garbage is left.
  */
 function isClean(chunks: ChunkCluster, generations: number): boolean {
   const { chunks: set, merge, garbage } = recordsOf(chunks);
@@ -42,7 +43,7 @@ function isClean(chunks: ChunkCluster, generations: number): boolean {
   return newest >= generations && isMerged && garbage.length === 0;
 }
 
-/** CL-I13: an object that a record refers to is never deleted. */
+/** CL-I13: an object is never deleted while a record refers to it. */
 function checkReferenced(chunks: ChunkCluster): void {
   const existing = new Set(namesIn(chunks));
   const missing = [...referencedNames(recordsOf(chunks))].filter((name) => !existing.has(name));
@@ -71,7 +72,7 @@ describe('unreferenced objects', () => {
     }
   });
 
-  it('are kept until a manifest that no longer references them is published', { tags: ['slow'] }, async () => {
+  it('are kept until a new manifest has been published without them', { tags: ['slow'] }, async () => {
     let isRejected = true;
     const faults = {
       next: (operation: string, name: string) => {
@@ -146,7 +147,7 @@ describe('unreferenced objects', () => {
 });
 
 it(
-  'a lost response causes no data loss, because the object that the retry records is not abandoned',
+  'if a response is lost and the command is retried, the recorded object is not abandoned and no data is lost',
   { tags: ['slow'] },
   async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesResponses: true });
@@ -166,7 +167,7 @@ it(
   },
 );
 
-it('merge outputs get the usual grace period if MERGED was applied but its response was lost (CL-I13)', async () => {
+it('if MERGED is applied but its response is lost, the merge outputs get the usual grace period (CL-I13)', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, merges });
   chunks.isHeld = (command) => {
     if (command.type !== 'merged') return false;
@@ -186,7 +187,7 @@ it('merge outputs get the usual grace period if MERGED was applied but its respo
 });
 
 describe('orphaned objects', () => {
-  it('are deleted once they are old and no log entry can reference them; unfinished uploads are aborted', async () => {
+  it('are deleted once they are old and no log entry can reference them', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, collector });
     await load(chunks, 0, 40);
     await chunks.until('a chunk', () => recordsOf(chunks).chunks.length > 0);

@@ -68,7 +68,7 @@ function flip(chunks: ChunkCluster, name: string): void {
   chunks.bucket.put(name, bytes, chunks.cluster.nowMs);
 }
 
-it('garbage collection and repair fail with a reason until the object store has passed its safety check', async () => {
+it('until the object store has passed its safety check, garbage collection and repair fail and report why', async () => {
   const chunks = await clusterWithChunks();
   nodeOf(chunks).mayWrite = false;
   for (const request of [
@@ -136,7 +136,7 @@ describe('a scrub', () => {
   );
 
   it.each(['retire', 'replace'] as const)(
-    'repairs a corrupt object that the %s command adds to the chunk set during the scrub',
+    'repairs a corrupt object even if the %s command adds it to the chunk set during the scrub',
     async (step) => {
       const merges = { maxCandidates: 2, targetBytes: 1e6 };
       const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: step === 'retire' ? 1 : 1e9, merges });
@@ -182,7 +182,7 @@ describe('a scrub', () => {
     expect(recordsOf(chunks).chunks.map(({ object }) => object.name)).toContain(name);
   });
 
-  it('reports an object that it cannot read as unreadable, not as corrupt, and does not repair it', async () => {
+  it('if a read fails, reports the object as unreadable rather than corrupt, and does not repair it', async () => {
     let isUnavailable = false;
     const faults = {
       next: (operation: string) => ({

@@ -17,7 +17,7 @@ function chunk(name: string): MadeChunk {
   return chunkWithDeadMessage(`${chunkPrefix(clusterId, 1)}${name}`, 'events');
 }
 
-/** Creates the erasure schedule of a node that leads a shard with these chunks. */
+/** Creates the erasure schedule of a shard leader. The shard contains the given chunks. */
 async function scheduleOf(
   made: readonly MadeChunk[],
   { faults, ageMs = 0 }: { faults?: ObjectFaults; ageMs?: number } = {},
@@ -63,7 +63,7 @@ async function scheduleOf(
   };
 }
 
-it('erasure is reported as overdue from a failed search for deleted messages until the next successful search', async () => {
+it('if a search for deleted messages fails, erasure is reported as overdue until a search succeeds', async () => {
   let isUnavailable = true;
   const faults: ObjectFaults = {
     next: (operation) => ({ delayMs: 0, fault: isUnavailable && operation === 'list' ? 'torn' : undefined }),
@@ -93,7 +93,7 @@ it('a chunk with deleted messages is merged once it is old enough', async () => 
   expect(await overdue(0)).toEqual([false, false, false, false, true, true]);
 });
 
-it('a chunk that appeared after the previous search is not merged before the next search', async () => {
+it('if a chunk appears after a search, it is not merged before the next search', async () => {
   const [made, clean] = [chunk('1'), chunkOfRows(`${chunkPrefix(clusterId, 1)}2`, [batchRow('events', 2, 'here')])];
   const { schedule, watch, search } = await scheduleOf([made, clean], { ageMs: settings.rewriteAfterMs });
   watch.latest = [shardWith(1, clean)];
@@ -113,7 +113,7 @@ it('a chunk with deleted messages is merged even if it was adopted from another 
   expect(schedule.overdueChunk(1)?.chunk).toBe(adopted.record.object.name);
 });
 
-it('a process that runs for less than one search interval still finds deleted messages', async () => {
+it('a process finds deleted messages even if it runs for less than one search interval', async () => {
   const { schedule, seen, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   for (let i = 0; i < 4; i++) {
     roundAfter(settings.searchEveryMs / 10);
@@ -123,7 +123,7 @@ it('a process that runs for less than one search interval still finds deleted me
   expect(schedule.overdueChunk(1)).toBeDefined();
 });
 
-it('a node that leads only briefly, as in a rolling restart, does not search for deleted messages', async () => {
+it('if a node leads only briefly, as in a rolling restart, it does not search for deleted messages', async () => {
   const { seen, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   for (let i = 0; i < 3; i++) {
     roundAfter(settings.searchEveryMs / 20);
@@ -135,7 +135,7 @@ it('a node that leads only briefly, as in a rolling restart, does not search for
   expect(seen.searches).toBe(0);
 });
 
-it('a search that is interrupted by a loss of leadership is repeated', async () => {
+it('if a loss of leadership interrupts a search, the search is repeated', async () => {
   const { schedule, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   roundAfter(settings.searchEveryMs);
   roundAfter(0, false);

@@ -73,8 +73,8 @@ const mentions = (objects: ReadonlyMap<string, string>, text: string): string[] 
   [...objects].filter(([, content]) => content.includes(text)).map(([name]) => name);
 
 /**
- * Options that seal generations by age as well as by size, and that prevent nodes from being marked DOWN when the clock
- * jumps.
+ * Options that seal generations by age as well as by size. They also prevent nodes from being marked DOWN when the
+ * clock jumps.
  */
 const longTimeout = {
   config: { ring: { suspectAfterMs: 1e12, downAfterMs: 2e12, outAfterMs: 3e12, brakePercent: 34 } },
@@ -176,7 +176,7 @@ it('expired events are erased from every object, even if no merge is due', async
   expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'a')).toMatchObject({ kind: 'link' });
 });
 
-it('messages that expire while their shard is idle are erased from every object by the deadline', async () => {
+it('if messages expire while their shard is idle, they are erased from every object by the deadline', async () => {
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
   const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
@@ -211,7 +211,7 @@ it('erasure waits until the disk has space for the merge', async () => {
   expect(mentions(await contents(chunks), 'to-go-1-')).toEqual([]);
 });
 
-it('a shard that is short of disk space erases deleted messages even from young chunks', async () => {
+it('if disk space is short, a shard erases deleted messages even from young chunks', async () => {
   const dayMs = 24 * 60 * minuteMs;
   const erasures = { rewriteAfterMs: 300 * dayMs, searchEveryMs: 100 * dayMs };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, ...longTimeout });
@@ -233,14 +233,14 @@ it('a shard that is short of disk space erases deleted messages even from young 
  * one hour for garbage collection.
  */
 async function erasingWithinThreeHours(): Promise<ChunkCluster> {
-  // Checkpoints contain the idempotency records, so they would normally be kept for the whole of this long idempotency
-  // window.
+  // Checkpoints contain the idempotency records, so checkpoints would normally be kept for the whole of this long
+  // idempotency window.
   const config = { ...longTimeout.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
   const checkpointAges = checkpointAgesWithin(110 * minuteMs, 60 * minuteMs);
   return ChunkCluster.start({ nodes: 1, config, work: { ...longTimeout.work, checkpointAges } });
 }
 
-it('a message deleted while hot is erased from old checkpoints by the deadline, even on an idle shard', async () => {
+it('if a hot message is deleted, it is erased from old checkpoints by the deadline, even on an idle shard', async () => {
   const chunks = await erasingWithinThreeHours();
   await append(chunks, 'short', 'one-to-go', 'one-to-stay');
   for (let round = 0; round < 20; round++) await chunks.round();
@@ -275,7 +275,7 @@ it('a deleted message is kept for the retention window, and erased from all obje
   expect(await textsOf(chunks, 'short')).toEqual(['one-to-stay']);
 });
 
-it('a message is erased from a checkpoint taken just after a seal, even on an idle shard', async () => {
+it('even on an idle shard, a message is erased from a checkpoint that was taken just after a seal', async () => {
   const chunks = await erasingWithinThreeHours();
   await checkpointed(chunks);
   await append(chunks, 'short', 'one-to-go');

@@ -49,7 +49,7 @@ it('reads from the object store if a copy is corrupt', async () => {
   expect([...(await findDeadMessages(context, () => shard)).chunks]).toEqual(['damaged']);
 });
 
-it('estimates the chunk bytes that erasing the messages would free', async () => {
+it('estimates how many bytes of a chunk would be freed by erasing the messages', async () => {
   const made = chunkWithDeadMessage('one', 'events', 'x'.repeat(100_000));
   const { context } = await nodeWith(new Map([['one', made.bytes]]));
   const { bytes } = await findDeadMessages(context, () => shardWith(1, made));

@@ -108,7 +108,7 @@ it.each<{ names: readonly Name[] }>([
   { names: ['all'] },
   { names: ['count', 'age', 'bytes', 'all'] },
 ])(
-  'streams with retention $names stay readable, and their chunks hold less than twice the retained data',
+  'chunks keep streams readable and hold less than twice the retained data (retention: $names)',
   { tags: ['slow'] },
   async ({ names }) => {
     const { chunks, sealed, merged } = await startShard(names);
@@ -122,7 +122,7 @@ it.each<{ names: readonly Name[] }>([
       const keptBytes = (sealed.bytes * kept) / (last * names.length);
       worstRatio = Math.max(worstRatio, bytesOf(watched(chunks).records) / keptBytes);
       await chunks.until('merges', () => runsOf(watched(chunks).records.chunks).length < maxCandidates);
-      // The stream without a limit is checked only at the end, because any message that a merge had lost would still be
+      // The stream without a limit is checked only at the end. If a merge lost a message, the message would still be
       // missing then.
       for (const name of names)
         if (generation === generations || (name !== 'all' && generation % 5 === 0))
@@ -132,7 +132,7 @@ it.each<{ names: readonly Name[] }>([
     if (requestedGenerations !== undefined) process.stdout.write(`${names.join(', ')}: ${JSON.stringify(figures)}\n`);
     expect(chunks.nodes[0]?.failures).toEqual([]);
     expect(worstRatio).toBeLessThan(2);
-    // The bound is the estimate in ADR 0020 for three runs when no rows are deleted.
+    // The bound is the estimate from ADR 0020. It assumes three runs and no deleted rows.
     expect(figures.byteRewrites).toBeLessThan(0.75 * Math.cbrt(6 * generations));
   },
 );

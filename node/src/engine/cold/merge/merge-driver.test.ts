@@ -57,7 +57,7 @@ const count = (chunks: ChunkCluster, event: string): number =>
   chunks.nodes.reduce((sum, { events }) => sum + events.filter((one) => one === event).length, 0);
 
 describe('chunks', () => {
-  it('are merged and verified by different nodes, and every link stays readable on every node', async () => {
+  it('are merged by one node and verified by another, and every link stays readable on every node', async () => {
     const chunks = await merged();
     const { chunks: set, garbage } = recordsOf(chunks);
     expect(count(chunks, 'merged')).toBeGreaterThan(0);

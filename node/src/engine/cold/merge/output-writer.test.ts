@@ -9,7 +9,7 @@ import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { OutputWriter } from './output-writer.ts';
 
 it.each(limitsFullAt(10))(
-  'a merge starts a new output before reaching the target size if the next row would exceed $limit',
+  'if the next row would exceed $limit, a merge starts a new output before the target size is reached',
   async ({ limit, value }) => {
     const lowered = vi.spyOn(chunkLimits, limit, 'get').mockReturnValue(value);
     onTestFinished(() => lowered.mockRestore());

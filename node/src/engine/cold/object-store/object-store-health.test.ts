@@ -57,7 +57,7 @@ describe('the reported object store problem', () => {
     expect(trouble.text).toBeUndefined();
   });
 
-  it('is the reason why writes are blocked, in preference to other failures, until writes are allowed again', () => {
+  it('gives priority to the reason why writes are blocked, until writes are allowed again', () => {
     const { clock, trouble } = newHealth();
     trouble.failed('export', rejected);
     trouble.closed('the store was not checked yet: 403');

@@ -90,7 +90,7 @@ const other = utf8('not mine');
 
 describe('a put', () => {
   it.each<ObjectFault>(['timeoutBefore', 'timeoutAfter', 'torn', 'lostResponse', 'throttled', 'conflict'])(
-    'that hits %s is retried and returns created',
+    'is retried after the fault %s, and returns "created"',
     async (fault) => {
       const setting = new Setting();
       expect(await setting.settle(setting.scripted(fault).put('a', body, call))).toBe('created');
@@ -106,7 +106,7 @@ describe('a put', () => {
   });
 
   it.each<ObjectFault | undefined>([undefined, 'timeoutBefore', 'lostResponse', 'conflict'])(
-    'returns exists if another writer has created the object (injected fault: %s)',
+    'returns "exists" if another writer has created the object (injected fault: %s)',
     async (fault) => {
       for (const theirs of [other, utf8('mind')]) {
         const setting = new Setting();
@@ -138,7 +138,7 @@ describe('an upload', () => {
   }
 
   it.each<ObjectFault>(['timeoutAfter', 'lostResponse', 'existsAfterOwn', 'timeoutBefore', 'conflict'])(
-    'whose completion hits %s returns created',
+    'returns "created" even if the request to complete it hits the fault %s',
     async (fault) => {
       const setting = new Setting();
       const begun = await upload(setting, [fault]);
@@ -147,14 +147,17 @@ describe('an upload', () => {
     },
   );
 
-  it.each([other, utf8('mind'), utf8('find')])("returns exists for another writer's object (%s)", async (theirs) => {
-    const setting = new Setting();
-    const begun = await upload(setting, ['lostResponse'], theirs);
-    expect(await setting.settle(begun.complete(call))).toBe('exists');
-    expect(setting.bucket.get('a')).toEqual(theirs);
-  });
+  it.each([other, utf8('mind'), utf8('find')])(
+    'returns "exists" if another writer has created the object (%s)',
+    async (theirs) => {
+      const setting = new Setting();
+      const begun = await upload(setting, ['lostResponse'], theirs);
+      expect(await setting.settle(begun.complete(call))).toBe('exists');
+      expect(setting.bucket.get('a')).toEqual(theirs);
+    },
+  );
 
-  it('that was aborted returns "gone" when it is completed', async () => {
+  it('returns "gone" on an attempt to complete it after an abort', async () => {
     const setting = new Setting();
     const begun = await upload(setting, []);
     setting.bucket.abortUploads({ prefix: '', startedBeforeMs: 1e15 });
@@ -162,7 +165,7 @@ describe('an upload', () => {
     expect(await setting.settle(begun.abort(call))).toBeUndefined();
   });
 
-  it('of a large object may take longer to complete than the request timeout', { tags: ['slow'] }, async () => {
+  it('may take longer than the request timeout to complete if the object is large', { tags: ['slow'] }, async () => {
     const setting = new Setting();
     const store = setting.open({
       next: (operation) => ({ delayMs: operation === 'complete' ? 90_000 : 10, fault: undefined }),
@@ -206,7 +209,7 @@ describe('retry attempts', () => {
     expect(hanging).toMatchObject({ kind: 'timeout' });
   });
 
-  it('that hang time out individually, and larger transfers get a longer timeout', async () => {
+  it('time out individually if they hang, and get a longer timeout for larger transfers', async () => {
     /** Returns the duration of a call whose first transfer attempt hangs. */
     const hang = async (
       size: number,
@@ -268,7 +271,7 @@ describe('under random faults', () => {
     maxDelayMs: 20_000,
   };
 
-  it('at most one of several writers creates an object name, and every reported outcome is correct', async () => {
+  it('at most one of several writers creates a given object, and every reported outcome is correct', async () => {
     const counts = { created: 0, exists: 0, failed: 0 };
     for (let seed = 1; seed <= 150; seed++) {
       const setting = new Setting(seed);
@@ -283,7 +286,7 @@ describe('under random faults', () => {
       });
       const outcomes = await setting.settle(Promise.all(runs.map(async (run) => run.catch((error: unknown) => error))));
       if (!Array.isArray(outcomes)) throw outcomes;
-      // Lets requests that were delayed beyond their timeout reach the bucket.
+      // Some requests were delayed beyond their timeout. This lets them reach the bucket.
       await setting.world.run(setting.world.nowUs + 1e9);
       const found = setting.bucket.get('a');
       outcomes.forEach((outcome: unknown, i) => {

@@ -47,7 +47,7 @@ it('shares one load between concurrent callers, and reloads after a failure', as
   expect(loads).toBe(2);
 });
 
-it('does not cache a value that was dropped while loading', async () => {
+it('does not cache a value if it was dropped while it was being loaded', async () => {
   const cache = cacheOf(10);
   const { promise, resolve } = Promise.withResolvers<string>();
   const first = cache.get('a/1', async () => promise);

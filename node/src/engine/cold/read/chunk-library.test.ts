@@ -153,7 +153,7 @@ it('spreads the reads of a chunk over its holders', async () => {
 });
 
 describe('the disk cache', () => {
-  it('serves repeated reads of a block, and of a tail that does not fit in memory', async () => {
+  it('serves repeated reads of a block, and also of a tail if the tail does not fit in memory', async () => {
     const { lookUp } = newLibrary({ tailCacheBytes: 0 });
     expect(await lookUp(rowOf(7).key)).toMatchObject({ value: rowOf(7).value, tiers: ['store', 'store'] });
     expect(await lookUp(rowOf(7).key)).toEqual({ value: rowOf(7).value, tiers: ['cache', 'cache'], gets: [] });

@@ -57,7 +57,7 @@ describe('chunk parts in the disk cache', () => {
     expect(seen).toEqual({ bytes: 10 * partBytes, off: [], damaged: 0 });
   });
 
-  it('stay within the byte limit, evicting the least recently read first', async () => {
+  it('are evicted in least recently read order to stay within the byte limit', async () => {
     const { cache, files, seen } = newCache();
     await writeParts(cache, 0, 4);
     for (let i = 4; i < 400; i++) {

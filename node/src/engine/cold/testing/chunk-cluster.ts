@@ -219,7 +219,7 @@ export class ChunkCluster {
     const policy = {
       sealAfterBytes: options.sealAfterBytes ?? 1000,
       sealAfterMs: Number.MAX_SAFE_INTEGER,
-      // A small sample, so that outputs of merges end close to their target size.
+      // The sample is small so that the size of each merge output is close to the target.
       format: { ...chunkFormat, sampleBytes: 1000 },
     };
     const merges = { policy: options.merges ?? noMerges, retryAfterMs: 1000 };

@@ -62,7 +62,7 @@ export class LifecycleCluster {
     this.#links = links;
   }
 
-  /** Starts three nodes on the disks and the bucket that a stopped cluster left behind. */
+  /** Starts three nodes that reuse the disks and the bucket of a stopped cluster. */
   static async open(left: Left, onStep: TestVolumes['onStep']): Promise<LifecycleCluster> {
     const { links, bucket } = left;
     const platters = left.platters.map((platter) => platter.fork());
@@ -97,7 +97,7 @@ export class LifecycleCluster {
     return this.#some((node) => this.replica(node)?.isLeader === true);
   }
 
-  /** A follower of the shard that has not verified a merge, so that no pending step depends on it. */
+  /** A follower of the shard. It has not verified a merge, so no pending step depends on it. */
   get follower(): ChunkNode {
     return this.#some((node) => this.replica(node)?.isLeader === false && !node.events.includes('mergeVerified'));
   }

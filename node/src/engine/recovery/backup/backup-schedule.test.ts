@@ -30,7 +30,7 @@ async function checkpoint(chunks: ChunkCluster): Promise<CheckpointManifest> {
   return document(chunks, 'checkpoint', defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint'));
 }
 
-it('publishes a cluster manifest named by the map epoch and a shard manifest named by the chunk set version', async () => {
+it('names the cluster manifest after the map epoch, and the shard manifest after the chunk set version', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
   await load(chunks, 'a', 30);
   await chunks.until(
@@ -72,31 +72,35 @@ it('a checkpoint writes only the changed rows, or all rows if the log has been c
   );
 });
 
-it('full checkpoints do not rewrite a sealed generation that is waiting for upload', { tags: ['slow'] }, async () => {
-  // Each load writes more entries than the Raft log retains. Two loads fill a generation.
-  const links = 260;
-  const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
-  const written = new Map<string, number>();
-  for (const [i, prefix] of [...'abcdef'].entries()) {
-    chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
-    await load(chunks, prefix, links);
-    await checkpointed(chunks);
-    const taken = await checkpoint(chunks);
-    for (const { object, generation } of taken.parts) written.set(object.name, generation);
-    let found = 0;
-    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
-      found += rows.filter(({ key }) => key[0] === namespaces.link).length;
-    expect(found).toBe((i + 1) * links + i);
-    expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
-    // This link belongs to the same generation as the checkpoint part that was just written, but is not in that part.
-    await load(chunks, `late-${prefix}`, 1);
-    chunks.isHeld = ({ type }) => type === 'digest';
-    await checkpointed(chunks);
-  }
-  // Generation 1 is written after each of its two loads, and once after its seal.
-  expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
-  expect(Math.max(...written.values())).toBe(3);
-});
+it(
+  'while a sealed generation is waiting for upload, full checkpoints do not rewrite it',
+  { tags: ['slow'] },
+  async () => {
+    // Each load writes more entries than the Raft log retains. Two loads fill a generation.
+    const links = 260;
+    const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
+    const written = new Map<string, number>();
+    for (const [i, prefix] of [...'abcdef'].entries()) {
+      chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
+      await load(chunks, prefix, links);
+      await checkpointed(chunks);
+      const taken = await checkpoint(chunks);
+      for (const { object, generation } of taken.parts) written.set(object.name, generation);
+      let found = 0;
+      for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
+        found += rows.filter(({ key }) => key[0] === namespaces.link).length;
+      expect(found).toBe((i + 1) * links + i);
+      expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
+      // A checkpoint part was just written. This link belongs to the same generation, but is not in that part.
+      await load(chunks, `late-${prefix}`, 1);
+      chunks.isHeld = ({ type }) => type === 'digest';
+      await checkpointed(chunks);
+    }
+    // Generation 1 is written after each of its two loads, and once after its seal.
+    expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
+    expect(Math.max(...written.values())).toBe(3);
+  },
+);
 
 it('writes nothing while nothing changes', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });

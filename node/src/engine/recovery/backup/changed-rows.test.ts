@@ -18,8 +18,8 @@ async function writeAll({ cluster }: ChunkCluster, commands: readonly Command[])
 }
 
 /**
- * Records the maximum number of bytes that the first node's cursors return between two thread yields. The thread yields
- * whenever a page is uploaded.
+ * Records the maximum number of bytes read between two thread yields, counting the first node's cursors. The thread
+ * yields whenever a page is uploaded.
  */
 function watchReads({ nodes }: ChunkCluster): { mostBytes: number } {
   const { context } = defined(nodes[0], 'node');
@@ -61,7 +61,7 @@ it.each([
   expect(seen.mostBytes).toBeLessThan(4 * cursorPageBytes);
 });
 
-it('an incremental checkpoint that spans several generations yields the same rows as a full checkpoint', async () => {
+it('an incremental checkpoint across several generations contains the same rows as a full checkpoint', async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   chunks.isHeld = ({ type }) => type === 'digest';
   await checkpointed(chunks);

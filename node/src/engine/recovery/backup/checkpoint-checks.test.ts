@@ -40,7 +40,7 @@ async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkClu
 }
 
 it.each(kinds)(
-  'a new leader reports and replaces a checkpoint part that is %s, even in an idle shard',
+  'if a checkpoint part is %s, a new leader reports and replaces it, even in an idle shard',
   async (kind) => {
     const { chunks, part } = await withSealedPart();
     await checkpointWith(chunks, 'later');
@@ -53,7 +53,7 @@ it.each(kinds)(
   },
 );
 
-it('a checkpoint part that is damaged after its first check is replaced a day later', async () => {
+it('if a checkpoint part is damaged after its first check, it is replaced a day later', async () => {
   const { chunks, part } = await withSealedPart();
   await idleFor(chunks, 50);
   damages.changed(chunks.bucket, part);
@@ -63,7 +63,7 @@ it('a checkpoint part that is damaged after its first check is replaced a day la
 });
 
 it.each(kinds)(
-  'a new checkpoint is written if the document of the newest checkpoint is %s, even in an idle shard',
+  "if the newest checkpoint's document is %s, a new checkpoint is written, even in an idle shard",
   async (kind) => {
     const { chunks } = await withSealedPart();
     damages[kind](chunks.bucket, defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint'));
@@ -100,7 +100,7 @@ it('a restore uses an older checkpoint if a part of the newest checkpoint is tru
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [expect.stringContaining(name)] });
 });
 
-it('a checkpoint part that repeatedly fails to be read is replaced, but not reported as corrupt', async () => {
+it('if reads of a checkpoint part fail repeatedly, the part is replaced but is not reported as corrupt', async () => {
   const { chunks, part } = await withSealedPart();
   const node = defined(chunks.nodes[0], 'node');
   const { objects } = node.context;
