@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts loop iterations in the code under test and aborts it at a limit. Unlike a timeout, the limit is deterministic.
+// Counts the loop iterations of the code under test, and aborts that code when the count reaches a limit. Unlike a
+// timeout, the limit is deterministic.
 import { readFileSync } from 'node:fs';
 import { registerHooks, stripTypeScriptTypes } from 'node:module';
 import { dirname } from 'node:path';
@@ -39,8 +40,8 @@ export interface PlantedFault {
 }
 
 /**
- * Instruments the loops of all production modules that are loaded after this call. Importing a module with
- * `?fault=NAME` loads separate copies of the module and its imports, with the named fault injected.
+ * Instruments the loops of all production modules that are loaded after this call. If a module is imported with
+ * `?fault=NAME`, separate copies of the module and its imports are loaded, and the named fault is injected into them.
  */
 export function countSteps(faults: readonly PlantedFault[]): void {
   Object.assign(globalThis, { fuzzStep: step });

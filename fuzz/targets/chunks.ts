@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzz targets for chunks. Each section is also decoded without its checksum, to model corruption that occurred before
-// the chunk was written.
+// Fuzz targets for chunks. Each section is also decoded without its checksum. This models corruption that occurred
+// before the chunk was written.
 import { decodeBlock } from '../../node/src/core/chunk/blocks/decode-block.ts';
 import { decodeChunkModel } from '../../node/src/core/chunk/links/chunk-model.ts';
 import { BlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
@@ -25,7 +25,7 @@ const blocks = Array.from({ length: tail.index.blockCount }, (_, i) => ({
   namespace: tail.namespaceOf(i),
 }));
 
-/** Returns the section of the chunk's tail that starts at offset `before`. The sections are contiguous. */
+/** Returns the section that starts at offset `before` within the chunk's tail. The sections are contiguous. */
 function section(before: number, length: number): Uint8Array {
   const start = bytes.length - summary.tailBytes + before;
   return bytes.subarray(start, start + length);
@@ -33,7 +33,7 @@ function section(before: number, length: number): Uint8Array {
 const modelBytes = footer.model.bytes;
 const indexStart = modelBytes + footer.filterBytes;
 
-/** Decodes a block with an index entry that is selected by the input, so the entry may belong to a different block. */
+/** Decodes a block. The input also selects the index entry, so that entry may belong to a different block. */
 function parseBlock(stored: Uint8Array): void {
   const entry = blocks[(stored[1] ?? 0) % blocks.length];
   if (entry === undefined) return;

@@ -53,7 +53,7 @@ const shortFrames = (['MsgApp', 'MsgAppResp', 'MsgHeartbeat', 'MsgVote', 'MsgVot
   }),
 );
 
-/** Re-encodes each accepted frame and checks that another node could decode it. */
+/** Re-encodes each accepted frame and checks that another node could decode the result. */
 function parseFrame(bytes: Uint8Array): void {
   const frame = decodeFrame(bytes);
   if ('fault' in frame) return;

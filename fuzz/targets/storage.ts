@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzz targets for the data that nodes store in RocksDB and the object store, and read after a crash, an upgrade or a
-// disk fault.
+// Fuzz targets for the data that nodes store in RocksDB and in the object store. Nodes read this data after a crash, an
+// upgrade or a disk fault.
 import { createHash } from 'node:crypto';
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';

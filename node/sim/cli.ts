@@ -36,8 +36,7 @@ interface Arguments extends SeedSettings {
 }
 
 /**
- * Runs the simulator from the command line (`npm run -s sim`), and prints violations with the command that replays
- * them.
+ * Runs the simulator from the command line (`npm run -s sim`). Prints the violations and a command that replays them.
  * @returns the exit code: 1 after a violation, 2 for invalid arguments.
  */
 export async function runCli(args: readonly string[], print: (text: string) => void): Promise<number> {

@@ -8,7 +8,9 @@ import type { ChunkWorld } from '../process/chunk-world.ts';
 import { simCodec } from '../process/sim-codec.ts';
 import type { Violations } from './violations.ts';
 
-/** Returns a backup store that checks before each request that every stored backup is complete (M-I10, M-I11). */
+/**
+ * Returns a backup store. Before each request, the store checks that every stored backup is complete (M-I10, M-I11).
+ */
 export function checkedBackupStore(violations: Violations): NonNullable<ChunkWorld['backups']> {
   const bucket = new MemoryBucket();
   const next = (): ReturnType<ObjectFaults['next']> => {

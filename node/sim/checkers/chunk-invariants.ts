@@ -39,10 +39,13 @@ interface ShardHistory {
   /** The highest applied index among the replicas. */
   appliedIndex: number;
   records: LifecycleRecords;
-  /** The log index and the time at which each object became garbage, keyed by object name. */
+  /** Maps the name of each garbage object to the log index and the time at which the object became garbage. */
   readonly garbage: Map<string, { readonly index: number; readonly atUs: number }>;
   readonly referred: Set<string>;
-  /** The digest and placement size of each sealed generation, recorded just before the first replica retires it. */
+  /**
+   * The digest and placement size of each sealed generation. Both are recorded just before the first replica retires
+   * the generation.
+   */
   readonly sealed: Map<number, { readonly digest: string; readonly nodes: number | undefined }>;
   /**
    * The names of the chunks that have already been checked. `replaceNodes` is the number of nodes in the placement of
@@ -70,7 +73,7 @@ const noRecords: LifecycleRecords = { generations: [], chunks: [], garbage: [] }
 /**
  * Checks the chunk lifecycle against the actual contents of the bucket and the disks. Rows may leave the hot tier only
  * if an object contains all of them and the required copies exist. Each generation is stored in exactly one object. An
- * object must not be deleted while it is referenced, or during the grace period after its last reference is removed.
+ * object may be deleted only after its last reference has been removed and the grace period has passed.
  */
 export class ChunkInvariants {
   readonly #world: World;
@@ -120,7 +123,7 @@ export class ChunkInvariants {
     if (existing !== undefined && equalBytes(existing, bytes)) this.#copies.add(`${node} ${name}`);
   }
 
-  /** Records sealed generations before applying entries that may retire them. */
+  /** Records the sealed generations that the turn's entries may retire. Call this before the entries are applied. */
   applying(work: TurnWork, store: KvReader): void {
     for (const { replica, entries } of work.applies) {
       if (replica.shard === metaShardId) continue;
@@ -138,7 +141,7 @@ export class ChunkInvariants {
     for (const { replica } of work.applies) this.inspect(replica, store);
   }
 
-  /** Checks a replica's lifecycle records. Called after it applies entries and after it starts. */
+  /** Checks a replica's lifecycle records. Called after the replica starts and after it applies entries. */
   inspect(replica: Replica, store: KvReader): void {
     const scope = scopeOf(replica);
     const row = scope === undefined ? undefined : store.get('state', shardStateKey(scope));
@@ -151,11 +154,11 @@ export class ChunkInvariants {
     if (records !== undefined) this.#check(replica.shard, appliedIndex, records);
   }
 
-  /** Checks the deletion of an object before it happens. */
+  /** Checks that an object may be deleted. Called before the deletion. */
   deleting(name: string): void {
     const published = this.#map()?.retired === undefined ? undefined : newestPublishedMap(this.#bucket, name);
     for (const [shard, { records, garbage }] of this.#shards) {
-      // Skip a shard that was replaced by a split or merge, because neither the cluster nor a restore needs it.
+      // If a split or merge has replaced the shard, skip it. Neither the cluster nor a restore needs such a shard.
       if (shard < (published?.nextShardId ?? 0) && isReplaced(published, shard)) continue;
       const place = `shard ${shard}: ${name}`;
       if (namesOf(records).has(name))
@@ -184,7 +187,7 @@ export class ChunkInvariants {
   }
 
   #check(shard: ShardId, index: number, records: LifecycleRecords): void {
-    // Garbage that already exists when a restored cluster starts is treated as infinitely old.
+    // When a restored cluster starts, its existing garbage is treated as infinitely old.
     const atUs = this.#shards.has(shard) ? this.#world.nowUs : Number.NEGATIVE_INFINITY;
     const history = this.#historyOf(shard);
     const names = namesOf(records);
@@ -226,7 +229,7 @@ export class ChunkInvariants {
 
   /**
    * Checks a retired generation against its object.
-   * @returns the number of nodes in the generation's placement, which caps the required copies.
+   * @returns the number of nodes in the generation's placement. This number caps the number of required copies.
    */
   #retired(shard: ShardId, { retired, sealed }: ShardHistory, chunk: ChunkRecord): number | undefined {
     const { object, firstGeneration: generation } = chunk;

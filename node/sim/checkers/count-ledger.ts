@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks series reads against the additions that were made. Each process adds only to its own sums, so every sum has
-// known bounds. The upper bound is the total that the process accepted, and the lower bound is the total that it
-// reported as committed. Additions that were accepted but not committed may be lost only in a crash.
+// Checks the reads of a series against the additions to that series. Each process adds only to its own sums, so every
+// sum has known bounds. The upper bound is the total that the process accepted, and the lower bound is the total that
+// it reported as committed. If an addition was accepted but not committed, only a crash may lose it.
 import type { Sums } from '../../src/core/statemachine/rows/series-row.ts';
 import type { SeriesValues } from '../../src/services/series/series-reader.ts';
 import type { Violations } from './violations.ts';
@@ -57,13 +57,13 @@ export class CountLedger {
       const floor = isConfirmed ? (floors.get(process) ?? 0) : 0;
       if (sum < floor) this.#violations.add('counts converge', `${read}, but at least ${floor} was added`);
       if (sum + (totals.get(`down${process}`) ?? 0) !== 0)
-        this.#violations.add('counts converge', `${read}, but the negative sum that was added with it does not match`);
+        this.#violations.add('counts converge', `${read}, but the paired negative sum does not cancel that value`);
     }
   }
 
   /**
-   * Checks that all reads return the same totals after the faults have healed, and that the buckets add up to those
-   * totals.
+   * Checks that all reads return the same totals, and that the buckets add up to those totals. Call this after the
+   * faults have healed.
    */
   checkConverged(node: string, { totals, buckets }: SeriesValues): void {
     const added = new Map<string, number>();

@@ -5,7 +5,9 @@ import type { StreamPage } from '../../src/services/streams/stream-page.ts';
 
 export const reshardingMarks = ['a shard is split', 'two shards are merged'] as const;
 
-/** Important but rarely taken branches, keyed by a fragment of the message that the engine logs in that branch. */
+/**
+ * Important branches that are rarely taken. Each key is a fragment of the message that the engine logs in that branch.
+ */
 const branchesByText = new Map([
   ['became leader at term', 'a replica becomes leader'],
   ['found conflict at index', 'entries that were never committed are replaced'],
@@ -62,8 +64,8 @@ export const allMarks: readonly string[] = [
 ];
 
 /**
- * Counts how often a run took each tracked branch. It observes the engine's logs and metrics, so production code needs
- * no instrumentation.
+ * Counts how often a run took each tracked branch. This class observes the engine's logs and metrics, so production
+ * code needs no instrumentation.
  */
 export class Coverage {
   readonly counts = new Map<string, number>();

@@ -34,8 +34,8 @@ export class EventLedger {
     const eventsByCode = Map.groupBy(events, ({ subject }) => subject);
     const textOf = (code: string): string =>
       (eventsByCode.get(code) ?? []).map(({ type, revision }) => `${type}@${revision}`).join(' ');
-    // Check the order of events for all links, even for links of other clients. The ledger does not know all changes to
-    // those links.
+    // Check the order of events for every link. This includes the links of other clients, although the ledger does not
+    // know all changes to those links.
     for (const [code, some] of eventsByCode)
       if (some.some(({ revision }, i) => revision <= (some[i - 1]?.revision ?? 0)))
         return report(`the events of ${code} are repeated or out of order: ${textOf(code)}`);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the rows that are still in RocksDB, so that the simulator can check that uploaded rows leave it.
+// Counts the rows that are still in RocksDB, so that the simulator can check that uploaded rows are removed from
+// RocksDB.
 import { generationRangesThrough, shardStateKey } from '../../src/core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../src/core/statemachine/state/shard-state.ts';
 import type { Replica } from '../../src/engine/host/replica.ts';
@@ -9,8 +10,8 @@ import type { KvReader } from '../../src/ports/kv-engine.ts';
 const scanMaxRows = 100_000;
 
 /**
- * Returns the number of hot rows of links and keys that a replica reports. Each sealed generation counts as at least
- * one row.
+ * Returns a replica's reported number of hot rows for links and keys. Each sealed generation counts as at least one
+ * row.
  */
 export function hotRowsOf(replica: Replica, store: KvReader): number {
   const state = stateOf(replica, store);

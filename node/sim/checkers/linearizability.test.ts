@@ -28,7 +28,7 @@ const ok: OperationOutput = { result: 'ok' };
 const read = (value: string): OperationOutput => ({ result: 'ok', value });
 
 describe('checkKey', () => {
-  it('accepts a read that overlaps a write and returns either the old or the new value', () => {
+  it('accepts either the old or the new value from a read that overlaps a write', () => {
     for (const seen of [read('b'), read('a')]) {
       const history = operations('kv', [
         [0, 1, put('a'), ok],
@@ -39,7 +39,7 @@ describe('checkKey', () => {
     }
   });
 
-  it('rejects a read of a value that was replaced before the read began', () => {
+  it('rejects a read if its value had been replaced before the read began', () => {
     const history = operations('kv', [
       [0, 1, put('a'), ok],
       [2, 3, put('b'), ok],
@@ -72,7 +72,7 @@ describe('checkKey', () => {
     expect(checkKey(twice)).toBe('impossible');
   });
 
-  it('accepts only one success among two concurrent creates of the same code', () => {
+  it('accepts only one success if two clients create the same code concurrently', () => {
     const create = (value: string): OperationInput => ({ f: 'create', key: 'k', value });
     const steps: readonly Step[] = [[0, 2, create('a'), ok]];
     expect(checkKey(operations('link', [...steps, [1, 3, create('b'), { result: 'conflict' }]]))).toBe('linearizable');

@@ -11,7 +11,7 @@ const dead = '';
 const maxSteps = 2_000_000;
 
 /**
- * Checks that the client history of each key is linearizable, using the Wing and Gong algorithm with Lowe's
+ * Checks that the client history of each key is linearizable. The check uses the Wing and Gong algorithm with Lowe's
  * memoization. Each key's history must be short.
  */
 export function checkLinearizability(operations: readonly RecordedOperation[], violations: Violations): void {
@@ -28,7 +28,7 @@ export function checkLinearizability(operations: readonly RecordedOperation[], v
 }
 
 /**
- * Searches for an order of the operations that explains all responses.
+ * Searches for an operation order that explains all responses.
  * @internal exported for its test.
  */
 export function checkKey(all: readonly RecordedOperation[]): 'linearizable' | 'impossible' | 'undecided' {
@@ -66,15 +66,16 @@ class Search {
       const next = step(state, operation);
       if (next === undefined) continue;
       const hasResponse = operation.output !== undefined;
-      // Skip an operation that has no response and would have no effect in this state. It may still take effect later.
+      // If an operation has no response and would have no effect in this state, skip it. It may still take effect
+      // later.
       if (!hasResponse && next === state) continue;
       this.#taken[i] = true;
       if (hasResponse) this.#open--;
       if (this.explore(next)) return true;
       this.#taken[i] = false;
       if (hasResponse) this.#open++;
-      // The operation's response is valid in this state and the operation changes nothing, so trying it later in the
-      // order cannot help.
+      // The operation's response is valid in this state, and the operation changes nothing. Trying the operation later
+      // in the order therefore cannot help.
       if (hasResponse && next === state) return false;
     }
     return false;
@@ -97,8 +98,8 @@ class Search {
 }
 
 /**
- * Returns the state after an operation, or undefined if its response is impossible in this state. An operation without
- * a response is possible in any state.
+ * Returns the state after an operation, or undefined if the operation's response is impossible in this state. An
+ * operation without a response is possible in any state.
  */
 function step(state: KeyState, { kind, input, output }: RecordedOperation): KeyState | undefined {
   const { result, next } = effectOf(state, kind, input);

@@ -16,7 +16,7 @@ interface ShardHistory {
   isOpen: boolean;
 }
 
-/** A split or merge command that has been applied, and that a slow network might deliver again. */
+/** A split or merge command that has already been applied. A slow network might deliver it again. */
 export interface SentCommand {
   readonly shard: ShardId;
   readonly command: Command;

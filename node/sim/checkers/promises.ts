@@ -9,14 +9,16 @@ interface Promised {
   term: number;
   /** The replica that this replica voted for in `term`, or 0 if it has not voted. */
   vote: number;
-  /** The last log index that was acknowledged to a leader and has not been replaced since. */
+  /**
+   * The last log index that this replica acknowledged to a leader. Entries that have since been replaced do not count.
+   */
   index: number;
 }
 
 /**
  * Checks that no replica sends a vote or an acknowledgement before the underlying state is durable (H-I1). The checker
- * records the votes and acknowledgements that each replica sends, outside the simulated processes. After a restart, it
- * compares them with the replica's recovered state.
+ * runs outside the simulated processes and records every vote and acknowledgement. After a replica restarts, the
+ * checker compares these records with the replica's recovered state.
  */
 export class PromiseChecker {
   readonly #violations: Violations;
@@ -32,8 +34,8 @@ export class PromiseChecker {
   }
 
   /**
-   * Forgets the acknowledgements of entries that a newer leader is replacing. Must be called before the turn's messages
-   * are sent.
+   * If a newer leader is replacing entries, forgets the acknowledgements of those entries. Must be called before the
+   * turn's messages are sent.
    */
   stepped(work: TurnWork): void {
     for (const { replica, message } of work.appends) {

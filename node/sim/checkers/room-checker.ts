@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks RM-I1: a subscriber receives each publisher's messages once and in order. A subscriber may miss a message only
-// if it receives an `interrupted` event. That event must come after the missed message was published, and before the
-// next message from the same publisher arrives.
+// if the subscriber receives an `interrupted` event. That event must come after the missed message was published, and
+// before the next message from the same publisher arrives.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { RoomEvent } from '../../src/ports/rooms.ts';
@@ -73,8 +73,8 @@ export class RoomChecker {
   }
 
   /**
-   * Checks that a subscriber has missed no message. Call it when no messages are in flight. Publishers on nodes that
-   * were removed from the cluster are skipped, because they cannot reach any subscriber.
+   * Checks that a subscriber has missed no message. Call this when no messages are in flight. If a publisher's node was
+   * removed from the cluster, that publisher cannot reach any subscriber and is skipped.
    */
   checkEnd(subscriber: Subscriber, members: readonly NodeId[]): void {
     if (subscriber.sinceStep === Infinity) this.#violations.add('rooms', `${subscriber.name} was never subscribed`);

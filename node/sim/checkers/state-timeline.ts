@@ -25,20 +25,20 @@ interface Value {
 
 interface ShardTimeline {
   lastIndex: number;
-  /** The rows that entries after `lastIndex` touch, by entry index. */
+  /** The rows that each entry touches, keyed by entry index. Contains only the entries after `lastIndex`. */
   readonly named: Map<number, readonly PointRow[]>;
   readonly valuesByPoint: Map<string, Value[]>;
 }
 
 /**
- * Records the value of each link and key at each log index of its shard, as seen by the first replica that applies the
- * entries. The simulator checks watch events against these values.
+ * Records the value of each link and key at each log index of its shard. The values come from the first replica that
+ * applies the entries. The simulator checks watch events against these values.
  */
 export class StateTimeline {
   readonly #shards = new Map<ShardId, ShardTimeline>();
 
   /**
-   * Call this before a turn applies its entries. The process may crash while it writes them, and then restart with the
+   * Call this before a turn applies its entries. The process may crash during the write, and then restart with the
    * entries already applied.
    */
   applying({ applies }: Pick<TurnWork, 'applies'>): void {
@@ -81,8 +81,8 @@ export class StateTimeline {
       }
       for (const [id, { point, from }] of changed) {
         const row = hotGet(tier, point.namespace, point.suffix);
-        // Once the shard has chunks, a delete leaves a tombstone. A row that is missing from the hot tier is therefore
-        // an unchanged cold row, which means that the command's condition failed.
+        // Once the shard has chunks, a delete leaves a tombstone. If a row is missing from the hot tier, it is
+        // therefore an unchanged cold row, and the command's condition must have failed.
         if (row === undefined && chunkSetVersion > 0) continue;
         const values = shard.valuesByPoint.get(id) ?? [];
         values.push({ from, index: last.index, text: textOf(point, row) });

@@ -9,7 +9,10 @@ import { orderProblem } from './stream-order.ts';
 import type { SentBatch } from './stream-order.ts';
 import type { Violations } from './violations.ts';
 
-/** The clients' knowledge of a stream when a request started. The response must be at least as recent. */
+/**
+ * What the clients knew about a stream when a request started. The response must be at least as recent as this
+ * knowledge.
+ */
 export interface Observation {
   readonly tail: number;
   readonly first: number;
@@ -60,7 +63,7 @@ export class StreamChecker {
     return this.#tail;
   }
 
-  /** Call before each request whose response must not be stale. */
+  /** Call this before a request if the response must not be stale. */
   observe(): Observation {
     return { tail: this.#tail, first: this.#first, erased: this.#erased.length, atUs: this.#nowUs() };
   }
@@ -87,8 +90,8 @@ export class StreamChecker {
   }
 
   /**
-   * Records a rejected batch. Call only if every attempt to write it received a response. `isRight` reports whether the
-   * rejection was justified.
+   * Records a rejected batch. Call this only if every attempt to write the batch received a response. `isRight` reports
+   * whether the rejection was justified.
    */
   rejected(batch: SentBatch, { verdict, next }: StreamResult, isRight: boolean): void {
     this.#rejected.add(batch);
@@ -124,7 +127,10 @@ export class StreamChecker {
     this.#tail = Math.max(this.#tail, next);
   }
 
-  /** Forgets the messages that were lost with a cluster. Only the messages known in `observation` must survive. */
+  /**
+   * Forgets the messages that may have been lost when the cluster was destroyed. Only the messages known in
+   * `observation` must survive.
+   */
   rewound(observation: Observation): void {
     this.#tail = observation.tail;
     if (observation.tail > 1) return;

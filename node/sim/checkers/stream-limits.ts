@@ -33,8 +33,8 @@ export class StreamLimits {
   }
 
   /**
-   * Returns the reason why the first message should have been removed by `atUs`, or undefined if the retention limits
-   * allow it to exist. `knownUs` is the time at which that message was first observed.
+   * If the first message should have been removed by `atUs`, returns the reason. Returns undefined if the retention
+   * limits allow that message to exist. `knownUs` is the time at which the message was first observed.
    */
   overdue({ first, next, rewinds }: StreamHead, knownUs: number | undefined, atUs: number): string | undefined {
     const { messages = Infinity, seconds = Infinity } = this.#set;

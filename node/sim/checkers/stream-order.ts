@@ -2,7 +2,10 @@
 import type { Producer } from '../../src/core/statemachine/commands/streams/append-command.ts';
 import type { Invariant } from './invariants.ts';
 
-/** Messages that a client sends together. Their texts are unique in a run, so each message that is read identifies its batch. */
+/**
+ * Messages that a client sends together. Message texts are unique within a run, so the text of a message identifies its
+ * batch.
+ */
 export interface SentBatch {
   readonly texts: readonly string[];
   readonly sentUs: number;
@@ -25,8 +28,8 @@ export interface OrderProblem {
 
 /**
  * Checks the order of a stream's messages. A message from a fenced-out writer must not follow a message from a newer
- * writer, and each producer's batches must be ordered by their sequence numbers. `fences` maps each fence to the
- * position at which it was set.
+ * writer. Each producer's batches must be ordered by their sequence numbers. `fences` maps each fence to the position
+ * at which that fence was set.
  */
 export function orderProblem(
   messages: readonly PlacedMessage[],

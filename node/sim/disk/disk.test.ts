@@ -92,7 +92,7 @@ describe('FakeDisk after a crash', () => {
     expect(keys(new FakeDisk(platter))).toEqual(['b', 'c']);
   });
 
-  it('does not lose data that survived a crash when the disk crashes again', () => {
+  it('does not lose data in a second crash if that data survived the first', () => {
     const platter = new FakePlatter();
     const first = new FakeDisk(platter);
     put(first, 'a');

@@ -47,8 +47,8 @@ function apply(maps: Maps, record: LogRecord): void {
 }
 
 /**
- * The data on one node's disk, which persists across process restarts. It consists of the durable rows and the log
- * records that are not yet synced. As in a write-ahead log, a crash keeps a prefix of the unsynced records.
+ * The data on one node's disk. This data persists across process restarts, and consists of the durable rows and the
+ * unsynced log records. As in a write-ahead log, a crash keeps a prefix of the unsynced records.
  */
 export class FakePlatter {
   readonly #durable: Maps;
@@ -70,7 +70,7 @@ export class FakePlatter {
     return this.#unsynced.length;
   }
 
-  /** Makes the next engine that opens this platter report corruption. */
+  /** Marks this platter as corrupt. The next engine that opens it reports the corruption. */
   corrupt(reason: string): void {
     this.#corrupt = reason;
   }
@@ -101,7 +101,7 @@ export class FakePlatter {
     this.#unsynced = [];
   }
 
-  /** Keeps only the first `records` of the unsynced records. */
+  /** Keeps the first `records` unsynced records and discards the rest. */
   loseAfter(records: number): void {
     this.#unsynced.length = Math.min(records, this.#unsynced.length);
   }
@@ -122,8 +122,8 @@ export interface FakeDiskOptions {
 type Condition = 'open' | 'failed' | 'closed' | 'crashed';
 
 /**
- * An in-memory KvEngine that, like a write-ahead log, may lose its unsynced writes in a crash. Only one engine at a
- * time can use a platter.
+ * An in-memory KvEngine. Like a write-ahead log, it may lose its unsynced writes in a crash. Only one engine at a time
+ * can use a platter.
  */
 export class FakeDisk implements KvEngine {
   readonly #platter: FakePlatter;

@@ -17,8 +17,8 @@ interface Page {
 }
 
 /**
- * Keeps the rows of a simulated RocksDB in the order of their keys, with cheap snapshots (copy-on-write). It always has
- * at least one page.
+ * Keeps the rows of a simulated RocksDB in key order, and provides cheap copy-on-write snapshots. The map always has at
+ * least one page.
  */
 export class SortedBytesMap {
   #pages: Page[];

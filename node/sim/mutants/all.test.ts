@@ -24,7 +24,7 @@ describe('the mutants', () => {
     expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
   });
 
-  it('match the source text that they replace', () => {
+  it('have patches that match the current source text', () => {
     for (const { source = [] } of mutants) {
       let text: string | undefined;
       let file = '';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of scrubs, backups, restores and the object store check that precedes cluster formation.
+// Mutants of scrubs, backups and restores, and mutants of the object store check that precedes cluster formation.
 import type { Mutant, Mutation } from '../run/mutant.ts';
 import { quietChunks } from './base/profiles.ts';
 

@@ -21,7 +21,7 @@ export function changedStore(store: ObjectStore, changed: Partial<ObjectStore>):
   };
 }
 
-/** Returns the reader of a node's rows with some methods replaced. */
+/** Returns the RocksDB reader with some methods replaced. */
 export function changedReader(reader: KvReader, changed: Partial<KvReader>): KvReader {
   return {
     get: (column, key) => reader.get(column, key),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of the garbage collector, such as premature deletion.
+// Mutants of the garbage collector. For example, they delete objects too early.
 import { sequenceOfName } from '../../src/core/backup/backup-names.ts';
 import { referencedNames } from '../../src/core/lifecycle/object-status.ts';
 import type { WatchedShard } from '../../src/engine/cold/base/shard-watch.ts';
@@ -11,8 +11,8 @@ import { changedStore } from './changed-store.ts';
 const options = { timeoutMs: 20_000 };
 
 /**
- * After each read of the shards' records, deletes the listed objects that no record references and that `isDue`
- * selects.
+ * After each read of the shards' records, lists the objects in the store. Deletes an object if no record references it
+ * and `isDue` selects it.
  */
 function sweepsListings(ports: ChunkWorkPorts, isDue: (object: ObjectInfo) => boolean): ChunkWorkPorts {
   const { objects, observer } = ports;
@@ -77,7 +77,7 @@ export const collectorMutants: readonly Mutant[] = [
   },
   {
     name: 'deletes before the manifest is published',
-    knownFrom: 'Redpanda #10099: objects deleted before the manifest without them was uploaded',
+    knownFrom: 'Redpanda #10099: objects were deleted while the uploaded manifest still referenced them',
     breaks: 'manifest first',
     mutation: { chunkPorts: publishesLazily },
   },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Injects bugs that count an addition twice or lose it.
+// Mutants that lose an addition or count it twice.
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 

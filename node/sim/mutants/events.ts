@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Injects bugs that lose or repeat an event of the audit log.
+// Mutants that lose or repeat an audit log event.
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 

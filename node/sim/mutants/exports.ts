@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of chunk uploads, such as missing rows or reused names.
+// Mutants of chunk uploads. For example, they omit rows or reuse object names.
 import type { CommandResult } from '../../src/core/statemachine/results/command-result.ts';
 import { decodeResult, encodeResult } from '../../src/core/statemachine/results/result-codec.ts';
 import type { ChunkWorkPorts } from '../../src/engine/cold/open-chunk-work.ts';
@@ -27,8 +27,8 @@ function conflictIsSuccess(store: ObjectStore): ObjectStore {
 }
 
 /**
- * Resubmits an `exported` command as if the first response had been lost. It then misreads the `late` verdict as a sign
- * that another exporter's object was accepted.
+ * Resubmits an `exported` command as if the first response had been lost. The mutant then misreads the `late` verdict
+ * as a sign that another exporter's object was accepted.
  */
 function deletesOwnExport(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
@@ -54,7 +54,7 @@ function lost(result: CommandResult): CommandResult {
   return result.kind === 'lifecycle' && result.verdict === 'late' ? { ...result, verdict: 'otherObject' } : result;
 }
 
-/** Reports the digest of the uploaded bytes as the read-back result, instead of the digest of the stored object. */
+/** Skips the read-back: reports the digest of the uploaded bytes instead of the digest of the stored object. */
 function trustsThePut(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
   const digests = new Map<string, string>();
@@ -76,7 +76,7 @@ function trustsThePut(ports: ChunkWorkPorts): ChunkWorkPorts {
 
 const wrongEvery = 5;
 
-/** Stores some of the chunks with a changed byte. */
+/** Changes one byte in some chunks before storing them. */
 function storesWrongBytes(store: ObjectStore): ObjectStore {
   let puts = 0;
   return changedStore(store, {
@@ -90,8 +90,8 @@ function storesWrongBytes(store: ObjectStore): ObjectStore {
 }
 
 /**
- * Drops the last row from reads of sealed rows. Every replica drops the same row, so the digests of the replicas still
- * agree.
+ * Drops the last row whenever sealed rows are read. Every replica drops the same row, so the digests of the replicas
+ * still agree.
  */
 function missesTheLastRow({ reader, ...ports }: ChunkWorkPorts): ChunkWorkPorts {
   const withoutLast = (rows: Row[]): Row[] => (rows.length > 1 ? rows.slice(0, -1) : rows);
@@ -162,7 +162,7 @@ export const exportMutants: readonly Mutant[] = [
   },
   {
     name: 'an exporter attributes its own upload to another exporter',
-    knownFrom: 'a 412 after a retried request that had succeeded; Redpanda #8560: uploads at a transfer of leadership',
+    knownFrom: 'the retry of a successful request gets a 412; Redpanda #8560: uploads during a leadership transfer',
     breaks: 'referenced objects are retained',
     mutation: { chunkPorts: deletesOwnExport },
   },
@@ -185,8 +185,8 @@ export const exportMutants: readonly Mutant[] = [
     name: 'object names are reused',
     knownFrom: 'Neon RFC-025: a new generation in every key, never overwrite; SlateDB RFC-0026',
     breaks: 'one object per generation',
-    // The shard rejects the reused name and retires no generation until the first object with that name is deleted.
-    // That deletion takes as long as a whole run.
+    // The shard rejects the reused name, and retires no generation until the first object with that name is deleted.
+    // The delay before that deletion is as long as a whole run.
     alsoAccepts: ['referenced objects are retained', 'garbage grace period', 'liveness'],
     mutation: { chunkPorts: (ports) => namesAgain(needsSecondAttempts(ports)) },
   },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that act on stale chunk state, such as by omitting a fence.
+// Mutants that act on stale chunk state, for example because they omit a fence.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { decodeGenerationRecord } from '../../src/core/lifecycle/records-codec.ts';
 import type { ColdLookupResult } from '../../src/core/statemachine/commands/base/cold-lookup.ts';
@@ -22,7 +22,7 @@ import { commandsOf } from './request-commands.ts';
 /** Higher than any chunk-set version in a run. */
 const anyVersion = 2 ** 40;
 
-/** Removes the fence, so that the leader's cold lookup results are never rejected as stale. */
+/** Removes the fence, so that the results of the leader's cold lookups are never rejected as stale. */
 function withoutFence(machine: ShardMachine): void {
   const apply = machine.apply.bind(machine);
   machine.apply = (entries, batch) =>
@@ -44,7 +44,10 @@ function unfenced<T extends { readonly cold?: ColdLookupResult | undefined }>(on
   return one.cold === undefined ? one : { ...one, cold: { ...one.cold, version: anyVersion } };
 }
 
-/** Delays some cold tier responses, as a distant store would. Meanwhile a generation may be sealed and retired. */
+/**
+ * Delays some responses from the cold tier, as a distant store would. Meanwhile, a generation may be sealed and
+ * retired.
+ */
 function withSlowResponses(tier: ColdTier, { timers, random, clock }: ProcessParts): ColdTier {
   const delays = random.split('slow looks');
   return {
@@ -87,7 +90,7 @@ function withPassingKeys(profile: Profile): Profile {
   return busyShard([], more)(profile);
 }
 
-/** Resubmits `exported` commands after a delay, like a log that is replayed from too early a position. */
+/** Resubmits `exported` commands after a delay. This simulates a log replay that starts too early in the log. */
 function replayed(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine, timers } = ports;
   return {

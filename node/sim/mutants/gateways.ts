@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of how nodes serve clients, such as unconfirmed reads and stale caches.
+// Mutants of the code that serves clients. For example, they skip the confirmation of reads or use stale caches.
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { decodeCommand, encodeCommand } from '../../src/core/statemachine/command-codec.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
@@ -44,7 +44,7 @@ function newKeyForEachAttempt({ engine }: ProcessParts): EngineApi {
   });
 }
 
-/** After one write fails, rejects all later writes, even when the cause of the failure has been resolved. */
+/** Once a write has failed, rejects all later writes, even if the cause of the failure has been resolved. */
 function staysClosed({ engine }: ProcessParts): EngineApi {
   let isClosed = false;
   return changedEngine(engine, {

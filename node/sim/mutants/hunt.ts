@@ -10,8 +10,8 @@ const faultyUs = 40_000_000;
 const checkEveryUs = 5_000_000;
 
 /**
- * Invariants that are violated only, or mostly, in the final phase of a run, after the faults are healed. For example,
- * objects are not old enough to be deleted before that phase.
+ * The invariants whose violations appear only, or mostly, in the final phase of a run. That phase starts when the
+ * faults are healed. For example, no object is old enough to be deleted in an earlier phase.
  */
 const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'liveness',

@@ -56,8 +56,8 @@ export const leaseMutants: readonly Mutant[] = [
     knownFrom: 'invariant L-I5: a lease becomes usable once the last index of its grant is settled',
     source: [
       { file: holder, from: 'if (grant.lastIndex > index) return true;', to: '' },
-      // Also removes the check that denies leases to lagging replicas, because it would hide the bug. The check exists
-      // so that writes do not wait for those replicas.
+      // Also removes the check that denies leases to lagging replicas, because that check would hide the bug. The check
+      // exists so that writes do not wait for those replicas.
       {
         file: engine,
         from: 'ask.ask !== 0 && this.#takesLeases() && this.#isUpToDate(ask.from, nowMs)',

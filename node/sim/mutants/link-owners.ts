@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each omit link transfers or link blocks from a list of command types or from a check.
+// Mutants of link transfers and link blocks. Each mutant either omits a command type from a list or removes a check.
 import type { Mutant } from '../run/mutant.ts';
 import { popularLinks } from './base/profiles.ts';
 

@@ -26,7 +26,8 @@ export interface Terminal {
 const messageMaxChars = 160;
 
 /**
- * Runs mutants (`npm run -s sim:mutants`), and prints the invariant, seed and time at which each is caught.
+ * Runs mutants (`npm run -s sim:mutants`). For each caught mutant, prints the violated invariant, the seed and the
+ * time.
  * @returns the exit code: 1 if any mutant was missed, 2 for invalid arguments.
  */
 export async function runMutants(args: readonly string[], { print, nowMs }: Terminal): Promise<number> {

@@ -17,10 +17,10 @@ let graphs = 0;
 
 /**
  * Loads a second copy of the simulator and the production code, with a bug injected. A loader hook patches the source
- * in memory, so no file changes and production code needs no test switch.
+ * in memory, so the files stay unchanged and production code needs no test switch.
  */
 export async function simulatorWith(changes: readonly SourceChange[]): Promise<Simulator> {
-  // A different query string creates a separate module instance. The hook propagates it to all imports.
+  // A different query string creates a separate module instance. The hook propagates the query string to all imports.
   const query = `?${parameter}=${++graphs}`;
   const sources = new Map<string, string>();
   for (const change of changes) {

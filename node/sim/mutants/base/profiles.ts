@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Simulation profiles that quickly expose mutants that random settings would rarely expose.
+// Simulation profiles that expose certain mutants quickly. Random settings would rarely expose those mutants.
 import { chunkProfileOf } from '../../run/chunk-profile.ts';
 import type { FaultName, Profile } from '../../run/profile.ts';
 import { SimRandom } from '../../world/sim-random.ts';
@@ -46,7 +46,10 @@ export function quietChunks(more: Partial<Profile>): ChangeProfile {
   };
 }
 
-/** Visitors repeatedly request a few frequently updated links while nodes are partitioned. */
+/**
+ * Selects a workload in which visitors repeatedly request a few links while nodes are partitioned. The links are
+ * updated frequently.
+ */
 export function popularLinks(more: Partial<Profile> = {}): ChangeProfile {
   return busyShard(['disconnect'], {
     clients: 1,
