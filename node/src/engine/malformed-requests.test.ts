@@ -31,7 +31,7 @@ const requests: readonly (readonly [string, ForwardKind, number, Uint8Array])[] 
   ['an undecodable read', 'read', 1, Uint8Array.of(1, 1, 1, 9)],
   ['a read without a mode', 'read', 1, new Uint8Array(0)],
   [
-    'a list of a creator whose id is too long',
+    'a link listing with an overlong creator ID',
     'read',
     1,
     concatBytes(stale, encodeList([{ ...links, creatorId: 'a'.repeat(300) }], encodeReadOp)),

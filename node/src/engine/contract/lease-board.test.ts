@@ -17,7 +17,7 @@ it('exposes a lease to other threads until it expires', () => {
   expect(lease && theirs.holds(lease, 7, 4999.1)).toBe(false);
 });
 
-it("a lease is invalidated by replacement, withdrawal or another shard's lease, but not by renewal", () => {
+it('a lease stays valid after a renewal, but not after a replacement, a withdrawal or an eviction', () => {
   const board = new LeaseBoard();
   const lease = { number: 3, endMs: 5000, slot: 2, timeMs, publishedMs };
   board.publish(7, lease);
