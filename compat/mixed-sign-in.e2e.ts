@@ -18,7 +18,7 @@ const token = 'admin-token-of-the-mixed-cluster';
 const problem = 'users require feature level 5';
 
 it(
-  'no user record is sent to a release 0.3 node, and that node accepts sessions created by this version',
+  'a release 0.3 node receives no user records, but it accepts the sessions that this version creates',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
     const tree = await releasedTree(commitOf('0.3.0'));

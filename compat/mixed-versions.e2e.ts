@@ -113,7 +113,7 @@ describe.for(releases)('release $version and this version', ({ version, tags, re
 });
 
 it(
-  'a node without a replica does not forward reads that would crash release 0.1',
+  'if a read would crash a release 0.1 node, a node without a replica does not forward it',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.1.0', 1);
@@ -138,7 +138,7 @@ it(
 );
 
 it(
-  'while 0.3 nodes are in the cluster, changes succeed without audit events and the audit state is belowLevel',
+  'while the cluster has 0.3 nodes, changes succeed but produce no audit events (state belowLevel)',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.3.0', 1);
@@ -160,7 +160,7 @@ it(
 );
 
 it(
-  'no write sends the confirmVisit field to a release 0.3 node, which cannot decode it',
+  'the confirmVisit field is never sent to a release 0.3 node, which cannot decode it',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.3.0', 1);
@@ -250,9 +250,9 @@ async function start(cluster: TestCluster, node: TestNode, program = node.progra
 }
 
 /**
- * Restarts one node at a time with `program`. After each restart that leaves the cluster with mixed versions, calls
- * `whileMixed` and kills the leader. The first leader that is killed runs the new program, and the second runs the old
- * program.
+ * Restarts one node at a time with `program`. If a restart leaves the cluster with mixed versions, the function calls
+ * `whileMixed` and then kills the leader. It first kills a leader that runs the new program, and next a leader that
+ * runs the old program.
  */
 async function rollTo(program: string, { cluster, workload }: Scene, whileMixed: () => Promise<void>): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
@@ -272,7 +272,7 @@ async function rollTo(program: string, { cluster, workload }: Scene, whileMixed:
   }
 }
 
-/** Restarts a node with a program that must reject its volume, and returns what the program logged. */
+/** Restarts a node with a program that must reject the node's volume. Returns what the program logged. */
 async function failedStart(node: TestNode, program: string): Promise<string> {
   await node.terminate();
   const before = node.log.length;

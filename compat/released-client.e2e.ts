@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the typed client of each release against a current node, and compares raw responses with those of a released node.
+// Runs the typed client of each release against a current node. Also compares the raw responses of a current node with
+// those of a released node.
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
@@ -128,7 +129,7 @@ type Request = readonly [line: string, body?: unknown];
 
 const oddValues = [null, '', 'x', 0, -1, 1.5, 1e20, true, [], {}];
 
-/** Returns the valid request, followed by variants in which one field is missing or has an unusual value. */
+/** Returns the valid request and its variants. In each variant, one field is missing or has an unusual value. */
 function variants(line: string, valid: object, wrap = (body: object): unknown => body): Request[] {
   const changed = [...Object.keys(valid), 'unknown'].flatMap((name) =>
     [undefined, ...oddValues].map((value) => ({ ...valid, [name]: value })),

@@ -22,7 +22,7 @@ async function expectAnswers({ nodes }: TestCluster, answers: readonly QueryResu
 }
 
 it.each(releasedVersions)(
-  'nodes on volumes from release %s return the recorded responses before and after the feature level is raised',
+  'nodes serve the data of release %s unchanged, both before and after the feature level is raised',
   options,
   async (version) => {
     const { data, nodes, env, clockMs, answers } = unpackVolumes(version);
@@ -41,7 +41,7 @@ it.each(releasedVersions)(
 );
 
 it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
-  'a cluster restored from a %s backup returns the recorded responses',
+  'after a backup of release %s is restored, the cluster returns the recorded responses',
   options,
   async (version) => {
     const { data, clockMs, answers, restored = [] } = unpackVolumes(version);
@@ -49,7 +49,7 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
     await using cluster = await restoreBackup(data, clockMs, shortlink);
     expect(restored).not.toEqual([]);
     // When release 0.3 restores a backup, it omits the cache definitions. Therefore, expect the cache list of the
-    // source cluster, not the list recorded after the restore.
+    // source cluster, and ignore the list that was recorded after the restore.
     const isCacheList = ({ question }: QueryResult): boolean =>
       'path' in question && question.path === '/api/v1/caches';
     await expectAnswers(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);

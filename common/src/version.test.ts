@@ -18,7 +18,7 @@ describe('the version of a build', () => {
     expect(versionWith({ '/app/REVISION': commit }, '0.1.0')).toBe('0.1.0');
   });
 
-  test('includes the commit and builder suffix of a non-release image', () => {
+  test('includes the commit and the builder suffix if the image is not a release', () => {
     expect(versionWith({ '/app/REVISION': `${commit}\n` })).toBe('0.2.0-dev+27d88bf07ed0');
     expect(versionWith({ '/app/REVISION': `${commit}.changed-123` })).toBe('0.2.0-dev+27d88bf07ed0.changed-123');
   });
@@ -42,7 +42,7 @@ describe('the version of a build', () => {
         '/main/.git/worktrees/app/../../refs/heads/work': `${commit}\n`,
       },
     ],
-  ])('includes the commit when run from a Git checkout of %s', (_, files) => {
+  ])('includes the commit if the program runs from a Git checkout of %s', (_, files) => {
     expect(versionWith(files)).toBe('0.2.0-dev+27d88bf07ed0');
   });
 

@@ -25,7 +25,10 @@ function storeUrl(data: string): string {
   return pathToFileURL(join(data, backupDirectory)).href;
 }
 
-/** Restores the backup in the directory `recorded` to one new node, and starts it. The source is not modified. */
+/**
+ * Restores the backup from the directory `recorded` onto one new node, and starts that node. The source is not
+ * modified.
+ */
 export async function restoreBackup(recorded: string, clockMs: number, program: string): Promise<TestCluster> {
   const data = mkdtempSync(join(tmpdir(), 'shortlink-restored-'));
   const basePort = await freeBasePort(1);

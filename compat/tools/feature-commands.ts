@@ -41,7 +41,10 @@ export function featureCommands(release: Release, shard: Shard, n: number): Comm
   ];
 }
 
-/** Returns two visits to a link, followed by a command that creates, updates, deletes, restores or purges the link. */
+/**
+ * Returns two commands that visit a link, and then one command that creates, updates, deletes, restores or purges the
+ * link.
+ */
 function linkCommands({ dedup, createLink, updateLink, deleteLink }: Release, shard: Shard, n: number): Command[] {
   const code = pick(['f', 'g'], n);
   const { link } = shard.read({ type: 'link', code });

@@ -63,7 +63,10 @@ export async function formWithBackup(location: ClusterLocation): Promise<readonl
   }
 }
 
-/** Restarts the nodes, writes to them, and kills them all at once while chunks are merged and generations are uploaded. */
+/**
+ * Restarts the nodes and writes to them. Then kills them all at once while they are merging chunks and uploading
+ * generations.
+ */
 export async function killWhileMerging(location: ClusterLocation): Promise<readonly Query[]> {
   const cluster = await TestCluster.open({ ...location, nodes: nodeCount });
   try {
@@ -76,7 +79,9 @@ export async function killWhileMerging(location: ClusterLocation): Promise<reado
   }
 }
 
-/** Splits the upper shard at `u`, which separates the codes that begin with `n` from those that begin with `z`. */
+/**
+ * Splits the upper shard at `u`. Codes that begin with `n` and codes that begin with `z` are then in different shards.
+ */
 async function splitShard(node: TestNode): Promise<void> {
   await post(node, 'shards/2:split', { atHex: Buffer.from('u').toString('hex'), force: true });
   const isSplit = async (): Promise<boolean> => (await clusterOf(node)).shards.map(({ id }) => id).join() === '1,3,4';
@@ -155,7 +160,10 @@ export async function killWhileJoint(location: ClusterLocation): Promise<readonl
   }
 }
 
-/** Makes one node the leader of the meta group and of a shard that has a replica on the leaving node. */
+/**
+ * Chooses a shard that has a replica on the leaving node. Then makes one node the leader of both that shard and the
+ * meta group.
+ */
 async function leadBoth(nodes: readonly TestNode[]): Promise<{ readonly leader: TestNode; readonly shard: number }> {
   const view = await clusterOf(nodeAt(nodes, 0));
   const leavingId = idOf(view, leaving);

@@ -55,8 +55,8 @@ try {
 }
 
 /**
- * Repeats `attempt` until the volumes contain every wanted state. Whether the kill happened at the right moment can be
- * determined only afterwards, by reading the volumes.
+ * Repeats `attempt` until the volumes contain every wanted state. The volumes must be read after each attempt, because
+ * only they show whether the kill happened at the right moment.
  */
 async function untilCaught<T>(data: string, wanted: readonly string[], attempt: () => Promise<T>): Promise<T> {
   for (let i = 1; i <= attempts; i++) {
@@ -109,7 +109,8 @@ function listOf(responses: readonly QueryResult[], replacer?: typeof withoutPosi
 }
 
 /**
- * A JSON replacer that omits stream positions. They contain the stream's lineage, which is random after each restore.
+ * A JSON replacer that omits stream positions. A position contains the stream's lineage, which gets a new random value
+ * in each restore.
  */
 function withoutPositions(name: string, value: unknown): unknown {
   return name === 'position' ? undefined : value;

@@ -38,8 +38,8 @@ for (const [i, steps] of release.sample(release.coldHistory, { numRuns: splitHis
 writeFileSync(file, gzipSync(JSON.stringify(recorded), { level: 9 }));
 
 /**
- * Runs the steps with additional level 4 commands, copies the shard into a target shard, and runs the steps again on
- * the target.
+ * Runs the steps together with additional level 4 commands. Then copies the shard into a target shard, and runs the
+ * steps again on the target.
  */
 async function recordSplit(steps: readonly Step[], history: number): Promise<object[]> {
   let n = history * 100;

@@ -8,14 +8,14 @@ import { adminToken } from './admin-token.ts';
 const clock = new URL('shift-clock.ts', import.meta.url).href;
 const portPattern = /(?<=127\.0\.0\.1:)\d+/g;
 
-/** Starts nodes on recorded volumes, on new ports and with their clocks set to `clockMs`. */
+/** Starts nodes on recorded volumes. The nodes use new ports, and their clocks are set to `clockMs`. */
 export async function openVolumes(cluster: ExistingCluster, clockMs: number): Promise<TestCluster> {
   for (let i = 0; i < cluster.nodes; i++)
     movePorts(join(cluster.data, `node${i}`, 'config.yaml'), cluster.basePort + i);
   return TestCluster.open({ ...cluster, env: { ...cluster.env, ...authEnv(cluster.data), ...clockEnv(clockMs) } });
 }
 
-/** Writes the admin token to a file in `data`, and returns the environment that makes nodes require it. */
+/** Writes the admin token to a file in `data`. Returns the environment variables that make nodes require the token. */
 export function authEnv(data: string): Record<string, string> {
   const file = join(data, 'admin-token');
   writeFileSync(file, adminToken);

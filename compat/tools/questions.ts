@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { adminToken, asAdmin } from './admin-token.ts';
 
-/** A request to the HTTP API, or to the `live` listener if its path begins with `/streams/`. */
+/** A request to the HTTP API. If the path begins with `/streams/`, the request goes to the `live` listener instead. */
 export interface ApiRequest {
   readonly method: string;
   readonly path: string;
@@ -42,7 +42,7 @@ export interface RecordedResponses {
   readonly clockMs: number;
   readonly nodes: number;
   readonly answers: readonly QueryResult[];
-  /** The responses of a cluster that the release restored from the recorded backup. Absent for releases before 0.3. */
+  /** The responses that the release returned after it restored the recorded backup. Absent for releases before 0.3. */
   readonly restored?: readonly QueryResult[];
 }
 
@@ -59,8 +59,8 @@ const longText = 200;
 const volatileFields = ['partial', 'partialReason', 'owner', 'ownerName', 'epoch'];
 
 /**
- * Runs the queries and returns the responses in the same order. Visits go to all nodes, and API requests and commands
- * go to one node.
+ * Runs the queries and returns the responses in the same order. Each visit is sent to all nodes, whereas each API
+ * request or command is sent to one node.
  */
 export async function runQueries(target: QueryTarget, queries: readonly Query[]): Promise<readonly QueryResult[]> {
   const results: QueryResult[] = [];

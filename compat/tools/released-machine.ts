@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads the state machine of a release and its test helpers. The module paths are those of release 0.3, and may differ
-// in later releases.
+// Loads a release's state machine and test helpers. The module paths are those of release 0.3, and may differ in later
+// releases.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 

@@ -37,7 +37,7 @@ interface Report {
   }[];
 }
 
-/** Runs a release's unmodified scenarios with that release's Vitest, against nodes that run `program`. */
+/** Runs a release's unmodified scenarios with that release's Vitest. The nodes under test run `program`. */
 export async function runReleasedScenarios(run: ScenariosToRun): Promise<readonly ScenarioResult[]> {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-released-'));
   try {
@@ -50,9 +50,9 @@ export async function runReleasedScenarios(run: ScenariosToRun): Promise<readonl
 }
 
 /**
- * Copies the released tests into a project whose `node/bin/shortlink` is the launcher, because the test harness locates
- * the program by a relative path. The released tree must stay unchanged, so Vitest gets a separate directory for its
- * caches.
+ * Copies the released tests into a separate project, in which `node/bin/shortlink` is the launcher. The copy is needed
+ * because the test harness locates the program by a relative path. The released tree must stay unchanged, so Vitest
+ * gets a separate directory for its caches.
  */
 function layOut(tree: string, directory: string): void {
   for (const name of ['package.json', 'vitest.config.ts', 'e2e'])
@@ -90,7 +90,10 @@ function escapePattern(text: string): string {
   return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
 }
 
-/** Reads the report. @throws with the output of Vitest when a file could not be run */
+/**
+ * Reads the report.
+ * @throws Error if a file could not be run. The message contains the output of Vitest.
+ */
 function resultsOf(path: string, output: string): readonly ScenarioResult[] {
   const { testResults } = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Report) : { testResults: [] };
   if (testResults.length === 0 || testResults.some(({ assertionResults }) => assertionResults.length === 0))

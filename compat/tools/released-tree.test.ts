@@ -62,7 +62,7 @@ describe('a released tree', () => {
     expect(readdirSync(locations.cache)).toEqual([commit]);
   });
 
-  test('is reported as missing if its commit is not in the Git history, or causes an error in CI', async () => {
+  test('is reported as missing if the Git history lacks its commit (in CI, this is an error)', async () => {
     release('1.0.0');
     vi.stubEnv('CI', undefined);
     expect(await releasedTree('27d88bf', locations)).toEqual({

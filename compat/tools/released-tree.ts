@@ -59,8 +59,8 @@ async function resolveCommit(repository: string, commit: string): Promise<string
 }
 
 /**
- * Installs into a temporary directory and then renames it, so that a tree is either complete or absent, even if two
- * processes install concurrently.
+ * Installs into a temporary directory and then renames that directory. A tree is therefore either complete or absent,
+ * even if two processes install it concurrently.
  */
 async function install(repository: string, id: string, path: string): Promise<void> {
   mkdirSync(dirname(path), { recursive: true });

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Repeats `PROGRAM ring status --output json` until the reported chunk counts are consistent, and prints that output.
-// This is needed because the scenario of release 0.1 runs the command only once. After a timeout or a failure, the last
-// output is printed for the scenario to check.
+// Repeats `PROGRAM ring status --output json` until the reported chunk counts are consistent, and then prints the
+// output. The repetition is needed because the scenario of release 0.1 runs the command only once. After a timeout or a
+// failure, the script prints the last output, so that the scenario can check it.
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasTwoCopies } from '../../e2e/harness/ring.ts';
 import type { RingView } from '../../e2e/harness/ring.ts';
 
-/** The number of chunks that the scenario waits for before it runs the command. */
+/** The scenario waits for this many chunks before it runs the command. */
 const chunks = 2;
 const deadlineMs = performance.now() + 60_000;
 

@@ -23,13 +23,16 @@ interface ShardState {
 /** The work in progress on one replica when its node was killed. */
 export interface ReplicaFacts {
   readonly shard: number;
-  /** The states of the replica's non-empty generations, plus `retired`, `merging` and `joint` where they apply. */
+  /**
+   * The states of the replica's non-empty generations. The list also contains `retired`, `merging` and `joint` if they
+   * apply.
+   */
   readonly caughtIn: readonly string[];
 }
 
 /**
- * Reads a copy of a node's RocksDB with the code of the release that wrote it. The module paths are those of release
- * 0.2, and may differ in later releases.
+ * Reads a copy of a node's RocksDB, using the release that wrote the data. The module paths are those of release 0.2,
+ * and may differ in later releases.
  */
 export async function readVolume(tree: string, folder: string): Promise<readonly ReplicaFacts[]> {
   // The modules of a released tree have no types here.

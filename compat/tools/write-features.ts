@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the data that feature level 4 introduced. Codes and names begin with letters that spread them over the shards.
+// Writes the kinds of data that feature level 4 introduced. The first letters of codes and names are chosen so that the
+// data is spread over the shards.
 import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { send, visit } from './questions.ts';
 import type { ApiRequest, Query } from './questions.ts';
@@ -78,9 +79,7 @@ async function writeHistory(node: TestNode, round: number): Promise<Query[]> {
   ];
 }
 
-/**
- * Imports clicks and adds to a series. No query visits the link with the imported clicks, so its counts stay constant.
- */
+/** Imports clicks for a link, and adds to a series. No query visits that link, so its counts stay constant. */
 async function writeCounts(node: TestNode, round: number): Promise<Query[]> {
   const code = `v${round}-clicked`;
   const creatorId = `marketer-${round}`;

@@ -35,8 +35,8 @@ export class Writer {
   }
 
   /**
-   * Returns two kinds of queries: reads whose responses must not change, and retries of writes with an idempotency key,
-   * which must return the original response.
+   * Returns two kinds of queries. The first kind is a read whose response must not change. The second kind retries a
+   * write that has an idempotency key, and it must return the original response.
    */
   get questions(): readonly Query[] {
     const codes = [...this.#codes, 'never-given', 'docs/never/given'];
@@ -123,8 +123,8 @@ export class Writer {
   }
 
   /**
-   * Creates a link that expires soon. If the link expires before a node validates it, the request is rejected and
-   * retried with twice the lifetime.
+   * Creates a link that expires soon. If the link expires before a node validates it, the node rejects the request.
+   * This method then retries with twice the lifetime.
    */
   async #createShortLived(link: Readonly<Record<string, unknown>>, lifeMs: number = shortLifeMs.first): Promise<void> {
     const expiresAtMs = Date.now() + lifeMs;

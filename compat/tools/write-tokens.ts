@@ -9,8 +9,8 @@ interface Credential {
 }
 
 /**
- * Creates two API keys and revokes one of them. For each key, returns one request that its role allows and one that its
- * role forbids.
+ * Creates two API keys and revokes one of them. For each key, returns two requests: the key's role allows one and
+ * forbids the other.
  */
 export async function writeApiKeys(node: TestNode): Promise<Query[]> {
   const create = async (name: string): Promise<Credential> =>
@@ -26,8 +26,8 @@ export async function writeApiKeys(node: TestNode): Promise<Query[]> {
 }
 
 /**
- * Issues two signed tokens and revokes one of them. For each token, returns one request that its grant allows and one
- * that its grant forbids.
+ * Issues two signed tokens and revokes one of them. For each token, returns two requests: the token's grant allows one
+ * and forbids the other.
  */
 export async function writeTokens(node: TestNode): Promise<Query[]> {
   const issue = {

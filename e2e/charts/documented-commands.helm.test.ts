@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Renders the charts with the `helm install` commands from the docs. No images are published, so each command must
-// either name the images that `make images` builds or let the operator choose them.
+// Renders the charts with the `helm install` commands from the docs. No images are published. Each command must
+// therefore name the images that `make images` builds, or it must let the operator choose the images.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

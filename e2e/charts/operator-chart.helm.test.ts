@@ -92,7 +92,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     expect((probe?.['periodSeconds'] ?? 0) * (probe?.['failureThreshold'] ?? 0)).toBeGreaterThanOrEqual(300);
   });
 
-  it('installs dashboards and alerts with runbook links only when enabled', async () => {
+  it('installs dashboards and alerts only if they are enabled, and links the alerts to runbooks', async () => {
     const labels = { release: 'prometheus' };
     const rules = { enabled: true, labels, runbookBaseUrl: 'https://example.com/runbooks/' };
     const manifests = await chart.render({ monitoring: { rules, dashboards: { enabled: true } } });
@@ -137,24 +137,27 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     for (const role of roles) expect([...rulesOf(role), ...clusterRoles.flatMap(rulesOf)]).toEqual(all?.['rules']);
   });
 
-  it.each(namesWithRoles)('checks every granted RBAC permission in its helm test, with the %s values', async (name) => {
-    const manifests = await chart.render(operatorCases[name]);
-    const pod = manifests.find(({ kind }) => kind === 'Pod');
-    const env = ((pod === undefined ? undefined : podSpecOf(pod))?.containers[0]?.['env'] ?? []) as readonly Env[];
-    const permissions = JSON.parse(env.find((one) => one.name === 'RIGHTS')?.value ?? '[]') as readonly {
-      readonly namespace: string;
-      readonly rules: readonly Rule[];
-    }[];
-    const granted = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')]
-      .filter((role) => !isUserRole(role))
-      .flatMap((role) => rulesOf(role).map((rule) => ruleText(role.metadata.namespace ?? '', rule)));
-    const checked = permissions.flatMap(({ namespace, rules }) => rules.map((rule) => ruleText(namespace, rule)));
-    expect(checked.length).toBeGreaterThan(10);
-    expect(checked.toSorted()).toEqual(granted.toSorted());
-  });
+  it.each(namesWithRoles)(
+    'with the %s values, has a helm test that checks every granted RBAC permission',
+    async (name) => {
+      const manifests = await chart.render(operatorCases[name]);
+      const pod = manifests.find(({ kind }) => kind === 'Pod');
+      const env = ((pod === undefined ? undefined : podSpecOf(pod))?.containers[0]?.['env'] ?? []) as readonly Env[];
+      const permissions = JSON.parse(env.find((one) => one.name === 'RIGHTS')?.value ?? '[]') as readonly {
+        readonly namespace: string;
+        readonly rules: readonly Rule[];
+      }[];
+      const granted = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')]
+        .filter((role) => !isUserRole(role))
+        .flatMap((role) => rulesOf(role).map((rule) => ruleText(role.metadata.namespace ?? '', rule)));
+      const checked = permissions.flatMap(({ namespace, rules }) => rules.map((rule) => ruleText(namespace, rule)));
+      expect(checked.length).toBeGreaterThan(10);
+      expect(checked.toSorted()).toEqual(granted.toSorted());
+    },
+  );
 
   it.each(Object.entries(operatorCases))(
-    'grants no wildcards and neither the escalate nor the bind verb, with the %s values',
+    'with the %s values, grants no wildcard, escalate or bind permissions',
     async (_name, values) => {
       const manifests = await chart.render(values);
       const rules = [...rolesOf(manifests, 'ClusterRole'), ...rolesOf(manifests, 'Role')].flatMap(rulesOf);
@@ -163,7 +166,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     },
   );
 
-  it('has a schema that lists every value in values.yaml and rejects all others', () => {
+  it('has a schema that covers every value in values.yaml and that rejects unknown values', () => {
     const known = schemaPaths(chart.schema());
     const paths = valuePaths(chart.valuesFile());
     expect(paths.length).toBeGreaterThan(50);
@@ -189,7 +192,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     await expect(chart.render(values)).rejects.toThrow(where);
   });
 
-  it('prints notes that list the watched namespaces and the resources that an uninstall keeps', async () => {
+  it('prints notes that list both the watched namespaces and the resources kept after an uninstall', async () => {
     expect(await chart.notes()).toMatch(
       /all namespaces[\s\S]*helm -n shortlink-system test[\s\S]*volumes are retained/,
     );

@@ -21,7 +21,7 @@ function backend(path: string, name: string, number: number): Json {
 }
 
 describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
-  it('expose only the configured hosts, and are omitted if their values are null, as after an upgrade', async () => {
+  it('expose only the configured hosts, and are omitted if an upgrade leaves their values null', async () => {
     expect(await routes({})).toEqual([]);
     expect(await routes({ ingress: null, httpRoute: null })).toEqual([]);
     expect(await routes({ keep: true, ingress: { redirect: { host } } })).toMatchObject([
@@ -46,7 +46,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it('route extra hosts to the redirect Service, each with its own certificate', async () => {
+  it('route extra hosts to the redirect Service, and give each host its own certificate', async () => {
     const extraHosts = [{ host: 'b.example.com', tlsSecretName: 'b' }, { host: '*.example.org' }];
     const rules = [host, 'b.example.com', '*.example.org'].map((one) => ({
       host: one,
@@ -66,7 +66,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it('use GKE policies for timeouts, and pass allow=stale only in the health check of the redirect Service', async () => {
+  it("use GKE policies for timeouts, and add allow=stale only to the redirect Service's health check", async () => {
     const manifests = await chart.render({ ...example('gke'), spec: { redirect: { serveWithoutQuorum: true } } });
     const specsOf = (wanted: string): unknown[] =>
       manifests.filter(({ kind }) => kind === wanted).map(({ spec }) => spec);

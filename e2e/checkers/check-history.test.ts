@@ -64,7 +64,7 @@ describe('a link history', () => {
     expect(checkHistory(events, linkModel).verdict).toBe('not linearizable');
   });
 
-  it('is reported with its key, longest linearizable prefix and impossible response if it is not linearizable', () => {
+  it('that is not linearizable is reported with the key, the longest valid prefix and the impossible response', () => {
     const other: LinkEvent[] = [
       { process: 7, type: 'invoke', input: { f: 'get', key: 'other' } },
       { process: 7, type: 'ok', output: { result: 'absent' } },
@@ -159,7 +159,7 @@ describe('an operation with an unknown outcome', () => {
     expect(checkHistory([...failed, ...read(2, null)], registerModel).verdict).toBe('linearizable');
   });
 
-  it('keeps the search within its limits, even if a non-linearizable history contains 150 such operations', () => {
+  it('does not exhaust the search limits, even if the history contains 150 such operations', () => {
     const lost = Array.from({ length: 150 }, (_, index) => unknownWrite(index, index)).flat();
     const reads = Array.from({ length: 10 }, (_, index) => read(1_000, index * 10)).flat();
     const limits = { maxSteps: 5_000_000, maxBytes: 16 * 1024 * 1024 };
@@ -171,7 +171,7 @@ describe('an operation with an unknown outcome', () => {
 });
 
 /**
- * Returns a history that is expensive to refute: every order of its concurrent appends yields a different state, and
+ * Returns a history that is expensive to refute. Each ordering of the concurrent appends yields a different state, and
  * none of those states matches the final read.
  */
 function hardAppends(key: string, count: number): KvEvent[] {
@@ -204,7 +204,7 @@ describe('search limits', () => {
     expect(verdict).toEqual({ verdict: 'undecided', key: 'k', limit: 'memory' });
   });
 
-  it('do not hide a violation in one partition when another partition reaches a limit', () => {
+  it('do not hide a violation in one partition, even if the search of another partition reaches a limit', () => {
     const events = [...hardAppends('k', 12), ...badGet('m')];
     const bySteps = checkHistory(events, model, { maxSteps: 5_000, maxBytes: 1e8 });
     const byMemory = checkHistory(events, model, { maxSteps: 1e9, maxBytes: 200_000 });

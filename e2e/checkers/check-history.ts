@@ -18,7 +18,9 @@ export type Verdict<Input, Output> =
     }
   | { readonly verdict: 'undecided'; readonly key: string; readonly limit: 'steps' | 'memory' };
 
-/** Limits per partition: about a minute of work, and an amount of memory that a test run can afford. */
+/**
+ * The limits for each partition. They allow about a minute of work, and only as much memory as a test run can afford.
+ */
 export const DEFAULT_LIMITS: SearchLimits = { maxSteps: 100_000_000, maxBytes: 512 * 1024 * 1024 };
 
 /**

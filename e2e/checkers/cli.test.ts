@@ -57,7 +57,7 @@ describe('the history checker CLI', () => {
     ['text', 'hello'],
     ['a response without a call', UNPAIRED],
     ['nothing', ''],
-  ])('fails if a file contains %s instead of a history, but checks the other files', (_, text) => {
+  ])('fails if a file contains %s instead of a history, but still checks the other files', (_, text) => {
     write('a.txt', text);
     const good = write('b.txt', GOOD);
     const { code, out, err } = run(directory);

@@ -22,7 +22,7 @@ const MEBIBYTE = 1024 * 1024;
 const MAX_FILE_BYTES = 256 * MEBIBYTE;
 const MAX_FILES = 100_000;
 const MAX_DIRECTORY_DEPTH = 32;
-/** Matches the names of files that accompany a collection of histories but are not histories themselves. */
+/** Matches the names of the non-history files that accompany a collection of histories. */
 const NOT_A_HISTORY = /^(?:expected\.txt|LICEN[CS]E(?:\..*)?|README(?:\..*)?|\..*)$/;
 
 interface Options {
@@ -113,8 +113,8 @@ function positive(text: string | undefined, fallback: number): number | undefine
 }
 
 /**
- * Lists the files at the given paths. Directories are traversed in alphabetical order, skipping symbolic links. Returns
- * an error message if a path is invalid.
+ * Lists the files at the given paths. Traverses directories in alphabetical order, and skips symbolic links. Returns an
+ * error message if a path is invalid.
  */
 function listFiles(paths: readonly string[]): readonly string[] | string {
   const files: string[] = [];

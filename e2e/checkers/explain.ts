@@ -7,8 +7,8 @@ import type { SearchLimits } from './wgl.ts';
 import { searchLinearization } from './wgl.ts';
 
 /**
- * Explains why a partition is not linearizable. The history is linearizable up to the response of `operation`, but not
- * if that response is included. `prefix` may end earlier if the search reached its limits.
+ * Explains why a partition is not linearizable. The history is linearizable until just before the response of
+ * `operation`, and that response makes it non-linearizable. If the search reached its limits, `prefix` may end earlier.
  */
 export interface Contradiction<Input, Output> {
   /** The operation whose response is impossible. */
@@ -19,8 +19,8 @@ export interface Contradiction<Input, Output> {
   readonly states: readonly string[];
   readonly initialState: string;
   /**
-   * Operations that were in flight when `operation` returned. Linearizing them first does not make its response
-   * possible.
+   * The operations that were in flight when `operation` returned. Its response is impossible even if they are
+   * linearized first.
    */
   readonly concurrent: readonly Operation<Input, Output>[];
 }
@@ -31,8 +31,8 @@ const SHOWN_CONCURRENT = 12;
 const SHOWN_CHARACTERS = 160;
 
 /**
- * Explains a partition that is known not to be linearizable. Prefixes of a linearizable history are linearizable, so
- * the first return that cannot be explained is found by bisection.
+ * Explains why a partition is not linearizable. The caller must already have established that verdict. Every prefix of
+ * a linearizable history is linearizable, so bisection finds the first impossible response.
  */
 export function explainPartition<State, Input, Output>(
   partition: readonly Operation<Input, Output>[],
@@ -60,7 +60,10 @@ function returnOf(operation: Operation<unknown, unknown>): number {
   return operation.returnedAt ?? Number.POSITIVE_INFINITY;
 }
 
-/** Returns the history before event `end`. Operations that return later get an unknown outcome. */
+/**
+ * Returns the part of the history that precedes event `end`. If an operation returns later, its outcome becomes
+ * unknown.
+ */
 function cutBefore<Input, Output>(
   partition: readonly Operation<Input, Output>[],
   end: number,

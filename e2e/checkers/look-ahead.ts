@@ -13,10 +13,10 @@ const MAX_ANSWERS = 8;
 const MAX_BASES = 16;
 
 /**
- * Returns true if some unplaced operation can no longer produce its recorded response from `state`. Only operations
- * that were called before that response can precede the operation. If any of them overwrite the state, the last such
- * overwrite determines the base state for the operations that follow. It is therefore enough to check `state` and the
- * result of each overwrite.
+ * Returns true if some unplaced operation can no longer produce its recorded response from `state`. Another operation
+ * can precede it only if that operation was called before the response. If some of those preceding operations overwrite
+ * the state, later operations build on the last overwrite. It is therefore enough to check `state` and the result of
+ * each overwrite.
  */
 export function hasUnreachableResponse<State, Input, Output>(
   state: State,

@@ -27,8 +27,8 @@ export interface ColdClass {
   readonly p50Ms: number;
   readonly p99Ms: number;
   /**
-   * The average number of ranged chunk reads that reached the object store per redirect. The next field is their size
-   * in bytes.
+   * The average number of ranged chunk reads that reached the object store per redirect. `bytesPerRead` is the
+   * corresponding average in bytes.
    */
   readonly requestsPerRead: number;
   readonly bytesPerRead: number;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates certificates for TLS tests with openssl, if it is installed.
+// If openssl is installed, generates certificates for TLS tests.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -13,7 +13,7 @@ test('the chart omits data points in the future', () => {
   expect(chartPoints(days([1, 0, 0, 0]), dayMs).points).toHaveLength(2);
 });
 
-test('a long period is grouped into weeks, aligned so that the most recent week is complete', () => {
+test('a long period is grouped into weeks, and the most recent week is always complete', () => {
   const { unit, points } = chartPoints(days(Array.from({ length: 143 }, () => 1)), 200 * dayMs);
   expect([unit, points.length, points[0]?.clicks, points.at(-1)?.clicks]).toEqual(['week', 21, 3, 7]);
 });

@@ -14,13 +14,13 @@ test('sends only the fields that were edited', () => {
   expect(changesOf(withEdit(edits, saved, 'title', 'Old'))).toEqual({});
 });
 
-test('reports a conflict only if someone else changed an edited field to a different value', () => {
+test('reports a conflict only if the user and someone else changed the same field to different values', () => {
   expect(conflictingFields(edits, { ...saved, notes: 'Theirs' })).toEqual([]);
   expect(conflictingFields(edits, { ...saved, title: 'Mine' })).toEqual([]);
   expect(conflictingFields(edits, { ...saved, title: 'Theirs' })).toEqual(['title']);
 });
 
-test('a conflict remains if the user keeps editing the field after the link is refreshed', () => {
+test('a conflict remains even if the user edits the field again after a refresh', () => {
   const latest = { ...saved, title: 'Theirs' };
   expect(conflictingFields(withEdit(edits, latest, 'title', 'Mine!'), latest)).toEqual(['title']);
 });

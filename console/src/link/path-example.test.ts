@@ -11,7 +11,7 @@ test.each([
   ['example.com', 'http', 'a', { problem: expect.stringContaining('not a URL') as string }],
   ['example.com', '', '../a', { problem: expect.stringContaining('not redirected') as string }],
 ])(
-  'previews the redirect, or reports the problem, for destination %j, template %j and path %j',
+  'for destination %j, template %j and path %j, previews the redirect or reports the problem',
   (url, urlTemplate, path, expected) => {
     expect(pathExample({ url, urlTemplate }, path)).toEqual(expected);
   },

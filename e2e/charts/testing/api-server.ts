@@ -15,8 +15,8 @@ const kind = {
 const pods = { name: 'pods', singularName: 'pod', kind: 'Pod', namespaced: true, verbs };
 
 /**
- * Starts a fake API server for charts that use `lookup`. It serves one ShortLinkCluster, owned by the Helm release of
- * the same name.
+ * Starts a fake API server for charts that use `lookup`. The server has one ShortLinkCluster, which belongs to the Helm
+ * release of the same name.
  */
 export async function serveCluster(namespace: string, name: string, status: Json) {
   const annotations = { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': namespace };

@@ -51,8 +51,8 @@ export class Chart {
   }
 
   /**
-   * Renders the chart with a server-side dry run, so that templates can look up objects as in an upgrade. `server` is
-   * the URL of the API server.
+   * Renders the chart with a server-side dry run, so that templates can look up objects as they do during an upgrade.
+   * `server` is the URL of the API server.
    */
   async renderWith(server: string, values: Json = {}): Promise<readonly Manifest[]> {
     const text = await this.#with(values, (file) => {
@@ -104,8 +104,8 @@ function manifestsOf(text: string): readonly Manifest[] {
 }
 
 /**
- * Serializes manifests in an order and format that do not depend on the Helm version. Content copied from other files
- * is replaced with placeholders: the CRD spec, the operator's RBAC rules and the test script.
+ * Serializes manifests so that their order and format do not depend on the Helm version. Placeholders replace the
+ * content that comes from other files: the CRD spec, the operator's RBAC rules and the test script.
  */
 export function canonical(manifests: readonly Manifest[]): string {
   const key = ({ kind, metadata }: Manifest): string => `${kind} ${metadata.namespace ?? ''} ${metadata.name}`;

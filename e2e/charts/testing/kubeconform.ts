@@ -10,7 +10,7 @@ import type { Json } from './chart.ts';
 const run = promisify(execFile);
 const buildLimitMs = 10 * 60_000;
 const version = 'v0.7.0';
-/** The Kubernetes version whose sources provide the OpenAPI document. */
+/** The OpenAPI document is taken from the sources of this Kubernetes version. */
 const kubernetesVersion = 'v1.34.4';
 
 export interface Kubeconform {
@@ -19,7 +19,7 @@ export interface Kubeconform {
   readonly definitions: Readonly<Record<string, Json>>;
 }
 
-/** Builds kubeconform and downloads the Kubernetes schemas with Go. Both are cached. */
+/** Uses Go to build kubeconform and to download the Kubernetes schemas. Both are cached. */
 export async function findKubeconform(): Promise<Kubeconform | Extract<Program, { readonly missing: string }>> {
   try {
     const path = join(programs, 'bin', 'kubeconform');

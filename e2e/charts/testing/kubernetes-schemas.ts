@@ -13,7 +13,7 @@ type Definitions = Readonly<Record<string, Json>>;
 const prefix = '#/definitions/';
 const quantity = 'io.k8s.apimachinery.pkg.api.resource.Quantity';
 
-/** Returns the file name under which kubeconform looks for a kind's schema, such as `clusterrole-rbac-v1.json`. */
+/** Returns the file name that kubeconform expects for a kind's schema, such as `clusterrole-rbac-v1.json`. */
 export function schemaFile(apiVersion: string, kind: string): string {
   const [group = '', version] = apiVersion.split('/');
   const suffix = version === undefined ? group : `${group.split('.')[0] ?? ''}-${version}`;
@@ -21,8 +21,8 @@ export function schemaFile(apiVersion: string, kind: string): string {
 }
 
 /**
- * Returns the JSON schema of a kind from the OpenAPI document of the API server. It is strict, so unknown fields are
- * errors. Returns undefined when the document lacks the kind.
+ * Extracts a kind's JSON schema from the API server's OpenAPI document. The schema is strict, so unknown fields are
+ * errors. Returns undefined if the document lacks the kind.
  */
 export function kubernetesSchema(definitions: Definitions, apiVersion: string, kind: string): Json | undefined {
   const [group, version] = apiVersion.includes('/') ? apiVersion.split('/') : ['', apiVersion];

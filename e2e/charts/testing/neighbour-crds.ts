@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fetches the CustomResourceDefinitions of cert-manager and the Prometheus operator, whose resources the charts and our
-// operator create.
+// Fetches the CustomResourceDefinitions of cert-manager and the Prometheus operator. The charts and our operator create
+// resources of these kinds.
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

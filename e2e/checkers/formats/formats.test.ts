@@ -51,7 +51,7 @@ describe('a Jepsen log', () => {
     });
   });
 
-  it('is parsed so that a `fail` event with a timeout has no effect and no response', () => {
+  it('records a timed-out `fail` event as an operation that has no effect and no response', () => {
     const text = 'INFO  jepsen.util - 1 :invoke :read nil\nINFO  jepsen.util - 1 :fail :read :timed-out';
     expect(parseHistory(text)).toMatchObject({ events: [{ type: 'invoke' }, { process: 1, type: 'fail' }] });
   });
@@ -118,7 +118,7 @@ describe('a JSONL history', () => {
     ['a read without its value', `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 3],
     ['a decreasing timestamp', `${header}\n${call}\n{"process":1,"type":"info","time":4}`, 3],
     ['a truncated line', `${header}\n${call}\n{"process":1,"ty`, 3],
-  ])('is rejected, with the line number in the message, if it contains %s', (_, text, line) => {
+  ])('is rejected if it contains %s, and the error includes the line number', (_, text, line) => {
     expect(parseHistory(text)).toMatchObject({ kind: 'malformed', message: expect.stringContaining(`line ${line}:`) });
   });
 });

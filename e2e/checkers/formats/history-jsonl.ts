@@ -6,9 +6,9 @@ import type { Malformed, ParsedHistory } from './parsed-history.ts';
 import { malformedLine, numberedLines } from './parsed-history.ts';
 
 /**
- * The version of the project's history format, which has one JSON object per line. The first line is the header,
- * `{"history":"link","version":1}`. The kind may also be "kv", in which case keys are initially absent. The remaining
- * lines are events in chronological order:
+ * The version of the project's history format. A file in this format has one JSON object per line. The first line is
+ * the header, `{"history":"link","version":1}`. The value of `history` may also be "kv", in which case keys are
+ * initially absent. The remaining lines are events in chronological order:
  *
  * - `{"process":1,"type":"invoke","op":{"f":"create","key":"abc","value":"https://example.com/"},"time":10}`
  * - `{"process":1,"type":"ok","op":{"f":"create","key":"abc","result":"ok"},"time":12}`
@@ -37,7 +37,7 @@ export function parseHistoryJsonl(text: string): ParsedHistory | Malformed {
   const fields = header === undefined ? undefined : parseObject(header[1]);
   const kind = fields?.['history'];
   if (fields?.['version'] !== VERSION || (kind !== 'link' && kind !== 'kv'))
-    return malformedLine(1, `not the header of a history of version ${VERSION}`);
+    return malformedLine(1, `the line is not a valid header for history format version ${VERSION}`);
   if (kind === 'link') {
     const events = parseEvents(lines, { input: linkInput, output: linkOutput });
     return 'kind' in events ? events : { kind, events };
@@ -74,7 +74,7 @@ function parseEvents<Input extends { readonly f: string; readonly key: string },
   for (const [line, content] of lines) {
     const fields = parseObject(content);
     const event = fields === undefined ? undefined : parseEvent(fields, calls, vocabulary);
-    if (event === undefined) return malformedLine(line, 'not an event of this kind of history');
+    if (event === undefined) return malformedLine(line, 'the line is not a valid event for this kind of history');
     if (event.type === 'invoke') calls.set(event.process, event.input);
     if (event.time !== undefined && event.time < lastTime)
       return malformedLine(line, 'the time is earlier than that of the previous event');

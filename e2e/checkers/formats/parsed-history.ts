@@ -8,7 +8,7 @@ export type RegisterEvent = HistoryEvent<RegisterInput, RegisterOutput>;
 export type KvEvent = HistoryEvent<KvInput, KvOutput>;
 export type LinkEvent = HistoryEvent<LinkInput, LinkOutput>;
 
-/** A history, tagged with the model to check it against. */
+/** A history and a tag that selects the model for checking it. */
 export type ParsedHistory =
   | { readonly kind: 'register'; readonly events: readonly RegisterEvent[] }
   | { readonly kind: 'kv'; readonly events: readonly KvEvent[]; readonly initial: KvValue }

@@ -13,9 +13,10 @@ export interface RegisterRecord {
 }
 
 /**
- * Converts a record into an event, or returns undefined if the record is invalid. A failed compare-and-swap whose value
- * is its argument pair is a mismatch: the server responded that the register held a different value. Any other failure,
- * such as `:timed-out`, means only that the operation had no effect.
+ * Converts a record into an event, or returns undefined if the record is invalid. If a compare-and-swap fails and the
+ * record's value is the pair of arguments, the event is a mismatch. In that case, the server responded that the
+ * register held a different value. Any other failure, such as `:timed-out`, means only that the operation had no
+ * effect.
  */
 export function registerEvent(record: RegisterRecord): RegisterEvent | undefined {
   const { process, type, f, value } = record;

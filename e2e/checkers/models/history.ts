@@ -34,8 +34,9 @@ interface OpenCall<Input> {
 }
 
 /**
- * Pairs each invocation with its completion, in invocation order, and omits failed operations. A process runs one
- * operation at a time. It may continue after an `info` event, which leaves the earlier operation permanently open.
+ * Pairs each invocation with its completion, and returns the operations in invocation order. Failed operations are
+ * omitted. A process runs one operation at a time. After an `info` event, the process may start another operation, and
+ * the earlier operation stays open permanently.
  */
 export function pairOperations<Input, Output>(events: readonly HistoryEvent<Input, Output>[]): Pairing<Input, Output> {
   const operations: Operation<Input, Output>[] = [];

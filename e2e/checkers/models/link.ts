@@ -13,10 +13,10 @@ export type LinkInput =
 
 /**
  * The response to an operation:
- *
  * - 'ok' has a value only for get.
  * - 'conflict' means that create found an existing or deleted code.
- * - 'absent' and 'gone' mean that another operation found an unused or a deleted code, respectively.
+ * - 'absent' means that an operation other than create found an unused code.
+ * - 'gone' means that an operation other than create found a deleted code.
  */
 export type LinkOutput =
   | { readonly result: 'ok'; readonly value?: string | undefined }

@@ -4,8 +4,8 @@
 export const ILLEGAL: unique symbol = Symbol('illegal');
 
 /**
- * The sequential specification of an object, against which concurrent histories are checked. States are immutable:
- * `step` returns a new one and never changes its argument.
+ * The sequential specification of an object. Concurrent histories are checked against this specification. States are
+ * immutable: `step` returns a new state and never changes its argument.
  */
 export interface Model<State, Input, Output> {
   readonly name: string;
@@ -17,8 +17,8 @@ export interface Model<State, Input, Output> {
    */
   partition(input: Input): string;
   /**
-   * Returns the state after the operation, or `ILLEGAL` when it cannot have this output. An undefined output means that
-   * the outcome is unknown, so that every possible effect is legal.
+   * Returns the state after the operation, or `ILLEGAL` if the operation cannot have this output. An undefined output
+   * means that the outcome is unknown, in which case every possible effect is legal.
    */
   step(state: State, input: Input, output: Output | undefined): State | typeof ILLEGAL;
   /**
@@ -26,23 +26,26 @@ export interface Model<State, Input, Output> {
    * the first legal position and tries no other position, so an incorrect `true` causes wrong verdicts.
    */
   readOnly(input: Input, output: Output | undefined): boolean;
-  /** Returns a string that is the same for equal states and differs for others. */
+  /**
+   * Returns a string that identifies the state. Two states have the same string only if they are equal, and equal
+   * states always have the same string.
+   */
   stateKey(state: State): string;
   /** Speeds up the search when later responses depend on the order of writes. */
   readonly lookAhead?: LookAhead<State, Input, Output>;
 }
 
 /**
- * Lets the search prune a state from which a later response is unreachable. It distinguishes two kinds of operations.
- * An overwrite either changes nothing or produces a state that is independent of the previous state. An incremental
- * operation, such as an append, builds on the previous state.
+ * Lets the search prune a state if a later response is unreachable from that state. The look-ahead distinguishes two
+ * kinds of operations. An overwrite either changes nothing or produces a state that is independent of the previous
+ * state. An incremental operation, such as an append, builds on the previous state.
  */
 export interface LookAhead<State, Input, Output> {
   /** Returns the state that an overwrite produces if it takes effect, or undefined for other operations. */
   overwritesWith(input: Input): { readonly state: State } | undefined;
   /**
-   * Returns false if no sequence of incremental operations leads from `state` to a state in which the output is legal.
-   * An incorrect `false` causes wrong verdicts, whereas `true` is always safe.
+   * Returns false if incremental operations cannot turn `state` into any state in which the output is legal. An
+   * incorrect `false` causes wrong verdicts, whereas `true` is always safe.
    */
   canBecome(state: State, input: Input, output: Output): boolean;
 }
