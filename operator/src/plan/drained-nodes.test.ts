@@ -38,7 +38,7 @@ describe('nodes in spec.drainedNodes', () => {
     expect(plan(unhealthy, four)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('links-0') });
   });
 
-  it('keep their data if the drain is cancelled in time, and rejoin with an empty volume if they were already removed', () => {
+  it('keep their data if the drain is cancelled before removal, and otherwise rejoin with an empty volume', () => {
     const draining = observe(4, {}, { nodes: [node(0), node(1, { isDraining: true }), node(2), node(3)] });
     expect(actions(plan(draining, { replicas: 4 }))).toEqual(['cancelRemoveNode n1']);
     const left = observe(4, {}, { nodes: [node(0), node(2), node(3)] });

@@ -4,7 +4,7 @@ import type { Intent } from './intent.ts';
 import { actions, claim, node, observe, plan, pod, shard } from './testing/examples.ts';
 
 describe('a plan', () => {
-  it('for a healthy cluster is empty', () => {
+  it('is empty for a healthy cluster', () => {
     expect(plan(observe(3))).toEqual({
       steps: [],
       fallbacks: [],
@@ -15,7 +15,7 @@ describe('a plan', () => {
     });
   });
 
-  it('for a new cluster creates its objects, then its pods', () => {
+  it('creates the objects of a new cluster first, and then its pods', () => {
     const nothing = observe(0, {
       outdatedObjects: ['ConfigMap links', 'Service links-nodes'],
       statefulSet: undefined,
@@ -26,7 +26,7 @@ describe('a plan', () => {
     expect(made.progress).toBe('Creating');
   });
 
-  it('explains that the cluster cannot form because its bucket belongs to another cluster', () => {
+  it('reports that a cluster cannot form if its bucket belongs to another cluster', () => {
     const rejected = 'formation is refused: the object store s3://b holds cluster c';
     const pods = [pod(0, { isReady: false, waitsFor: rejected }), pod(1), pod(2)];
     const { waitingFor } = plan(observe(3, { pods, clusterState: undefined }));
@@ -95,7 +95,7 @@ describe('a fenced pod', () => {
 describe('a rolling update', () => {
   const outdated = [0, 1, 2].map((i) => pod(i, { templateHash: 'old' }));
 
-  it('replaces the pod that leads the fewest shards, after holding its node and transferring its leaderships', () => {
+  it('picks the pod that leads the fewest shards, holds its node, transfers its leaderships and then replaces it', () => {
     expect(actions(plan(observe(3, { pods: outdated })))).toEqual(['holdNode n2', 'deletePod links-2']);
     const onlyLeaders = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old' }), pod(2)];
     const handOver = ['holdNode n1', 'transferLeadership 1 n2', 'deletePod links-1'];
@@ -148,7 +148,7 @@ describe('a rolling update', () => {
     expect(made.waitingFor).toContain(waitingFor);
   });
 
-  it('first replaces a ready pod whose node is down, even though the outage has engaged the rebalancing brake', () => {
+  it("if a ready pod's node is down, replaces that pod first, even while the rebalancing brake is engaged", () => {
     const nodes = [node(0, { liveness: 'down' }), node(1), node(2)];
     const made = plan(observe(3, { pods: outdated }, { nodes, brake: 'links-0 is down' }));
     expect(actions(made)).toContainEqual(expect.stringContaining('links-0'));
@@ -243,7 +243,7 @@ describe('scaling down', () => {
     expect(plan(behind)).toMatchObject({ steps: [], waitingFor: '2 chunks to be fully replicated on other nodes' });
   });
 
-  it('is rejected below the shard replica count or without enough disk space', () => {
+  it('is rejected if it would leave fewer nodes than shard replicas, or too little disk space', () => {
     expect(plan(observe(3), { replicas: 2 }).rejections[0]).toContain('less than the 3 replicas of each shard');
     const full = [0, 1, 2, 3].map((i) => node(i, { chunkBytes: 5000, diskFreeBytes: 1000 }));
     const made = plan(observe(4, {}, { nodes: full }));
@@ -251,7 +251,7 @@ describe('scaling down', () => {
     expect(made.rejections[0]).toContain('need 5.9 KiB on other nodes, where only 2.9 KiB are free');
   });
 
-  it('is rejected if drained nodes have already left and too few would remain', () => {
+  it('is rejected if too few nodes would remain because drained nodes have already left', () => {
     const pods = [pod(0), pod(1, { isReady: false }), pod(2), pod(3)];
     const left = observe(4, { pods }, { nodes: [node(0), node(2), node(3)] });
     const made = plan(left, { replicas: 3, drainedPods: ['links-1'] });
@@ -275,7 +275,7 @@ describe('scaling down', () => {
     expect(actions(plan(recreated))).toEqual(['setReplicas 3']);
   });
 
-  it('is cancelled if the replica count is restored, although a node that was replaced keeps draining', () => {
+  it('is cancelled if the replica count is restored, but a replaced node keeps draining', () => {
     const draining = [node(0), node(1), node(2), node(3, { isDraining: true })];
     expect(actions(plan(observe(4, {}, { nodes: draining }), { replicas: 4 }))).toEqual(['cancelRemoveNode n3']);
     const replaced = [node(0), node(1), node(2), node(2, { id: 'old', isDraining: true })];
@@ -285,7 +285,7 @@ describe('scaling down', () => {
     });
   });
 
-  it('removes a member that joined just before its pod was deleted', () => {
+  it('removes a node from the cluster even if the node joined just before its pod was deleted', () => {
     const late = observe(3, {}, { nodes: [node(0), node(1), node(2), node(3, { liveness: 'down' })] });
     expect(actions(plan(late))).toEqual(['markNodeOut n3', 'removeNode n3']);
     const unseen = { claims: [claim(0), claim(1), claim(2), claim(3, { nodeId: undefined })] };
@@ -340,7 +340,7 @@ describe('a lost node', () => {
     expect(actions(plan(observe(3, { pods, claims: unseen }, { nodes })))).toEqual([]);
   });
 
-  it('on an unreachable machine causes no steps, and the plan names the machine', () => {
+  it('causes no steps if its machine is unreachable, and the plan names the machine', () => {
     const kubeNodes = [{ name: 'm2', isReady: false, zone: 'z' }];
     const pods = [pod(0), pod(1), pod(2, { isReady: false, isDeleting: true })];
     const made = plan(observe(3, { pods, kubeNodes }));
@@ -348,7 +348,7 @@ describe('a lost node', () => {
     expect(made.waitingFor).toContain('machine m2 of pod links-2 is unreachable');
   });
 
-  it('that was removed gets a new volume and pod if a scale-up needs its ordinal again', () => {
+  it('gets a new volume and pod after its removal if a scale-up needs its ordinal again', () => {
     const observed = observe(4, {}, { nodes: [node(0), node(1), node(2)] });
     expect(actions(plan(observed, { replicas: 4 }))).toEqual(['deleteClaim data-links-3', 'deletePod links-3']);
   });

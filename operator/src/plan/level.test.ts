@@ -26,7 +26,7 @@ describe('the feature level', () => {
     expect(above).toMatchObject({ steps: [], later: 'spec.level is 1, but the feature level cannot be lowered.' });
   });
 
-  it('is not raised while some nodes lack support for the next level, which does not count as progressing', () => {
+  it('is not raised while some nodes lack support for the next level, and this wait is not reported as Progressing', () => {
     const behind = [
       { nodeId: 'n0', level: 1 },
       { nodeId: 'n2', level: undefined },

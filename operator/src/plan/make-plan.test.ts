@@ -49,7 +49,7 @@ function isQuiet({ claims, pods }: World): boolean {
   return [...claims.values(), ...pods.values()].every(({ isDeleting }) => !isDeleting);
 }
 
-/** Returns the first step or, occasionally, a fallback step as if the first had failed. */
+/** Returns the first step. Occasionally returns a fallback step instead, as if the first step had failed. */
 function nextStep({ steps, fallbacks }: Plan, chance: () => number): Step | undefined {
   const [first] = steps;
   return fallbacks.length > 0 && chance() < 0.2 ? fallbacks[Math.floor(chance() * fallbacks.length)] : first;
@@ -85,7 +85,7 @@ function settle(world: World, intent: Intent, chance: () => number): Plan {
 function expectConverged(world: World, { replicas, templateHash }: Intent): void {
   const ordinals = Array.from({ length: replicas }, (_, i) => i);
   expect([...world.pods.keys()].toSorted()).toEqual(ordinals);
-  // A volume that no node has ever used may remain.
+  // A volume may remain if no node has ever used it.
   const volumes = [...world.claims.values()].filter(({ ordinal, data }) => ordinal < replicas || data !== undefined);
   expect(volumes.map(({ ordinal }) => ordinal).toSorted()).toEqual(ordinals);
   expect([...world.pods.values()].every((pod) => pod.isReady && pod.templateHash === templateHash)).toBe(true);
@@ -190,23 +190,20 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     },
   );
 
-  it.each(seeds.slice(0, 40))(
-    'repair a cluster that was created with a bad template once the template is fixed: seed %i',
-    (seed) => {
-      const chance = generator(seed);
-      const world = new World(base, chance);
-      world.bad.add('bad');
-      world.template = 'bad';
-      for (let i = 0; i < 200; i++) {
-        const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
-        if (first !== undefined) checkAndAct(world, first);
-        world.step();
-      }
-      expect(world.pods.size).toBe(3);
-      settle(world, base, chance);
-      expectConverged(world, base);
-    },
-  );
+  it.each(seeds.slice(0, 40))('repair a cluster once the bad template from its creation is fixed: seed %i', (seed) => {
+    const chance = generator(seed);
+    const world = new World(base, chance);
+    world.bad.add('bad');
+    world.template = 'bad';
+    for (let i = 0; i < 200; i++) {
+      const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
+      if (first !== undefined) checkAndAct(world, first);
+      world.step();
+    }
+    expect(world.pods.size).toBe(3);
+    settle(world, base, chance);
+    expectConverged(world, base);
+  });
 
   it.each(seeds.slice(0, 40))(
     'stop the rollout of a bad template at the first pod, and recover on rollback: seed %i',

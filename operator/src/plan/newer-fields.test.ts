@@ -5,7 +5,7 @@ import { node, observe, plan, pod } from './testing/examples.ts';
 const newerFields = [{ field: 'spec.limits.idleTimeout', release: '0.10' }];
 const nodes = ['0.9.1', '0.10.0', undefined].map((version, i) => node(i, { version }));
 
-it('rejects a spec field that some nodes are too old to support, and names the required release', () => {
+it('if some nodes are too old to support a spec field, rejects the field and names the required release', () => {
   const made = plan(observe(3, {}, { nodes }), { newerFields });
   expect(made).toMatchObject({ steps: [], progress: undefined, waitingFor: undefined });
   expect(made.rejections).toEqual([
@@ -14,7 +14,7 @@ it('rejects a spec field that some nodes are too old to support, and names the r
   expect(plan(observe(3, {}, { nodes })).rejections).toEqual([]);
 });
 
-it('accepts a field that old nodes do not support if their pods are about to be replaced', () => {
+it('accepts a field that old nodes do not support, provided that their pods are about to be replaced', () => {
   const pods = [pod(0, { templateHash: 'old' }), pod(1), pod(2)];
   expect(plan(observe(3, { pods }, { nodes }), { newerFields }).rejections).toEqual([]);
 });

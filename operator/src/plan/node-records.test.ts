@@ -31,7 +31,7 @@ describe('a claim whose volume was emptied', () => {
   });
 });
 
-describe('a claim whose node the cluster does not know', () => {
+describe('a claim that records an unknown node', () => {
   const nodes = [node(0), node(2)];
   const recorded = (clusterId: string | undefined) => [claim(0), claim(1, { clusterId }), claim(2)];
 
@@ -53,12 +53,12 @@ describe('a claim whose node the cluster does not know', () => {
     expect(actions(plan(observe(3, {}, { nodes, foreignPods })))).toEqual([]);
   });
 
-  it('keeps its recorded node ID while its pod is in another cluster, even if a member has the same name as the pod', () => {
+  it("keeps its node ID while its pod is in another cluster, even if a member has the pod's name", () => {
     const claims = [claim(0), claim(1, { nodeId: 'b1', clusterId: 'b' }), claim(2)];
     expect(actions(plan(observe(3, { claims }, { foreignPods: [{ name: 'links-1', clusterId: 'b' }] })))).toEqual([]);
   });
 
-  it('and that has no cluster ID is annotated if its pod is drained, and does not block a scale-down', () => {
+  it('is annotated with a missing cluster ID if its pod is drained, and does not block a scale-down', () => {
     const drained = observe(3, { claims: recorded(undefined), pods: restarting }, { nodes });
     expect(actions(plan(drained, { drainedPods: ['links-1'] }))).toEqual(['recordNode data-links-1 n1 c']);
     const other = observe(3, { claims: recorded('old'), pods: restarting }, { nodes });

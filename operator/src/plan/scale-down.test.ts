@@ -26,7 +26,7 @@ describe('a broken pod during a scale-down', () => {
     expect(actions(plan(observe(4, { pods }, { nodes: down })))).toEqual(remedy);
   });
 
-  it('gets the corrected template while an earlier node with the same name is draining', () => {
+  it('gets the corrected template even while its previous node, which has the same name, is draining', () => {
     const nodes = [...down, node(1, { id: 'lost', isDraining: true, liveness: 'out' })];
     expect(actions(plan(observe(3, { pods: pods.slice(0, 3) }, { nodes })))).toEqual(remedy);
   });

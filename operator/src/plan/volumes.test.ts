@@ -18,7 +18,7 @@ describe('volumes', () => {
     ]);
   });
 
-  it('that are lost while their pods still serve are replaced one at a time', () => {
+  it('are replaced one at a time if they are lost while their pods still serve', () => {
     const claims = [0, 1, 2].map((i) => claim(i, { isLost: true }));
     expect(actions(plan(observe(3, { claims })))).toEqual(['deleteClaim data-links-0', 'deletePod links-0']);
     const begun = observe(3, { claims, pods: [pod(0, { isReady: false, isDeleting: true }), pod(1), pod(2)] });
@@ -35,14 +35,14 @@ describe('volumes', () => {
     expect(actions(plan(both))).toEqual(['deleteClaim data-links-1', 'deletePod links-1']);
   });
 
-  it('that cannot grow are reported with the reason', () => {
+  it('are reported with a reason if they cannot grow', () => {
     const stuck = observe(3, { claims: [claim(0, { canGrow: false }), claim(1), claim(2)] });
     expect(plan(stuck, { volumeBytes: 2000 }).rejections[0]).toContain('its storage class does not allow expansion');
     const unknown = observe(3, { claims: [claim(0, { canGrow: undefined }), claim(1), claim(2)] });
     const rejected = plan(unknown, { volumeBytes: 2000 });
     expect(rejected.rejections[0]).toContain('resize PersistentVolumeClaim data-links-0 manually');
     expect(actions(rejected)).toEqual(['growClaim data-links-1 2000', 'growClaim data-links-2 2000']);
-    // The volume that cannot grow does not block recreating the StatefulSet, so a replacement volume will have the
+    // One volume cannot grow, but the StatefulSet is still recreated. A replacement volume will therefore have the
     // desired size.
     const requested = [
       claim(0, { canGrow: false }),
@@ -57,7 +57,7 @@ describe('volumes', () => {
     expect(waiting).toBe('volume data-links-0 to grow from 1k to 2k (node is busy)');
   });
 
-  it('have a mistakenly large size request lowered again, as far as Kubernetes allows', () => {
+  it('can have their requested size lowered after a mistake, as far as Kubernetes allows', () => {
     const requested = { requestedBytes: 60_000, resizeProblem: 'no such disk' };
     const claims = [claim(0, requested), claim(1, requested), claim(2, { ...requested, isLost: true })];
     const set = { ...version, replicas: 3, isObserved: true, claimBytes: 1000, createdMs: 0 };
@@ -72,7 +72,7 @@ describe('volumes', () => {
     expect(exact.rejections[0]).toContain('set spec.storage.size slightly above 1k, or to 60k to keep the expansion');
   });
 
-  it('that users enlarged manually are left alone', () => {
+  it('are left alone if a user has enlarged them manually', () => {
     const larger = claim(0, { requestedBytes: 5000 });
     const done = claim(1, { requestedBytes: 5000, capacityBytes: 5000 });
     expect(plan(observe(3, { claims: [larger, done, claim(2)] }))).toMatchObject({ steps: [], rejections: [] });
@@ -91,7 +91,7 @@ describe('volumes', () => {
       expect(deleted(kept)).toEqual([]);
   });
 
-  it('that are created later get the new size, because the StatefulSet is recreated without deleting its pods', () => {
+  it('get the new size if they are created later, because the StatefulSet is recreated while its pods keep running', () => {
     const grown = [0, 1, 2].map((i) => claim(i, { requestedBytes: 2000, capacityBytes: 2000 }));
     expect(actions(plan(observe(3, { claims: grown }), { volumeBytes: 2000 }))).toEqual(['recreateStatefulSet']);
     const between = observe(3, { claims: grown, statefulSet: undefined });

@@ -22,7 +22,7 @@ async function requestedTls(scene: Scene): Promise<unknown> {
 }
 
 describe('the operator', () => {
-  it('contacts the nodes of a new cluster over TLS, and publishes the CA certificate, but not its key, in the status', async () => {
+  it('contacts the nodes of a new cluster over TLS, and publishes the CA certificate in the status without its key', async () => {
     const scene = new Scene();
     await scene.want({});
     const { status } = await scene.settle();

@@ -33,8 +33,8 @@ function reject(...names: string[]): void {
     kind === 'Pod' && names.includes(metadata.name) ? quota : undefined;
 }
 
-describe('the status names the cause', () => {
-  it('when a quota allows only some of the pods', async () => {
+describe('the cluster status', () => {
+  it('names the cause when a quota allows only some of the pods', async () => {
     reject('links-1', 'links-2');
     await scene.want({});
     await rounds(20);
@@ -44,7 +44,7 @@ describe('the status names the cause', () => {
     expect(waitingFor).toContain(quota);
   });
 
-  it('when a volume claim is rejected', async () => {
+  it('names the cause when a volume claim is rejected', async () => {
     const rejection = 'maximum storage usage per PersistentVolumeClaim is 500Mi, but request is 1Gi';
     scene.double.core.admission = ({ kind }) => (kind === 'PersistentVolumeClaim' ? rejection : undefined);
     await scene.want({});
@@ -55,7 +55,7 @@ describe('the status names the cause', () => {
     });
   });
 
-  it('when a pod mounts a missing Secret, and clears the error once the spec is corrected', async () => {
+  it('names the cause when a pod mounts a missing Secret, and clears the error once the spec is corrected', async () => {
     await scene.want({ objectStore: { url: 's3://b/p', credentialsSecretRef: { name: 'bucket' } } });
     await rounds(35);
     const { degraded, waitingFor } = await reported();
@@ -71,7 +71,7 @@ describe('the status names the cause', () => {
   it.each([
     ['shortlink/node:0.2.0', {}, 'push it to a registry and set spec.image'],
     ['example.com/node:1', { imagePullPolicy: 'Never' }, 'set spec.imagePullPolicy to IfNotPresent'],
-  ])('and suggests a fix when the image %s is absent and the pull policy is Never', async (image, more, otherwise) => {
+  ])('suggests a fix when the image %s is absent and the pull policy is Never', async (image, more, otherwise) => {
     scene.nodes.scripted.badImages.add(image);
     await scene.want({ image, ...more });
     await rounds(20);
@@ -87,7 +87,7 @@ describe('the status names the cause', () => {
     expect((await reported()).degraded).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
-  it('when the storage class does not exist', async () => {
+  it('names the cause when the storage class does not exist', async () => {
     await scene.want({ storage: { size: '1Gi', storageClassName: 'fast-ssd' } });
     await rounds(35);
     const { degraded, waitingFor } = await reported();
@@ -97,7 +97,7 @@ describe('the status names the cause', () => {
     expect(waitingFor).toContain(cause);
   });
 
-  it('when there is no default storage class', async () => {
+  it('names the cause when there is no default storage class', async () => {
     await scene.kubectl.delete(storageClasses, { namespace: undefined, name: 'standard' }, {}, never);
     await scene.want({});
     await rounds(35);
@@ -105,7 +105,7 @@ describe('the status names the cause', () => {
     expect((await reported()).waitingFor).toContain(cause);
   });
 
-  it('after a grace period when the storage provisioner is not running', { tags: ['slow'] }, async () => {
+  it('names the cause after a grace period if the storage provisioner is not running', { tags: ['slow'] }, async () => {
     const { apiVersion, kind } = storageClasses;
     const driver = { apiVersion, kind, metadata: { name: 'ebs' }, provisioner: absentProvisioner };
     await scene.kubectl.create(storageClasses, driver, never);
@@ -117,7 +117,7 @@ describe('the status names the cause', () => {
     expect((await reported()).degraded?.message).toContain(cause);
   });
 
-  it('without details if the operator has no permission to read Events', async () => {
+  it('omits the details of the cause if the operator has no permission to read Events', async () => {
     reject('links-1');
     scene.operator.gateway.fail({ verb: 'list', plural: 'events', error: errors.forbidden(), times: Infinity });
     await scene.want({});
@@ -127,7 +127,7 @@ describe('the status names the cause', () => {
   });
 });
 
-it('a write throttled by the API server is not reported as a failure', async () => {
+it('if the API server throttles a write, the write is not reported as a failure', async () => {
   await scene.want({});
   await scene.settle();
   scene.operator.gateway.fail({ verb: 'apply', plural: 'statefulsets', error: errors.tooMany(), times: 3 });
@@ -142,15 +142,15 @@ it('a write throttled by the API server is not reported as a failure', async () 
   expect(scene.operator.reported.join()).not.toContain('too many requests');
 });
 
-describe('a StatefulSet update that is rejected', () => {
-  // The API server responds with 500 to a field of the wrong type, and when a webhook fails.
+describe('a rejected StatefulSet update', () => {
+  // The API server responds with 500 if a field has the wrong type or if a webhook fails.
   it.each([
     [
       'fields of the wrong type',
       'failed to create typed patch object: .value: expected string, got &value.valueUnstructured{Value:1}',
     ],
     ['a webhook', 'failed calling webhook "policy.example.com": connection refused'],
-  ])('because of %s is reported, and does not block volume expansion', async (_by, words) => {
+  ])('is reported and does not block volume expansion (cause: %s)', async (_by, words) => {
     await scene.want({});
     await scene.settle();
     const error = new KubeError(words, { status: 500, reason: 'InternalError' });
@@ -178,7 +178,7 @@ describe('the admin token Secret', () => {
 
 describe('a pod that a resource quota rejects', () => {
   it(
-    'is created within a minute after the quota is raised, however long the pod was rejected',
+    'is created within a minute after the quota is raised, even after a long period of rejections',
     { tags: ['slow'] },
     async () => {
       reject('links-2');

@@ -18,7 +18,7 @@ async function degradedAfter(change: Readonly<Record<string, unknown>>) {
 
 describe('reducing spec.replicas before the cluster has formed', () => {
   it(
-    'is rejected with a suggested fix at first, and takes effect once the cluster has formed',
+    'is first rejected with a suggested fix, and takes effect once the cluster has formed',
     { tags: ['slow'] },
     async () => {
       await degradedAfter({ replicas: 5, image });

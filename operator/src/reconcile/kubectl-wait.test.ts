@@ -27,8 +27,8 @@ beforeEach(async () => {
 });
 
 /**
- * Runs rounds until `kubectl wait` would return for every condition. For each condition, returns the state observed at
- * the moment its wait would have returned.
+ * Runs rounds until `kubectl wait` would return for every condition. Returns one state per condition: the state at the
+ * moment when the wait for that condition would have returned.
  */
 async function waitFor<T>(types: readonly string[], poll: () => Promise<T>): Promise<Record<string, T>> {
   const found: Record<string, T> = {};
@@ -51,8 +51,8 @@ async function podsNow(): Promise<{ readonly ready: number; readonly total: numb
 const restart = async (at: string) =>
   scene.want({ podTemplate: { metadata: { annotations: { 'shortlink.dev/restarted-at': at } } } });
 
-describe('kubectl wait does not return early', () => {
-  it('during a restart', async () => {
+describe('kubectl wait', () => {
+  it('does not return early during a restart', async () => {
     const [before = ''] = (await podsNow()).templates;
     await restart('now');
     const found = await waitFor(['Upgrading', 'Progressing'], podsNow);
@@ -62,7 +62,7 @@ describe('kubectl wait does not return early', () => {
     }
   });
 
-  it('during a scale-up or a scale-down by two nodes', async () => {
+  it('does not return early while two nodes are added or removed', async () => {
     for (const replicas of [5, 3]) {
       await scene.want({ replicas });
       const found = await waitFor(['Scaling', 'Progressing'], podsNow);
@@ -73,7 +73,7 @@ describe('kubectl wait does not return early', () => {
     }
   });
 
-  it('during a restart that begins in the middle of a scale-down', { tags: ['slow'] }, async () => {
+  it('does not return early if a restart begins during a scale-down', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await scene.settle();
     await scene.want({ replicas: 3 });
@@ -93,7 +93,7 @@ describe('kubectl wait does not return early', () => {
   });
 
   it(
-    'during a simultaneous restart and scale-down, and the pods being removed are not restarted',
+    'does not return early if a restart and a scale-down start together, and departing pods are not restarted',
     { tags: ['slow'] },
     async () => {
       await scene.want({ replicas: 5 });
@@ -115,7 +115,7 @@ describe('kubectl wait does not return early', () => {
     },
   );
 
-  it('during a volume expansion', async () => {
+  it('does not return early during a volume expansion', async () => {
     await scene.want({ storage: { size: '2Gi' } });
     const found = await waitFor(['StorageResizing', 'Progressing'], async () => {
       const { items } = await scene.kubectl.list(claims, {}, never);
@@ -125,25 +125,29 @@ describe('kubectl wait does not return early', () => {
     expect(found).toEqual({ StorageResizing: grown, Progressing: grown });
   });
 
-  it('during a restart or a scale-up while a volume expansion is stuck', { tags: ['slow'] }, async () => {
-    const { items } = await scene.kubectl.list(storageClasses, {}, never);
-    for (const { apiVersion, kind, metadata } of items) {
-      const change = { apiVersion, kind, metadata: { name: metadata.name }, parameters: { expansion: 'fails' } };
-      await scene.kubectl.apply(storageClasses, change, { fieldManager: 'test', force: true }, never);
-    }
-    await scene.want({ storage: { size: '2Gi' } });
-    for (let i = 0; i < 5; i++) await scene.round();
-    const [before = ''] = (await podsNow()).templates;
-    await restart('now');
-    const { Upgrading } = await waitFor(['Upgrading'], podsNow);
-    expect(Upgrading).toMatchObject({ ready: 3, total: 3, templates: [expect.any(String)] });
-    expect(Upgrading?.templates).not.toContain(before);
-    await scene.want({ replicas: 5 });
-    expect(await waitFor(['Scaling'], podsNow)).toMatchObject({ Scaling: { ready: 5, total: 5 } });
-    expect(endsWait(await scene.cluster(), 'StorageResizing')).toBe(false);
-  });
+  it(
+    'does not return early from a restart or a scale-up while a volume expansion is stuck',
+    { tags: ['slow'] },
+    async () => {
+      const { items } = await scene.kubectl.list(storageClasses, {}, never);
+      for (const { apiVersion, kind, metadata } of items) {
+        const change = { apiVersion, kind, metadata: { name: metadata.name }, parameters: { expansion: 'fails' } };
+        await scene.kubectl.apply(storageClasses, change, { fieldManager: 'test', force: true }, never);
+      }
+      await scene.want({ storage: { size: '2Gi' } });
+      for (let i = 0; i < 5; i++) await scene.round();
+      const [before = ''] = (await podsNow()).templates;
+      await restart('now');
+      const { Upgrading } = await waitFor(['Upgrading'], podsNow);
+      expect(Upgrading).toMatchObject({ ready: 3, total: 3, templates: [expect.any(String)] });
+      expect(Upgrading?.templates).not.toContain(before);
+      await scene.want({ replicas: 5 });
+      expect(await waitFor(['Scaling'], podsNow)).toMatchObject({ Scaling: { ready: 5, total: 5 } });
+      expect(endsWait(await scene.cluster(), 'StorageResizing')).toBe(false);
+    },
+  );
 
-  it('during a simultaneous restart and scale-up', { tags: ['slow'] }, async () => {
+  it('does not return early if a restart and a scale-up start together', { tags: ['slow'] }, async () => {
     await scene.want({ replicas: 5 });
     await restart('now');
     const found = await waitFor(['Scaling', 'Upgrading'], podsNow);
@@ -151,7 +155,7 @@ describe('kubectl wait does not return early', () => {
     expect(found['Upgrading']?.templates).toHaveLength(1);
   });
 
-  it('while a machine is down, and returns once the machine is back', { tags: ['slow'] }, async () => {
+  it('does not return while a machine is down, but returns once the machine is back', { tags: ['slow'] }, async () => {
     scene.double.setMachine('node-2', 'off');
     for (let i = 0; i < 60; i++) await scene.round();
     for (const type of ['Progressing', 'Degraded']) expect(endsWait(await scene.cluster(), type), type).toBe(false);
@@ -160,7 +164,7 @@ describe('kubectl wait does not return early', () => {
     expect(found).toMatchObject({ Progressing: { ready: 3 }, Degraded: { ready: 3 } });
   });
 
-  it('while the cluster is paused', async () => {
+  it('does not return early while the cluster is paused', async () => {
     await scene.want({ paused: true });
     await restart('now');
     for (let i = 0; i < 5; i++) await scene.round();

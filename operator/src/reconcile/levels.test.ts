@@ -51,7 +51,7 @@ describe('the feature level of a cluster that is upgraded', () => {
 });
 
 it(
-  'pods with an unversioned image tag get TLS ports once the feature level rules out release 0.1',
+  'if the image tag has no version, pods get TLS ports once the feature level rules out release 0.1',
   { tags: ['slow'] },
   async () => {
     const scene = await released();

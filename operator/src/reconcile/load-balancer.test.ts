@@ -18,7 +18,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
   const list = async () => (await scene.kubectl.list(pods, {}, never)).items as readonly PodObject[];
   const runningSince = new Map<string, number>();
 
-  /** Sets the readiness gate to True on each pod whose containers have been ready for `registrationMs`. */
+  /** Sets a pod's readiness gate to True once its containers have been ready for `registrationMs`. */
   const register = async (): Promise<void> => {
     for (const { apiVersion, kind, metadata, status } of await list()) {
       const { name, namespace, uid = '' } = metadata;
@@ -53,7 +53,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
   expect(await restart('second')).toBe(2);
 });
 
-it('an existing LoadBalancer Service gets the plaintext live port only with publishLivePort, and then keeps the port', async () => {
+it('publishLivePort adds the plaintext live port to an existing LoadBalancer Service, which then keeps the port', async () => {
   const scene = new Scene();
   const hasLivePort = async (services: object) => {
     await scene.want({ services: { api: { type: 'LoadBalancer' }, ...services } });

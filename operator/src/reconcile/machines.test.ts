@@ -30,7 +30,7 @@ test('the PodsSpread condition names the pods that share a machine', async () =>
   expect(condition?.message).toMatch(/^links-\d and links-\d run on machine node-\d/);
 });
 
-test('a pod on a machine without a zone label is annotated with "-", and gets the zone once the machine is labelled', async () => {
+test('if a machine has no zone label, its pod is annotated with "-" until the machine is labelled', async () => {
   const scene = new Scene(1, { nodes: unlabelled });
   await scene.want({});
   await scene.settle();

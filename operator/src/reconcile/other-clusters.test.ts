@@ -4,7 +4,7 @@ import type { NodeReport } from '../ports/cluster-api.ts';
 import { Scene } from './testing/scene.ts';
 
 let scene: Scene;
-/** The pods that respond as members of another cluster, whose map has a higher epoch. */
+/** The pods that respond as members of another cluster. That cluster's map has a higher epoch. */
 let foreignPods: readonly string[];
 let hasQuorum: boolean;
 
@@ -45,7 +45,7 @@ describe('pods that are members of another cluster', () => {
     },
   );
 
-  it("do not cause this cluster's map to be ignored as stale once the pods have rejoined this cluster", async () => {
+  it("do not make this cluster's map look stale after they rejoin this cluster", async () => {
     foreignPods = ['links-0', 'links-1', 'links-2'];
     hasQuorum = true;
     expect(await statusSoon()).toMatchObject({ id: 'old' });

@@ -40,7 +40,7 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
 }
 
 describe('the status in an outage', () => {
-  it('reports the loss of quorum, and lists the lost volumes and the volumes that hold the remaining data', async () => {
+  it('reports the loss of quorum, and lists both the lost and the surviving volumes', async () => {
     const { suffer } = await running();
     const { status, conditions } = await suffer(leaderless, empty, empty);
     const message =
@@ -55,7 +55,7 @@ describe('the status in an outage', () => {
     expect((await suffer()).conditions).toMatchObject({ Ready: { status: 'True' }, Degraded: { status: 'False' } });
   });
 
-  it('suggests the salvage command if a recreated ShortLinkCluster finds only a minority of the old volumes', async () => {
+  it('suggests the salvage command if the cluster is recreated with only a minority of its old volumes', async () => {
     const scene = new Scene();
     const report = scene.nodes.report.bind(scene.nodes);
     scene.nodes.report = async (address) => {
@@ -106,7 +106,7 @@ describe('the status in an outage', () => {
 });
 
 it(
-  'with serveWithoutQuorum, a ready pod without quorum blocks evictions and rolling updates',
+  'with serveWithoutQuorum, a pod that is ready but has no quorum blocks evictions and rolling updates',
   { tags: ['slow'] },
   async () => {
     const { scene, suffer } = await running({ redirect: { serveWithoutQuorum: true } });

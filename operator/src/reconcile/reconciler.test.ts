@@ -102,7 +102,10 @@ const scenarios: readonly Scenario[] = [
   },
 ];
 
-/** Returns a check that every shard has a quorum. The check is skipped in scenarios that start without pods. */
+/**
+ * Returns a function that asserts that every shard has a quorum. If the scenario starts without pods, the function
+ * checks nothing.
+ */
 function checkOf(scene: Scene, { name }: Scenario): () => void {
   return name === 'create' || name === 'suspend and resume'
     ? () => {}
@@ -182,7 +185,7 @@ describe('a cluster', () => {
     // If the operator sets no pull policy, the policy is derived from the image name.
     [undefined, 'Never'],
   ] as const)(
-    'keeps the default image and pull policy of the operator that created it',
+    'keeps the default image and pull policy that were in effect when it was created',
     async (set, imagePullPolicy) => {
       const scene = new Scene();
       const made = { image: 'shortlink/node:dev', imagePullPolicy };
@@ -244,8 +247,8 @@ describe('a cluster', () => {
       await formed(scene);
       const isNew = (pod: object): boolean => JSON.stringify(pod).includes('"image":"shortlink/node:next"');
       const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
-      // Uploads are rejected until all three pods are updated, as on nodes that were started before the cluster had an
-      // object store.
+      // The nodes reject uploads until all three pods are updated. This simulates nodes that started before the cluster
+      // had an object store.
       let news = 0;
       scene.nodes.rejects = ({ kind }) => kind === 'upload' && news < 3;
       const secret = { name: 'bucket-credentials' };
@@ -351,7 +354,7 @@ describe('a drain', () => {
   });
 
   it(
-    'stops raising maxUnavailable in the disruption budget once a scale-down has removed the drained pod',
+    "no longer raises the disruption budget's maxUnavailable once a scale-down has removed the drained pod",
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();

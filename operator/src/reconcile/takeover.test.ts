@@ -13,7 +13,10 @@ const source = dirname(import.meta.dirname);
 const compat = join(dirname(dirname(source)), 'compat', '0.1');
 const never = new AbortController().signal;
 
-/** Creates the released operator's objects and starts their pods before the current operator reconciles. */
+/**
+ * Creates the objects that the released operator would create, and starts their pods. The current operator has not
+ * reconciled them yet.
+ */
 async function released(): Promise<Scene> {
   const scene = new Scene();
   const image = 'shortlink/node:0.1.0';
@@ -40,7 +43,7 @@ async function released(): Promise<Scene> {
   return scene;
 }
 
-it('the operator takes over a cluster created by release 0.1 without restarting any pod', async () => {
+it('if release 0.1 created a cluster, the operator takes it over without restarting any pod', async () => {
   const scene = await released();
   const uids = async () => {
     const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);

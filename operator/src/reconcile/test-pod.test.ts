@@ -16,7 +16,7 @@ beforeEach(async () => {
 
 const labelsOfTest = { 'shortlink.dev/cluster': 'links', 'app.kubernetes.io/component': 'test' };
 
-/** Creates a pod as `helm test` does, with a service mesh container listed first. */
+/** Creates a pod as `helm test` does. The pod's first container belongs to a service mesh. */
 async function runTest(labels: Readonly<Record<string, string>>): Promise<void> {
   scene.nodes.scripted.badImages.add('shortlink/node:0.2.0');
   const proxy = { name: 'linkerd-proxy', image: 'proxy:1' };

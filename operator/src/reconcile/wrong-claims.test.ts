@@ -41,7 +41,7 @@ describe('a recreated cluster', () => {
     },
   );
 
-  it('gets volumes from the new storage class if the previous claims were unbound for lack of a default class', async () => {
+  it('gets volumes from the new storage class if no default class existed and the old claims stayed unbound', async () => {
     const [standard] = (await scene.kubectl.list(storageClasses, {}, never)).items;
     const { apiVersion, kind } = storageClasses;
     await scene.kubectl.delete(storageClasses, { namespace: undefined, name: 'standard' }, {}, never);
@@ -79,7 +79,7 @@ test('an unbound claim follows a size change in the spec', async () => {
   expect(sizes).toEqual(['2Gi', '2Gi', '2Gi']);
 });
 
-test('reverting a scale-up that a quota blocked leaves no extra volume claims', async () => {
+test('if a quota blocks a scale-up, reverting the scale-up leaves no extra volume claims', async () => {
   await scene.want({});
   await scene.settle();
   scene.double.core.admission = ({ kind, metadata }) =>

@@ -152,14 +152,17 @@ describe('without quorum', () => {
   test.each([
     ['the shard', async () => never],
     ['the release of a change', async () => [never]],
-  ])('serves a stale redirect after waiting exactly staleAfterMs for %s', async (_what, fault) => {
-    const responded = vi.fn<(resolutions: unknown) => void>();
-    void outage(fault).follow('a').then(responded);
-    await vi.advanceTimersByTimeAsync(2999);
-    expect(responded).not.toHaveBeenCalled();
-    await vi.advanceTimersByTimeAsync(1);
-    expect(responded).toHaveBeenCalledWith([stale]);
-  });
+  ])(
+    'if a lookup is stuck waiting for %s, serves a stale redirect after exactly staleAfterMs',
+    async (_what, fault) => {
+      const responded = vi.fn<(resolutions: unknown) => void>();
+      void outage(fault).follow('a').then(responded);
+      await vi.advanceTimersByTimeAsync(2999);
+      expect(responded).not.toHaveBeenCalled();
+      await vi.advanceTimersByTimeAsync(1);
+      expect(responded).toHaveBeenCalledWith([stale]);
+    },
+  );
 
   test('if a lookup is slow but the shard has a quorum, reports "unavailable" rather than a stale miss', async () => {
     const responded = outage(async () => [never]).follow('none');
@@ -180,7 +183,7 @@ describe('without quorum', () => {
 
   test.each([
     ['a probe succeeds', [100, 1]],
-    ['no visitor came for a second', [1000]],
+    ['no request has arrived for a second', [1000]],
   ])('resumes linearizable reads once %s', async (_when, pausesMs) => {
     const { quorum, follow } = outage(reject);
     let last = await follow('a');

@@ -264,7 +264,7 @@ describe('the check detects a violated guarantee:', () => {
   });
 });
 
-it('does not flag a store that discards a multipart upload when the upload loses a race', async () => {
+it('if a multipart upload loses a race and the store discards the upload, the store is still rated safe', async () => {
   const store = changedUpload(conforming().store, (upload) => ({
     complete: async (options) => {
       const outcome = await upload.complete(options);

@@ -49,7 +49,7 @@ it.each([
   ['streams and is not UTF-8', news, Uint8Array.of(0xff), ['stream news.a']],
   ['links and is too short', ofAnn, Uint8Array.of(1), ['/ann']],
   ['links and is out of range', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
-  ['links, and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
+  ['links and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
 ])(
   'a forged token reveals only watched rows (W-I3), even if its listing position is among %s',
   async (_, interest, after, received) => {

@@ -48,7 +48,7 @@ describe('operator-managed certificates', () => {
     const nodes = defined(await secretOf(scene, 'links-nodes-tls'), 'links-nodes-tls');
     const owner = { kind: 'ShortLinkCluster', uid: metadata.uid };
     expect(authority.metadata.ownerReferences).toMatchObject([{ ...owner, controller: true }]);
-    // The cluster is not the controller of this Secret, because cert-manager may need to become its controller.
+    // The cluster is not this Secret's controller, because cert-manager may need to take that role.
     expect(nodes.metadata.ownerReferences).toMatchObject([{ ...owner, controller: false }]);
     expect(Object.keys(nodes.data ?? {}).toSorted()).toEqual(['ca.crt', 'tls.crt', 'tls.key']);
     expect(nodes.data?.['ca.crt']).toBe(authority.data?.['tls.crt']);
@@ -108,37 +108,41 @@ describe('operator-managed certificates', () => {
 describe('a CA whose Secret is deleted', () => {
   const authority = { namespace, name: 'links-ca' };
 
-  it('is replaced so that old and new certificates are trusted at every step (K-I11)', { tags: ['slow'] }, async () => {
-    const scene = await formed();
-    const states = [await mounted(scene)];
-    await scene.kubectl.delete(resources.secret, authority, {}, never);
-    const reasons = new Set<string | undefined>();
-    // Allow twice the time that a change needs to reach all nodes, plus the operator's Secret refresh interval.
-    for (let i = 0; i < 30 * 60; i += 10) {
-      await scene.round();
-      await scene.double.run(9000, 9000);
-      const now = await mounted(scene);
-      if (now.certificate !== states.at(-1)?.certificate || now.ca !== states.at(-1)?.ca) states.push(now);
-      reasons.add((await validOf(scene))?.reason);
-    }
-    expect(states.map(({ trusted }) => trusted.length)).toEqual([1, 2, 2, 1]);
-    expect(reasons).toEqual(new Set(['Issued', 'RotatingAuthority']));
-    for (const [i, older] of states.slice(0, -1).entries()) {
-      const newer = defined(states[i + 1], 'the step after it');
-      expect(newer.trusted).toContain(older.issuer);
-      expect(older.trusted).toContain(newer.issuer);
-    }
-    const [first, last] = [defined(states[0], 'first'), defined(states.at(-1), 'last')];
-    expect(last.issuer).not.toBe(first.issuer);
-    const writes = scene.operator.gateway.writes.length;
-    for (let i = 0; i < 20; i++) await scene.round();
-    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
-  });
+  it(
+    'is replaced, and both the old and the new certificates are trusted at every step (K-I11)',
+    { tags: ['slow'] },
+    async () => {
+      const scene = await formed();
+      const states = [await mounted(scene)];
+      await scene.kubectl.delete(resources.secret, authority, {}, never);
+      const reasons = new Set<string | undefined>();
+      // Allow twice the time that a change needs to reach all nodes, plus the operator's Secret refresh interval.
+      for (let i = 0; i < 30 * 60; i += 10) {
+        await scene.round();
+        await scene.double.run(9000, 9000);
+        const now = await mounted(scene);
+        if (now.certificate !== states.at(-1)?.certificate || now.ca !== states.at(-1)?.ca) states.push(now);
+        reasons.add((await validOf(scene))?.reason);
+      }
+      expect(states.map(({ trusted }) => trusted.length)).toEqual([1, 2, 2, 1]);
+      expect(reasons).toEqual(new Set(['Issued', 'RotatingAuthority']));
+      for (const [i, older] of states.slice(0, -1).entries()) {
+        const newer = defined(states[i + 1], 'the step after it');
+        expect(newer.trusted).toContain(older.issuer);
+        expect(older.trusted).toContain(newer.issuer);
+      }
+      const [first, last] = [defined(states[0], 'first'), defined(states.at(-1), 'last')];
+      expect(last.issuer).not.toBe(first.issuer);
+      const writes = scene.operator.gateway.writes.length;
+      for (let i = 0; i < 20; i++) await scene.round();
+      expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
+    },
+  );
 });
 
 describe('a Secret that the operator did not create', () => {
   it.each(['links-ca', 'links-nodes-tls'])(
-    'and that is named %s is not modified, and blocks pod creation until it is deleted',
+    'is not modified, and blocks pod creation until it is deleted (name: %s)',
     async (name) => {
       const scene = new Scene();
       const metadata = { name, namespace };

@@ -57,8 +57,9 @@ async function rounds(scene: Scene, count: number, reconcile = certManager): Pro
 }
 
 /**
- * Simulates cert-manager with `--enable-certificate-owner-ref`: the Certificate becomes the Secret's controller unless
- * the Secret already has one (`checkExistingSecretOwnership` in cert-manager's `pkg/controller/certificates/issuing`).
+ * Simulates cert-manager with `--enable-certificate-owner-ref`. The Certificate becomes the Secret's controller unless
+ * the Secret already has a controller (`checkExistingSecretOwnership` in cert-manager's
+ * `pkg/controller/certificates/issuing`).
  */
 async function owningCertManager(scene: Scene): Promise<void> {
   const request = (await scene.kubectl.get(resources.certificate, nodesTls, never)) as Request | undefined;
@@ -138,7 +139,7 @@ describe('cert-manager certificates', () => {
         .toSorted();
     };
 
-    it('takes over a Secret that the operator created, even if release 0.1 made the cluster its controller', async () => {
+    it("takes over an operator-created Secret, even if release 0.1 made the cluster the Secret's controller", async () => {
       const scene = new Scene();
       await scene.want({});
       await scene.settle();

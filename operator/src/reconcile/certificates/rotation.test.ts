@@ -37,8 +37,8 @@ const tls: TlsIntent = {
 };
 
 /**
- * Simulates the renewal of one cluster's certificates by operators that may crash at any time, while nodes see Secret
- * changes with a delay.
+ * Simulates the renewal of one cluster's certificates. The operator may crash at any time, and nodes see Secret changes
+ * only after a delay.
  */
 class Rotation {
   readonly #double = new KubeDouble({ seed: 1 });
@@ -73,7 +73,7 @@ class Rotation {
     await this.#double.connect().delete(resources.secret, { namespace, name: tls.authoritySecret }, {}, never);
   }
 
-  /** Reconciles once and advances time by a minute. Returns whether nothing is left to do or wait for. */
+  /** Reconciles once and advances time by a minute. Returns true if there is nothing left to do or to wait for. */
   async round(): Promise<boolean> {
     if (this.points.isCrashed) this.replaceOperator();
     let isQuiet = false;
@@ -125,7 +125,7 @@ class Rotation {
     return false;
   }
 
-  /** Asserts that nodes trust each other, whichever recent version of the Secret each has loaded. */
+  /** Asserts that the nodes trust each other, even if they have loaded different recent versions of the Secret. */
   async #checkTrust(): Promise<void> {
     const secret = await this.#double.connect().get(resources.secret, { namespace, name: tls.nodesSecret }, never);
     const state = this.#states.certificate(secret, undefined);
@@ -155,7 +155,7 @@ async function play(crash?: CrashPoint): Promise<Rotation> {
 }
 
 describe('CA rotation (K-I11)', () => {
-  it('completes, and nodes keep trusting each other, if the operator crashes at any write', async () => {
+  it('completes even if the operator crashes at any write, and the nodes keep trusting each other', async () => {
     const { points } = await play();
     expect(points.passed).toEqual([
       'create secrets links-ca',

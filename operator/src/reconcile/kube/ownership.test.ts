@@ -49,7 +49,7 @@ const webPorts = [{ name: 'web', port: 80, targetPort: 3000 }];
 describe('an object that does not belong to the cluster', () => {
   it.each([
     { resource: service, name: 'links-api', content: { spec: { selector: { app: 'other' }, ports: webPorts } } },
-    // This ConfigMap has no field that conflicts with the fields that the operator would apply.
+    // No field of this ConfigMap conflicts with the fields that the operator would apply.
     { resource: configMap, name: 'links-config', content: { data: { mine: 'x' } } },
     { resource: serviceAccount, name: 'links-nodes', content: {} },
   ])('is left alone and reported: $resource.kind $name', async ({ resource, name, content }) => {
@@ -123,7 +123,7 @@ describe('an object of the cluster', () => {
   });
 });
 
-it('the operator does not adopt an object of an earlier cluster with the same name, and waits for its deletion', async () => {
+it("if an object belongs to an earlier cluster with the same name, the operator waits for the object's deletion", async () => {
   const labels = { [clusterLabel]: 'links' };
   // The finalizer prevents the garbage collector from deleting the object immediately.
   const metadata = { name: 'links-config', labels, ownerReferences: [earlier], finalizers: ['test.dev/keep'] };

@@ -76,7 +76,7 @@ describe('a ShortLink', () => {
     expect(Object.keys(untidy).filter((name) => Reflect.get(link, name) !== undefined)).toEqual(['url']);
   });
 
-  it('corrects drift, but keeps restrictions such as maxVisits that the ShortLink spec cannot express', async () => {
+  it('corrects drift, but keeps restrictions that its spec cannot express, such as maxVisits', async () => {
     await apply('docs');
     await rig.node.links.update('docs', { url: `${url}/x`, disabled: true, title: 'x', maxVisits: 5 }, call);
     await rig.settle(resyncMs);
@@ -84,7 +84,7 @@ describe('a ShortLink', () => {
     expect((await stored()).title).toBeUndefined();
   });
 
-  it('that is created as disabled never redirects, even if the write that disables the new link fails', async () => {
+  it('never redirects if it is created as disabled, even if the operator fails to disable the new link', async () => {
     rig.faults.wrap = (links) => ({ ...links, update: fail });
     expect(await apply('docs', { disabled: true })).toMatchObject({ reason: 'ClusterUnavailable' });
     expect((await stored()).validFromMs).toBeGreaterThan(Date.UTC(9999, 0));
@@ -115,7 +115,7 @@ describe('a ShortLink', () => {
     expect(await stored()).toMatchObject({ url });
   });
 
-  it('reports an error for a field that needs a higher feature level, and creates no link', async () => {
+  it('reports an error and creates no link if a field needs a higher feature level', async () => {
     await rig.kubectl.applyCluster({}, 4);
     expect((await apply('docs', { forwardPath: true }))?.message).toContain('forwardPath requires feature level 5');
     await expect(stored()).rejects.toThrow('not found');
@@ -162,7 +162,7 @@ describe('a ShortLink', () => {
 });
 
 describe('ownership of a link', () => {
-  it('stays with the first ShortLink that uses a code, even when a second ShortLink with that code is deleted', async () => {
+  it('stays with the first ShortLink, even if a second ShortLink with the same code is applied and deleted', async () => {
     await apply('docs');
     const before = await stored();
     const second = await apply('copy', { url: `${url}/copy`, deletionPolicy: 'Delete' });
@@ -213,7 +213,7 @@ describe('ownership of a link', () => {
     expect(await stored()).toMatchObject({ title: 'new', disabled: false });
   });
 
-  it('goes to exactly one of two ShortLinks with the same code that are applied at the same time', async () => {
+  it('goes to exactly one ShortLink if two ShortLinks with the same code are applied concurrently', async () => {
     await rig.kubectl.apply('one', { deletionPolicy: 'Delete' });
     await apply('two', { deletionPolicy: 'Delete' });
     const [winner, loser] = (await stored()).creatorId === 'k8s:web/one' ? ['one', 'two'] : ['two', 'one'];
@@ -258,7 +258,7 @@ describe('deleting a ShortLink', () => {
     expect(await stored()).toMatchObject({ disabled: false });
   });
 
-  it('deletes the link with the policy Delete', async () => {
+  it('deletes the link if the policy is Delete', async () => {
     await apply('docs', { deletionPolicy: 'Delete' });
     await remove('docs');
     await expect(stored()).rejects.toThrow('was deleted');

@@ -91,7 +91,7 @@ describe('mergeReports', () => {
     expect(mergeReports(none)?.shards[0]?.leaderNodeId).toBeUndefined();
   });
 
-  it('ignores a shard leader that is reported by a node without a replica of that shard', () => {
+  it('ignores the leader that a node reports for a shard if the node has no replica of that shard', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
     const on = (id: number, of: readonly string[]) => ({
       id,

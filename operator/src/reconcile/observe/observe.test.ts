@@ -143,7 +143,7 @@ describe('the observed state', () => {
     ['node', 'Error', 1, fragment, ''],
     ['node', 'Error', 1, trace, ': Error: no space'],
   ])(
-    "omits log fragments from a pod's problem after container %s exits with %s and code %i",
+    "omits log fragments from a pod's problem (container: %s, reason: %s, exit code: %i)",
     (name, reason, exitCode, message, words) => {
       const state = { terminated: { reason, exitCode, message } };
       const { pods } = seen({ pods: [pod('links-0', { containerStatuses: [{ name, state }] })] });

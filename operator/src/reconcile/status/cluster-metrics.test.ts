@@ -31,7 +31,7 @@ test("a cluster's metrics reflect its status, and are removed when the cluster i
   expect(await prom.render()).not.toContain(labels);
 });
 
-test('the metrics report the duration of the current step and count unrecognized node states as UNKNOWN', async () => {
+test('the metrics report the duration of the current step, and count unrecognized node states as UNKNOWN', async () => {
   const scene = new Scene();
   await scene.want({ replicas: 3 });
   const { apiVersion, kind, metadata, spec } = await scene.cluster();

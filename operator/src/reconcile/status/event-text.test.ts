@@ -22,7 +22,7 @@ test.each([
   [{ kind: 'applyObject', object: 'Service links-api' }, 'Applied Service links-api'],
   [{ kind: 'transferLeadership', shard: 0, toNodeId: 'n1' }, 'Moved the leadership of the meta group to node links-1'],
   [{ kind: 'markNodeOut', nodeId: 'gone' }, 'Marked node gone OUT'],
-] as const)('an action is described by a complete sentence in its event: %j', (action, done) => {
+] as const)('an event describes its action in a complete sentence: %j', (action, done) => {
   const cluster = storedCluster({ status: { nodes: [{ id: 'n1', pod: 'links-1', state: 'ALIVE' }] } });
   const step = { action, reason: 'it is due' };
   expect(eventOf(cluster, step, undefined).note).toBe(`${done}, because it is due.`);

@@ -266,7 +266,7 @@ describe('conditions', () => {
     expect(message).toMatchObject({ status: wanted, reason });
   });
 
-  it("quote a node's object store error, but report Behind instead if too many uploads are waiting", () => {
+  it("quote a node's object store error, unless so many uploads are waiting that the reason is Behind", () => {
     const message = 'export of generation 3 of shard 1: connect ECONNREFUSED';
     const nodes = clusterState.nodes.map((node) => (node.id === 'b' ? { ...node, objectStoreProblem: message } : node));
     const uploads = (count: number) =>

@@ -22,8 +22,8 @@ const roundMs = 1000;
 type Spec = Readonly<Record<string, unknown>>;
 
 /**
- * A test environment with a simulated Kubernetes API, the simulated nodes of one cluster, and an operator that may
- * crash at any time.
+ * A test environment. It contains a simulated Kubernetes API, the simulated nodes of one cluster, and an operator that
+ * may crash at any time.
  */
 export class Scene {
   readonly nodes = new ClusterDouble();

@@ -48,7 +48,7 @@ describe('an upload requested by annotation', () => {
     }
   });
 
-  it('is not due if the timestamp is missing or invalid, there is no object store, or the cluster is suspended', () => {
+  it('is not due without a valid timestamp, without an object store, or while the cluster is suspended', () => {
     expect(dueUpload(cluster({}), nowMs)).toBeUndefined();
     expect(dueUpload(cluster({ wanted: 'now' }), nowMs)).toBeUndefined();
     expect(dueUpload(cluster({ wanted, spec: {} }), nowMs)).toBeUndefined();
@@ -77,7 +77,7 @@ describe('an upload under continuous writes', () => {
   const of = (shards: readonly UploadReport[]) =>
     uploadStatus(cluster({ upload }), { requested: undefined, shards, nowMs });
 
-  it('completes when all pending generations started after the request', () => {
+  it('completes once every pending generation is newer than the request', () => {
     expect(of([report(1, 3, atMs - 1), report(2, 1, atMs + 120_000)])).toEqual({ ...upload, pendingShards: 1 });
     expect(of([report(1, 2, atMs + 120_000)])).toMatchObject({ pendingShards: 0, completedAt: '2026-01-03T12:00:00Z' });
   });
@@ -127,7 +127,7 @@ describe('a scheduled upload', () => {
     expect(uploadStatus(cluster({ upload }), quiet)).toBeUndefined();
   });
 
-  it('runs once on the day that daylight saving time ends, and never runs if it is scheduled for February 30', () => {
+  it('runs only once when daylight saving time ends, and never runs if it is scheduled for February 30', () => {
     const schedule = uploadSchedule(cluster({ spec: daily }));
     assert(schedule !== undefined && 'after' in schedule, 'a schedule');
     const once = schedule.after(Date.parse('2026-10-24T22:00:00Z'));

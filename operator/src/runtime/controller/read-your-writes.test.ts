@@ -6,7 +6,7 @@ import { Expectations } from '../writes/expectations.ts';
 import { Controller } from './controller.ts';
 import { readingItsWrites } from './read-your-writes.ts';
 
-/** Runs a controller that creates widgets under new names until its cache shows three of them. */
+/** Runs a controller that keeps creating widgets with new names until its cache contains three widgets. */
 async function run(isGuarded: boolean, lagMs: number): Promise<number> {
   const rig = informerRig();
   const { api, clock, informer, logger, metrics } = rig;
@@ -55,6 +55,6 @@ test('without expectations, a lagging cache makes a controller create too many o
   expect(await run(false, 2000)).toBeGreaterThan(3);
 });
 
-test('a controller that waits for its writes to appear in the cache creates no extra objects', async () => {
+test('if a controller waits until its writes appear in the cache, it creates no extra objects', async () => {
   expect(await run(true, 2000)).toBe(3);
 });

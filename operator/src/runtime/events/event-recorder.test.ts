@@ -167,7 +167,7 @@ describe('a failed write of an event', () => {
     expect([api.calls.length, counted('dropped')]).toEqual([6, 2]);
   });
 
-  test('is retried after the API server hangs, without blocking the caller', async () => {
+  test('is retried if the API server hangs, and does not block the caller', async () => {
     api.before = async (_call, signal) => {
       await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
     };

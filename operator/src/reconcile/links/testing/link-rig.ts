@@ -25,8 +25,8 @@ const never = new AbortController().signal;
 export const clusterKey = { namespace: 'platform', name: 'links' };
 
 /**
- * Runs the link controller with the operator's permissions against the API server double. Calls to all three pods of
- * the cluster reach the same real gRPC server. ShortLink resources are created in the namespace `web`, which the
+ * Runs the link controller against the API server double, with the operator's permissions. All three pods of the
+ * cluster are backed by the same real gRPC server. ShortLink resources are created in the namespace `web`, which the
  * cluster lists in `spec.linkResources.namespaces`.
  */
 export async function startLinkRig() {
