@@ -18,8 +18,8 @@ import { RemovalWatch } from './shared/removal-watch.ts';
 import { startApi } from './testing/api-fixture.ts';
 
 /**
- * Simulates a cluster member whose state the test sets with `become`. Calling `become` without a state removes the
- * member.
+ * Simulates a cluster member. The test sets the member's state by calling `become`, and a call without a state removes
+ * the member.
  */
 function member() {
   let useMap: ((map: Pick<ClusterMap, 'nodes'>) => void) | undefined;

@@ -35,7 +35,7 @@ const allowedBy = {
   writeGroup: ['write group=t.g'],
 };
 
-/** Each row is an HTTP request, its body, the equivalent gRPC call, and every grant that allows them. */
+/** Each row contains an HTTP request, its body, the equivalent gRPC call, and every grant that allows the operation. */
 const operations = [
   ['POST links', { url }, LinksService.method.createLink, { link: { url } }, ['write links=all']],
   ['POST links', { url, code }, LinksService.method.createLink, { link: { url, code } }, allowedBy.writeLink],

@@ -35,8 +35,8 @@ const belonging: Cases = [...selected, 'unselectedTeam', 'ownFromTeam'];
 const all: Cases = [...belonging, 'foreign', 'foreignFromTeam'];
 
 /**
- * The cases in which each role may perform each kind of operation. No role may select a team that the caller does not
- * belong to.
+ * The cases in which each role may perform each kind of operation. Regardless of role, a caller may select a team only
+ * if the caller belongs to it.
  */
 const allowed: Record<Role, Partial<Record<LinkOperation['needs'], Cases>>> = {
   viewer: { read: all, watchCode: all },
@@ -87,7 +87,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
     }
   });
 
-  test('is denied the HTTP and gRPC operations that do not act on links, unless the role is admin', async () => {
+  test('cannot use HTTP and gRPC operations that are unrelated to links, unless the role is admin', async () => {
     const { api, caller } = await start(role);
     const isCovered = (name: string): boolean =>
       forEveryone.has(name) || linkOperations.some((one) => one.name === name);
@@ -105,7 +105,7 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
     }
   });
 
-  test('is denied streams, rooms and key watches on the live port, unless it is admin', async () => {
+  test('cannot use streams, rooms or key watches on the live port, unless the role is admin', async () => {
     const { services, caller } = await start(role);
     const tools = {
       ...services,
@@ -147,7 +147,8 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
 const forEveryone = new Set(['getDestinationPolicy', 'LinksService.GetRoutingHint']);
 
 /**
- * Valid request bodies for operations whose permission check runs only if the request is valid and names a resource.
+ * Valid request bodies for some operations. These operations check permissions only if the request is valid and names a
+ * resource.
  */
 const bodies: Record<string, unknown> = {
   addToSeries: { sums: { views: 1 } },

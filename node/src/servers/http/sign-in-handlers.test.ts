@@ -73,7 +73,7 @@ async function start(change: (issuer: string) => Partial<Config['oidc']> = () =>
   return { ...services, provider, accounts, browser: () => new SignInClient(publicUrl) };
 }
 
-/** Checks that the response is a page with these texts, and that the browser has no session. */
+/** Checks that the response is a page that contains these texts. Also checks that the browser has no session. */
 async function expectFailure(
   browser: SignInClient,
   response: Response,
@@ -141,8 +141,8 @@ describe('signing in', { tags: ['slow'] }, () => {
   });
 });
 
-describe('sign-in creates no session for', () => {
-  test('a callback with a wrong state, from another browser, or with a replayed code', async () => {
+describe('a sign-in callback', () => {
+  test('creates no session if it has a wrong state, comes from another browser, or replays a code', async () => {
     const { browser } = await start();
     const [own, other] = [browser(), browser()];
     const url = await own.callbackUrl('ann');
@@ -153,7 +153,7 @@ describe('sign-in creates no session for', () => {
     await expectFailure(other, await other.get(url), 400, 'already used');
   });
 
-  test('an ID token with a wrong nonce, audience or issuer', async () => {
+  test('creates no session if the ID token has a wrong nonce, audience or issuer', async () => {
     const { provider, browser } = await start();
     for (const claim of ['nonce', 'aud', 'iss']) {
       provider.idTokenClaims = { [claim]: 'other' };
@@ -163,8 +163,8 @@ describe('sign-in creates no session for', () => {
   });
 });
 
-describe('the sign-in failure page states the cause and the fix for', { tags: ['slow'] }, () => {
-  test('a wrong redirect URI', async () => {
+describe('the sign-in failure page', { tags: ['slow'] }, () => {
+  test('states the cause and the fix for a wrong redirect URI', async () => {
     const browser = (await start(undefined, { redirectUri: 'https://links.example.com/callback' })).browser();
     await expectFailure(browser, await browser.login(), 503, 'redirect URI', '/api/v1/session:callback', 'Continue to');
   });
@@ -172,7 +172,7 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
   test.each([
     ['a wrong secret', () => ({ clientSecretFile: fileWith('wrong', 'wrong') }), 'rejected the client ID or'],
     ['a missing secret', () => ({ clientSecretFile: join(directory, 'missing') }), 'is missing'],
-  ])('%s', async (_title, change, cause) => {
+  ])('states the cause and the fix for %s', async (_title, change, cause) => {
     const browser = (await start(change)).browser();
     await expectFailure(browser, await browser.signIn('ann'), 503, cause, 'oidc.clientSecretFile');
   });
@@ -180,24 +180,27 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
   test.each([
     ['a wrong issuer path', (issuer: string) => `${issuer}/realm`, 'status 404'],
     ['a wrong issuer host', (issuer: string) => issuer.replace('127.0.0.1', 'localhost'), 'calls itself'],
-  ])('%s', async (_title, change, cause) => {
+  ])('states the cause and the fix for %s', async (_title, change, cause) => {
     const browser = (await start((issuer) => ({ issuer: change(issuer) }))).browser();
     await expectFailure(browser, await browser.login(), 503, cause, 'oidc.issuer');
   });
 
-  test.each([-3600, 3600])('a provider clock that is off by %d seconds', async (skew) => {
-    const { provider, browser } = await start();
-    const iat = Math.floor(Date.now() / 1000) + skew;
-    provider.idTokenClaims = { iat, nbf: iat, exp: iat + 300 };
-    const one = browser();
-    await expectFailure(one, await one.signIn('ann'), 503, 'The clocks of this node and the provider differ', 'NTP');
-  });
+  test.each([-3600, 3600])(
+    "states the cause and the fix if the provider's clock is off by %d seconds",
+    async (skew) => {
+      const { provider, browser } = await start();
+      const iat = Math.floor(Date.now() / 1000) + skew;
+      provider.idTokenClaims = { iat, nbf: iat, exp: iat + 300 };
+      const one = browser();
+      await expectFailure(one, await one.signIn('ann'), 503, 'The clocks of this node and the provider differ', 'NTP');
+    },
+  );
 
   test.each([
     ['stranger', 'None of your groups has a role: &#60;b&#62;sales', 'oidc.roles'],
     ['unverified', 'has not verified your email address', 'Verify it'],
     ['unassigned', 'the provider denied it', 'assign you'],
-  ])('the rejected account "%s", and no user record is created', async (account, ...texts) => {
+  ])('states the cause and the fix if the account "%s" is rejected', async (account, ...texts) => {
     const { users, browser } = await start();
     const one = browser();
     await expectFailure(one, await one.signIn(account), 403, ...texts);
@@ -206,7 +209,7 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
     ).toMatchObject({ users: [] });
   });
 
-  test('a disabled user', async () => {
+  test('states the cause and the fix if the user is disabled', async () => {
     const { users, browser } = await start();
     const [first, second] = [browser(), browser()];
     await first.signIn('ann');
@@ -214,7 +217,7 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
     await expectFailure(second, await second.signIn('ann'), 403, 'is disabled', 'enable it');
   });
 
-  test("a user who has lost all groups, and the user's earlier sessions are revoked", async () => {
+  test('states the cause and the fix if the user has lost all groups (earlier sessions are also revoked)', async () => {
     const { accounts, browser } = await start();
     const [first, second] = [browser(), browser()];
     await first.signIn('ann');
@@ -223,7 +226,7 @@ describe('the sign-in failure page states the cause and the fix for', { tags: ['
     expect(await first.session()).toMatchObject({ status: 401 });
   });
 
-  test('a cluster below feature level 5', async () => {
+  test('states the cause and the fix if the cluster is below feature level 5', async () => {
     const { shards, browser } = await start();
     shards.level = 4;
     const one = browser();

@@ -24,7 +24,7 @@ it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (target) => {
   await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
 });
 
-it('a read from a position reports the messages that have since been deleted or lost in a restore', async () => {
+it('a read from a position reports whether earlier messages were deleted, or were lost in a restore', async () => {
   const { request } = await start();
   const { position } = (await request('GET', path)).body as { position: string };
   await request('DELETE', `${path}/1`);

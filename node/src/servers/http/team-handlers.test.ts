@@ -25,7 +25,7 @@ async function keyOf(name: string, role: 'member' | 'contributor' = 'member'): P
   return (await admin.createApiKey({ body: { name, role } })).token;
 }
 
-test('users belong to a team through a provider group or their user ID, and can create links for the team', async () => {
+test('users can join a team by provider group or by user ID, and can then create links for the team', async () => {
   const ann = await signedIn(api, 'ann', ['members', 'ops-group']);
   const bob = await signedIn(api, 'bob', ['members']);
   const eve = await signedIn(api, 'eve', ['members']);
@@ -75,7 +75,7 @@ test('a signed token can neither act for a team nor transfer a link to a team', 
   );
 });
 
-test('a member cannot transfer a link to another person or to a team to which they do not belong', async () => {
+test('a member cannot transfer a link to another person, or to a team that the member does not belong to', async () => {
   await admin.setTeam({ name: 'hr', body: { members: ['bob'] } });
   const ann = as(await keyOf('ann'));
   const { code } = await ann.createLink({ body: { url } });
@@ -132,7 +132,7 @@ test.each<[string, () => Promise<unknown>]>([
       vi.spyOn(api.authenticator, 'staticGrants').mockReturnValue(grants);
     },
   ],
-])("if a new team's ID is already used by %s, creating the team requires adopt", async (use, prepare) => {
+])('if the ID of a new team is already used by %s, the request must set `adopt`', async (use, prepare) => {
   await prepare();
   await expect(admin.setTeam({ name: 'ops', body: {} })).rejects.toThrow(`already used by ${use},`);
   expect((await admin.listTeams()).teams).toEqual([]);

@@ -23,7 +23,7 @@ async function start(partitions = 2, options: Parameters<typeof startApi>[0] = {
   return { ...fixture, api, heartbeat, commit, append };
 }
 
-test('the SHA-256 of the key selects the partition, and a retried append without a key uses the same partition', async () => {
+test("the key's SHA-256 hash selects the partition, and an append without a key keeps its partition when retried", async () => {
   const { api, append } = await start(7);
   // SHA-256("abc") begins with ba7816bf.
   expect(await append([1, 2], 'abc')).toEqual({ partition: 0xba78_16bf % 7, firstNumber: 1, nextNumber: 3 });
@@ -31,7 +31,7 @@ test('the SHA-256 of the key selects the partition, and a retried append without
   expect(await retry()).toEqual(await retry());
 });
 
-test('a topic cannot be recreated with other settings, and deleting it deletes its partitions and offsets', async () => {
+test('a topic cannot be recreated with other settings, and its partitions and offsets are deleted with it', async () => {
   const { api, heartbeat, commit, append, request } = await start(1);
   await api.createTopic({ topic: 'orders', body: { partitions: 1 } });
   await expect(api.createTopic({ topic: 'orders', body: { partitions: 3 } })).rejects.toMatchObject({ status: 409 });
@@ -47,7 +47,7 @@ test('a topic cannot be recreated with other settings, and deleting it deletes i
   await expect(commit(old)).rejects.toMatchObject({ status: 412 });
 });
 
-test('a partition moves to a new member only after the previous member has committed and released it', async () => {
+test('a partition moves to a new member only after the previous member has committed its offset and released the partition', async () => {
   const { heartbeat, commit, api } = await start();
   const both = await heartbeat('a');
   expect(await heartbeat('b')).toEqual([]);
@@ -60,7 +60,7 @@ test('a partition moves to a new member only after the previous member has commi
   expect(await heartbeat('b')).toMatchObject([{ partition: 1, stream: 'orders.1', offset: 3 }]);
 });
 
-test('a member cannot commit after it is replaced, restarts or leaves, or after the offsets are reset', async () => {
+test('a member cannot commit after it is replaced, is restarted or has left, or after an offset reset', async () => {
   const { heartbeat, commit, append, shards, api } = await start(1);
   await append([1, 2, 3]);
   const replacements = [
@@ -101,7 +101,7 @@ test('a commit cannot move the offset backwards or past the end, and lag counts 
   expect((await api.resetOffsets({ ...name, body: { to: 'earliest' } })).partitions[0]?.offset).toBe(5);
 });
 
-test('members that join concurrently all succeed, and never share a partition', async () => {
+test('concurrent joins all succeed, and no two members share a partition', async () => {
   const { heartbeat, api } = await start(8);
   const members = ['a', 'b', 'c', 'd', 'e', 'f'];
   const partitions = (await Promise.all(members.map(async (member) => heartbeat(member))))

@@ -68,7 +68,7 @@ describe('users', () => {
     },
   );
 
-  test("a disabled user's remaining credentials are rejected, and stay invalid after the user is enabled again", async () => {
+  test("a disabled user's credentials are rejected, and they stay invalid after the user is enabled again", async () => {
     const all = [ann.session, { token: (await createKey()).token }];
     await api.users.setDisabled(ann.id, true, { timeoutMs: 1000 });
     expect(await statuses(...all)).toEqual([401, 401]);
@@ -76,7 +76,7 @@ describe('users', () => {
     expect(await statuses(...all)).toEqual([401, 401]);
   });
 
-  test('a personal key created while its user is being deleted does not work after the user signs in again', async () => {
+  test("if a personal key is created during its user's deletion, it stays invalid after the user signs in again", async () => {
     await api.request('DELETE', `/api/v1/users/${ann.id}`, admin);
     const late = { name: 'late', userId: ann.id, creatorId: `user:${ann.id}` };
     const { token } = await api.apiKeys.createPersonal(late, { timeoutMs: 1000 });
@@ -97,7 +97,7 @@ describe('users', () => {
     expect((await api.request('DELETE', `/api/v1/users/${id}`, session)).status).toBe(412);
   });
 
-  test('the default role applies only to users of the current issuer who have no matching group', () => {
+  test('the default role applies only if a user comes from the current issuer and has no matching group', () => {
     const users = new Users(fakeDependencies(api.shards), {
       ...userPolicy,
       roles: ['cn=a = viewer'],
@@ -141,7 +141,7 @@ describe('a personal key', () => {
     expect(await statuses({ token })).toEqual([200]);
   });
 
-  test('can be created only from a single sign-on session, and such a session cannot issue signed tokens', async () => {
+  test('can be created only from a single sign-on session', async () => {
     const { token } = await createKey();
     const marker = { 'x-shortlink-session': '1' };
     const { headers } = await api.request('POST', '/api/v1/session', { headers: marker, body: { token } });
@@ -163,7 +163,7 @@ describe('a personal key', () => {
     expect(await statuses({ token })).toEqual([401]);
   });
 
-  test('stays revoked, as do its signed tokens, if the request that created the key is repeated', async () => {
+  test('stays revoked together with its signed tokens if the create request is repeated', async () => {
     const request = { name: 'laptop', userId: ann.id, creatorId: `user:${ann.id}` };
     const create = async () => api.apiKeys.createPersonal(request, { timeoutMs: 1000, idempotencyKey: 'setup' });
     const { key, token } = await create();
@@ -174,7 +174,7 @@ describe('a personal key', () => {
     expect(await statuses({ token }, signed)).toEqual([401, 401]);
   });
 
-  test('for a team creates links owned by the team, and stops working once its user has left the team', async () => {
+  test('can create links for a team, and stops working once its user has left that team', async () => {
     const create = async () => api.request('POST', keys, { ...ann.session, body: { name: 'ci', team: 'sales' } });
     expect((await create()).status).toBe(403);
     for (const name of ['sales', 'other'])
@@ -203,7 +203,7 @@ describe('a personal key', () => {
   });
 });
 
-test('a sign-in beyond the session limit revokes the oldest session of that user or token', async () => {
+test('if a sign-in exceeds the session limit, the oldest session of the same user or token is revoked', async () => {
   const ofToken = async () => api.sessions.create({ id: 'admin-token', token: adminToken }, { timeoutMs: 1000 });
   const [oldest, second] = [await ofToken(), await ofToken()];
   for (let i = 1; i < maxSessionsPerParent; i++) await ofToken();

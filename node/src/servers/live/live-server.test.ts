@@ -50,7 +50,7 @@ it('a token with limited grants is rejected for resources outside its grants, wh
   ]);
 });
 
-it('an API key is rate-limited in both the header and the query, and a limited EventSource is asked to retry', async () => {
+it('an API key is rate-limited whether it is sent in a header or in the query', async () => {
   live = await startLive();
   const key = { name: 'k', creatorId: 'k', role: 'admin', requestsPerMinute: 2 } as const;
   const { token } = await live.apiKeys.create(key, { timeoutMs: 1000 });

@@ -9,8 +9,8 @@ const live = await startLive({ isOpen: true });
 const tokens = new URL('tokens', live.url);
 afterAll(async () => live.server.close());
 
-it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
-  // A watch sends a reset event if it cannot resume from the ID, but not if it starts without an ID. The reset
+it('resumes a watch from the lastEventId parameter that EventSource polyfills send', async () => {
+  // If a watch cannot resume from an ID, it sends a reset event. A watch without an ID sends no reset. The reset
   // therefore shows that the parameter was read.
   const { body } = await live.request('key=a&lastEventId=none');
   let text = '';
@@ -22,7 +22,7 @@ it('resumes a watch from the lastEventId parameter of a polyfill', async () => {
 it.each([
   ['same-origin', 200],
   ['cross-site', 403],
-])('without authentication, a request from a %s page behind a proxy returns %i', async (site, status) => {
+])('without authentication, a proxied request from a %s page returns %i', async (site, status) => {
   const headers = { origin: 'https://a.example', 'sec-fetch-site': site };
   expect((await live.request('key=a', { headers })).status).toBe(status);
 });

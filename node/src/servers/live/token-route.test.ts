@@ -48,7 +48,7 @@ test('pages from unlisted origins can neither get nor use cookies', async () => 
   expect(await statusOf({ 'sec-fetch-site': 'same-origin' })).toBe(200);
 });
 
-test('an EventSource with an expired query token falls back to its cookie, or is asked to retry if it has no cookie', async () => {
+test('if its query token has expired, an EventSource is authenticated by its cookie or is asked to retry', async () => {
   live = await startLive({ origins: [app] });
   const accept = { accept: 'text/event-stream', origin: app };
   const query = `key=k&access_token=${live.issue(['watch key=k'], Date.now() - 1000)}`;
@@ -74,7 +74,7 @@ test('a cookie cannot be used to issue further tokens', async () => {
   expect(response.status).toBe(401);
 });
 
-test('signing out revokes and clears the cookie, but only from an allowed origin', async () => {
+test('a sign-out revokes and clears the cookie only if the request comes from an allowed origin', async () => {
   live = await startLive({ origins: ['*', app] });
   const issued = await requestCookie(app);
   const { id } = (await issued.json()) as { readonly id: string };

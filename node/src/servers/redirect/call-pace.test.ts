@@ -4,7 +4,7 @@ import { CallPace } from './call-pace.ts';
 
 const options = { minGapMs: 5, maxGapMs: 9, fullCodes: 20, busyCodesPerSecond: 1000 };
 
-/** Returns a CallPace that has recorded a call with `codes` codes every 10 ms for 1000 ms. */
+/** Returns a CallPace that has recorded one call every 10 ms for 1000 ms. Each call had `codes` codes. */
 function paceAt(codes: number): CallPace {
   const pace = new CallPace(options);
   for (let ms = 0; ms <= 1000; ms += 10) {
@@ -19,7 +19,7 @@ test('does not delay calls under low load', () => {
   expect(pace.delayMs(1, 1001)).toBe(0);
 });
 
-test('under high load, briefly delays a call until it has as many codes as recent calls', () => {
+test('under high load, briefly delays a call until its batch is as large as recent batches', () => {
   const pace = paceAt(11);
   expect(pace.delayMs(10, 1002)).toBe(3);
   expect(pace.delayMs(11, 1002)).toBe(0);

@@ -72,7 +72,7 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
 }
 
 test.each(['streams', 'rows'] as const)(
-  'with no disk space for %s, redirects succeed, and dropped click counts are reported in a metric',
+  'if there is no disk space for %s, redirects succeed and a metric reports the dropped click counts',
   async (shortage) => {
     const disk: Parameters<typeof startNode>[0] = { shortage };
     const node = await startNode(disk);

@@ -9,7 +9,7 @@ interface Call {
   readonly respond: () => void;
 }
 
-/** Creates a batcher whose resolver calls are completed by the test. */
+/** Creates a batcher. The test decides when each call to the resolver completes. */
 function batcher(groupOf: (code: string) => number = () => 0, now: Resolver['now'] = () => undefined) {
   const errors: unknown[] = [];
   const kinds: string[] = [];
@@ -90,7 +90,7 @@ test('starts a second concurrent call when the first is slow, but never a third'
   expect(requests()).toEqual(['a', 'b', 'c']);
 });
 
-test('sends a code that is queued behind a hung call after patienceMs, even if no other code arrives', async () => {
+test('if a call hangs, sends a queued code after patienceMs even if no other code arrives', async () => {
   const { add, requests, wait } = batcher();
   add('a');
   await nextTurn();
@@ -132,7 +132,7 @@ test.each(['now', 'groupOf'])(
   },
 );
 
-test('resolves an impossible code immediately, and records its latency without counting it as a lease read', () => {
+test('resolves an impossible code immediately, and records the latency but counts no lease read', () => {
   const { add, kinds, made, measured } = batcher(
     () => 0,
     (code) => ({ kind: code === '!' ? 'impossibleCode' : 'gone' }),

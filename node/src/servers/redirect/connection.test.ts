@@ -10,8 +10,8 @@ const request = 'GET /a HTTP/1.1\r\nHost: a\r\n\r\n';
 const limits = { maxPipelined: 8, headTimeoutMs: 10_000, idleTimeoutMs: 60_000, writeTimeoutMs: 10_000 };
 
 /**
- * Creates a connection whose input, clock and timeout sweeps the test controls. `seen` records the response statuses,
- * and `end` when the connection closes.
+ * Creates a connection. The test controls its input, its clock and its timeout sweeps. `seen` records the status of
+ * each response, followed by the string `end` when the connection closes.
  */
 function connected() {
   const server = { nowMs: 0, isDraining: false };

@@ -52,7 +52,7 @@ describe('paths after a code', () => {
     expect(await visit('/site/@other.example')).toBe(`302 ${base}/@other.example`);
   });
 
-  it('cannot combine with a template\'s dots to form a "." or ".." segment', async () => {
+  it('cannot form a "." or ".." segment together with the dots in a template', async () => {
     const { create, visit } = await startRedirects();
     await create('diff', { urlTemplate: `${base}/{1}/compare/{2}..{3}` });
     await create('file', { urlTemplate: `${base}/files/{2}.{3}/raw?from=/..` });
@@ -106,7 +106,7 @@ describe.each([false, true])('with isGoLinkDomain %s', (isGoLinkDomain) => {
     expect(await visit('/gh/OFF')).toBe(isGoLinkDomain ? '404' : `302 ${base}/t/OFF`);
   });
 
-  it('without a quorum, a template redirects (with Age) only if the stale data has no link with the exact code', async () => {
+  it('without a quorum, a template is used only if the stale data has no link with the exact code', async () => {
     const { get, visit, create, quorum } = await withExactCodes();
     await create('once', { forwardPath, maxVisits: 1 });
     await create('plain');
@@ -129,7 +129,7 @@ describe('a go-link domain', () => {
     );
   });
 
-  it('looks up all candidate codes for a templated path in a single quorum read', async () => {
+  it('uses a single quorum read to look up all candidate codes for a templated path', async () => {
     const { create, visit, quorum } = await startRedirects({ isGoLinkDomain: true });
     await create('jira', { urlTemplate: `${base}/browse/{1}` });
     expect(await visit('/Jira/ABC-1')).toBe(`302 ${base}/browse/ABC-1`);

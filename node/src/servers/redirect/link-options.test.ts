@@ -128,7 +128,7 @@ describe('password', () => {
     expect(rejected.map(outcome)).toEqual(['200', '200', '200', '200', '403', '200']);
     expect(rejected.join('')).not.toContain('secret');
     expect(counted).toEqual([]);
-    // The submitted password has a decomposed accent without percent-encoding, and a trailing space.
+    // The submitted password has a trailing space and a decomposed accent that is not percent-encoded.
     expect(outcome(await post('password=e\u0301+%2B%261+', '/a?x=1'))).toBe(`303 ${url}?x=1`);
     expect(counted).toEqual(['a']);
   });
@@ -170,7 +170,7 @@ describe('password', () => {
     expect(await running).toBe(`303 ${url}`);
   });
 
-  it('limits the total number of wrong passwords for a link across all networks', async () => {
+  it('limits the total number of wrong passwords that all networks together can submit for a link', async () => {
     await create({ password: 'p' });
     isHashFake = true;
     for (let i = 0; i < 102; i++) expect(await from(`10.0.${i}.1`, `${i}`)).toBe(i < 100 ? '403' : '429');
@@ -193,7 +193,7 @@ describe('password', () => {
 });
 
 describe('maxVisits', () => {
-  it('redirects exactly maxVisits concurrent visitors, and redirects more after the limit is raised', async () => {
+  it('redirects exactly maxVisits concurrent visitors, and accepts further visits after the limit is raised', async () => {
     await create({ maxVisits: 3 });
     const outcomes = await Promise.all(Array.from({ length: 30 }, async () => outcome(await get())));
     expect(outcomes.toSorted()).toEqual([...Array(3).fill(`302 ${url}`), ...Array(27).fill('410')]);
@@ -258,7 +258,7 @@ it.each([
   ['swiss', ['X-Forwarded-For: 192.0.2.1']],
   ['secret', []],
 ])(
-  "redirects to the destination of the first matching rule, or to the link's URL if no rule matches (%s)",
+  "redirects according to the first matching rule, or to the link's URL if no rule matches (%s)",
   async (path, fields) => {
     const rules = [
       { devices: ['iOS'], languages: ['de', 'fr'], url: 'https://example.org/ios-de' },
@@ -281,14 +281,14 @@ it.each([
   expect(outcome(await get(`/a${query}`))).toBe(`302 ${url}${expected}`);
 });
 
-describe('the rate limit on requests for unknown codes', () => {
+describe('the rate limit for unknown codes', () => {
   const from = async (address: string, target: string): Promise<string> =>
     outcome(await get(target, `X-Forwarded-For: ${address}`));
 
   it.each([
     ['192.0.2.1', '198.51.100.9, 192.0.2.200', '192.0.3.1'],
     ['2001:db8:0:100::1', '2001:0DB8:0:1ff:1:2:3:4', '2001:db8::100:0:0:1'],
-  ])('blocks the network of %s, even for existing links, until its token bucket refills', async (one, near, far) => {
+  ])("blocks all requests from the network of %s until the network's token bucket refills", async (one, near, far) => {
     await create({});
     for (const target of ['/', '/favicon.ico', '/a', '/a.']) await from(one, target);
     for (let i = 0; i < 6; i++) expect(await from(one, `/x${i}`)).toBe('404');

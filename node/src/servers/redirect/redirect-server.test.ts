@@ -275,7 +275,7 @@ describe('connections', () => {
   test.each([
     ['a request', 0],
     ['the rest of a request header', 10],
-  ])('serves %s that arrives while the server is stalled', async (_, sentBytes) => {
+  ])('serves a request if %s arrives while the server is stalled', async (_, sentBytes) => {
     let monotonicMs = 0;
     const { open } = await start({ clock: { nowMs: () => nowMs, monotonicMs: () => monotonicMs } });
     const socket = open().setNoDelay();
@@ -330,7 +330,7 @@ test('a syntactically invalid code gets the same response as an unknown code', a
   expect(response).toBe(await responseTo('unknown'));
 });
 
-test('paths with stray characters from pasting resolve to the intended links, in request order', async () => {
+test('pasted paths with stray characters resolve to the intended links, and the responses keep request order', async () => {
   const { exchange } = await start();
   const paths = ['soon).', 'dead,', '/soon', 'missing.', 'soon%E2%80%8B', 'soon%C3%A9'];
   const text = await exchange(paths.map((path) => get(path)).join(''));

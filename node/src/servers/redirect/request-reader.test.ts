@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RequestReader } from './request-reader.ts';
 
-/** Feeds the packets to a request reader, and describes each request or error that the reader returns. */
+/** Feeds the packets to a request reader. Returns a description of each resulting request or error. */
 function readAll(packets: readonly Buffer[]): string[] {
   const reader = new RequestReader();
   const seen: string[] = [];
@@ -161,8 +161,8 @@ const request = fc
       `${[`${method} ${target} ${version}`, ...fields].join(newline)}${newline}${newline}`,
   );
 
-describe('packet boundaries do not affect parsing', () => {
-  test('for pipelined requests split at every byte', () => {
+describe('the result of parsing', () => {
+  test('is the same wherever pipelined requests are split into packets', () => {
     const text = `GET /a%2Fb?c HTTP/1.1\r\n${host}\r\n\r\nHEAD /x HTTP/1.1\r\nHost: b\r\nConnection: close\r\n\r\nGET`;
     const bytes = Buffer.from(text, 'latin1');
     const whole = readAll([bytes]);
@@ -173,7 +173,7 @@ describe('packet boundaries do not affect parsing', () => {
     expect(readAll(Array.from(bytes, (byte) => Buffer.of(byte)))).toEqual(whole);
   });
 
-  test('for valid, invalid and mutated requests split anywhere', () => {
+  test('is the same wherever valid, invalid or mutated requests are split into packets', () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 3 });
     fc.assert(
       fc.property(

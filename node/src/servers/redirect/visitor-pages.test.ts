@@ -52,7 +52,7 @@ it('HTML-escapes the organization and the contact URL, and sends the correct Con
   expect(await (await startRedirects()).get('/a', ...browser)).not.toMatch(/<header|<footer/);
 });
 
-it('shows the blocked page for a blocked code that ends in punctuation, even if the code without punctuation exists', async () => {
+it('if a blocked code ends in punctuation, shows the blocked page even though the code without punctuation exists', async () => {
   const { create, get, links } = await startRedirects();
   for (const code of ['scam', 'scam.']) await create(code);
   await links.setBlocked('scam.', true, callOptions);

@@ -102,7 +102,7 @@ it('requires a room grant to publish, subscribe or inspect channels', async () =
   expect(await client.call('PSUBSCRIBE chat.a*')).toEqual(['psubscribe', 'chat.a*', ':1']);
 });
 
-it('closes the slowest connections when the buffered output of all connections exceeds the budget', async () => {
+it('closes the slowest connections when the total buffered output exceeds the budget', async () => {
   const { server, connect } = await start(2 ** 20);
   using stalled = await connect();
   using publisher = await connect();

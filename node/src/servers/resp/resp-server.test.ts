@@ -107,7 +107,7 @@ describe.each([
     expect(replies).toEqual([1, 2, 3, 4, 5].flatMap((n) => [value, `:${n}`]));
   });
 
-  it('executes all commands of a transaction, or none if a command was rejected while being queued', async () => {
+  it('executes all commands of a transaction, or none of them if any command could not be queued', async () => {
     const { client } = await start({ isOwner });
     const committed = await client.pipeline(['MULTI', 'SET a x', 'PING', 'INCR a', 'GET a', 'EXEC']);
     expect(committed.at(-1)).toEqual(['+OK', '+PONG', error(/^-ERR value is not an integer/), 'x']);
@@ -174,7 +174,7 @@ describe('a RESP connection', () => {
     expect(replies.slice(-5)).toEqual([':1', '+OK', ':0', '+OK', ':0']);
   });
 
-  it('returns TIMEOUT for each forwarded command whose outcome is unknown, and does not retry', async () => {
+  it('returns TIMEOUT and does not retry if the outcome of a forwarded command is unknown', async () => {
     const onForward = vi.fn<() => void>().mockImplementationOnce(() => {
       throw new ServiceError('timeout', 'no response');
     });
@@ -183,7 +183,7 @@ describe('a RESP connection', () => {
     expect(await client.call('GET n')).toBeNull();
   });
 
-  it('finishes its current command before it is closed by a shutdown', async () => {
+  it('finishes its current command before a shutdown closes the connection', async () => {
     const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const onForward = async (): Promise<void> => {
       arrived.resolve();
@@ -227,7 +227,7 @@ it('rejects KEYS and returns shorter SCAN pages if a pattern is expensive to mat
   expect(pages.flat()).toHaveLength(1);
 });
 
-it("supports the manual's rate limiter: INCR with EXPIRE NX counts requests without extending the window", async () => {
+it("counts requests with INCR and EXPIRE NX without extending the window (the manual's rate limiter)", async () => {
   const { client } = await start();
   const count = async (seconds: number) =>
     (await client.pipeline(['MULTI', 'INCR n', `EXPIRE n ${seconds} NX`, 'EXEC'])).at(-1);

@@ -24,8 +24,8 @@ function newPair() {
 }
 
 /**
- * Blocks the thread for longer than the drain grace period, and longer than the 1 s that Node.js adds to the idle
- * timeout.
+ * Blocks the thread. The stall is longer than the drain grace period, and longer than the 1 s that Node.js adds to the
+ * idle timeout.
  */
 function stall(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
@@ -51,8 +51,8 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
   }
 
   /**
-   * Stalls the server just as the idle timeout starts after the first response, and sends `sentInStall` during the
-   * stall. Returns everything that the client receives.
+   * Stalls the server right after the first response, when the idle timeout starts. The client sends `sentInStall`
+   * during the stall. Returns everything that the client receives.
    */
   async function responsesAround(sentInStall: string): Promise<string> {
     let requests = 0;
@@ -69,7 +69,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     return text(socket);
   }
 
-  it('is closed by a drain if it is unused (browser preconnect), but stays open until an in-flight request completes', async () => {
+  it('is closed by a drain at once if it is unused (browser preconnect), and otherwise after its request completes', async () => {
     const pendingRequest = Promise.withResolvers<ServerResponse>();
     const { listener, open } = await start(600_000, (_, response) => pendingRequest.resolve(response));
     const silent = await open();
@@ -87,7 +87,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
   it('is served if its first request arrives while a draining server is stalled', async () => {
     const { listener, open } = await start(600_000, (_, response) => response.end('served'));
     const late = await open();
-    // Once a later connection is served, the server has accepted the earlier one.
+    // Once the server has responded on a later connection, it must have accepted the earlier connection.
     const other = await open();
     other.write(lastRequest);
     await text(other);
@@ -100,7 +100,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     await drained;
   });
 
-  it('is served if a request arrives during a stall longer than the idle timeout', async () => {
+  it('is served if a request arrives during a stall that outlasts the idle timeout', async () => {
     expect(await responsesAround(lastRequest)).toMatch(/response 2$/);
   });
 
@@ -112,7 +112,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     },
   );
 
-  it('stays open when a response timeout set by its handler fires', async () => {
+  it('stays open if the handler sets a response timeout and that timeout expires', async () => {
     const timedOut = Promise.withResolvers<ServerResponse>();
     const { open } = await start(600_000, (_, response) => response.setTimeout(1, () => timedOut.resolve(response)));
     const socket = await open();

@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => server.close());
 
-/** Connects like a visitor whom a load balancer still routes to this server. */
+/** Connects like a visitor that a load balancer has routed to this server during the shutdown. */
 const visit = async () => {
   const socket = connect(port, '127.0.0.1');
   for await (const response of socket) return String(response);

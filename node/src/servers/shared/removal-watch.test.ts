@@ -6,7 +6,7 @@ import { removalSweepMs, RemovalWatch } from './removal-watch.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it('sweeps periodically while the node is draining or removed, and does not treat a node that never joined as removed', () => {
+it('sweeps periodically while the node is draining or removed, but not before the node has joined', () => {
   vi.useFakeTimers();
   let useMap: ((map: Pick<ClusterMap, 'nodes'>) => void) | undefined;
   const watch = new RemovalWatch('n0', (listener) => (useMap = listener));

@@ -57,7 +57,9 @@ const linkPolicy = {
   backupKeepMs: 10 * 86_400_000,
 };
 
-/** Each role is granted to the group named after it, such as `admin` to the group `admins`. */
+/**
+ * Each role is granted to the group with the corresponding name. For example, the group `admins` has the role `admin`.
+ */
 export const userPolicy = {
   issuer: 'https://id.example.com',
   roles: roles.map((role) => `${role}s=${role}`),
@@ -84,7 +86,7 @@ export const testTokens: readonly TokenEntry[] = [
   pageEntry(),
 ];
 
-/** The claims of a token signed for the app. */
+/** The claims of a signed token that the app has issued. */
 export const forApp = { id: 'of-the-app', name: 'app', issuerId: identityOf('app').id } as const;
 
 /** Returns the token keys of a single-node cluster. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Validates responses against the served OpenAPI document with Ajv, independently of the Zod schemas behind it.
+// Uses Ajv to validate responses against the served OpenAPI document. The validation is independent of the Zod schemas
+// from which the document is generated.
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
 type JsonObject = Readonly<Record<string, unknown>>;

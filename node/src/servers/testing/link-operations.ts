@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every way to read or change a link through HTTP, gRPC and the live port, for tests of permissions.
+// Lists every way to read or change a link through HTTP, gRPC and the live port. The permission tests use this list.
 import { create, toJsonString } from '@bufbuild/protobuf';
 import type { DescMethod, MessageInitShape } from '@bufbuild/protobuf';
 import { Metadata, status } from '@grpc/grpc-js';
@@ -22,8 +22,8 @@ export interface Caller {
 }
 
 /**
- * A live link that is tagged with its own code and has been updated once. A second link of the same creator,
- * `CODE-gone`, is in the trash.
+ * An active link that has been updated once and has its own code as a tag. The same creator has a second link,
+ * `CODE-gone`, in the trash.
  */
 interface Target {
   readonly code: string;

@@ -26,7 +26,7 @@ async function put(key: string): Promise<void> {
   await kv.put({ key: utf8(key), value: utf8('v') }, options);
 }
 
-/** Exports and retires a generation of shard 1, which owns the keys below "m", as a healthy cluster would. */
+/** Exports and retires a generation of shard 1 as a healthy cluster would. Shard 1 owns the keys below "m". */
 async function retire(generation: number, name = `chunk-${generation}`): Promise<void> {
   const [page] = (await chunks.list({ shard: 1, limit: 0 }, options)).shards;
   const chunkSetVersion = page?.chunkSetVersion ?? expect.fail('no shard 1');
@@ -42,7 +42,7 @@ async function kindOf(promise: Promise<unknown>): Promise<string> {
 }
 
 describe('upload', () => {
-  test('seals written rows and returns the generation to wait for', async () => {
+  test('seals the written rows, and returns the generation that the caller must wait for', async () => {
     expect(await chunks.upload(1, options)).toEqual({ kind: 'empty', shard: 1, waitFor: undefined });
     await put('a');
     expect(await chunks.upload(1, options)).toEqual({ kind: 'sealed', shard: 1, generation: 1, waitFor: 1 });
@@ -64,7 +64,7 @@ describe('upload', () => {
     ]);
   });
 
-  test('fails with an error that mentions the object store when too many generations await upload', async () => {
+  test('fails if too many generations are waiting for upload, and the error mentions the object store', async () => {
     for (let i = 0; i <= waitingGenerationsMax; i++) {
       await put('a');
       const sealed = chunks.upload(1, options);

@@ -97,7 +97,7 @@ class Cluster {
 }
 
 describe('the owner of a cache', () => {
-  it('does not serve a value that was deleted on the new owner while the old owner was partitioned', async () => {
+  it('does not serve a stale value if it is partitioned and a new owner has deleted that value', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'session', 'secret');
     cluster.isolated.add('n0');
@@ -118,7 +118,7 @@ describe('the owner of a cache', () => {
     expect(cluster.cache.epoch).toBeGreaterThan(epoch);
   });
 
-  it('evicts entries below the configured cache size if the node has less memory than that size', async () => {
+  it('evicts entries before the cache is full if the node has less memory than the configured cache size', async () => {
     const cluster = await Cluster.start(2 ** 20);
     for (const key of ['a', 'b', 'c']) await cluster.call('n1', 'set', key, 'x'.repeat(400_000));
     expect(await cluster.call('n1', 'keys', '*')).toEqual(['b', 'c']);
@@ -172,7 +172,7 @@ describe('a handover', () => {
     expect(cluster.outcomes).toEqual(Array.from({ length: 9 }, () => 'complete'));
   });
 
-  it("keeps the total size of all caches on the receiving node within that node's memory limit", async () => {
+  it("does not let the receiving node's caches exceed that node's memory limit", async () => {
     const capacityBytes = 2 ** 20;
     const cluster = await Cluster.start(capacityBytes);
     for (const name of 'de') cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.defaultBytes } });
@@ -193,7 +193,7 @@ describe('a handover', () => {
     expect(await cluster.call('n2', 'exists', 'k0', 'k8')).toBe(1);
   });
 
-  it('succeeds even if the begin message of an abandoned attempt is processed late', async () => {
+  it('succeeds even if the `begin` message of an abandoned attempt is processed late', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'a', '1');
     const { directory, handovers } = cluster.node('n1');

@@ -66,7 +66,7 @@ it('delivers text unchanged and binary messages in Base64, and reports members t
   ]);
 });
 
-it('sends an "interrupted" event to an EventSource that reconnects after a node shutdown', async () => {
+it('sends an "interrupted" event when an EventSource reconnects after a node shutdown', async () => {
   const [before, after] = [await start(), await start()];
   using first = await before.open('room=chat.a');
   await first.next();
@@ -93,7 +93,7 @@ it.each([
   });
 });
 
-it('rejects subscribers beyond the limit with 503, or with a retry hint for an EventSource', async () => {
+it('rejects a subscriber over the limit with 503, or with a retry hint if the subscriber is an EventSource', async () => {
   const { request, open } = await start();
   using first = await open('room=chat.a');
   using second = await open('room=chat.a');

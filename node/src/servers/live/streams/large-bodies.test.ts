@@ -116,7 +116,7 @@ it.each([
 
 /**
  * Stores a large message, and runs `action` when the second page of the message's parts is read. Returns a function
- * that counts the pages read so far.
+ * that reports how many pages have been read.
  */
 async function whileItIsRead(action: () => unknown): Promise<() => number> {
   await fixture.request('PUT', 'a', { headers: { ...binary, 'stream-closed': 'true' }, body: Buffer.alloc(8 * mib) });

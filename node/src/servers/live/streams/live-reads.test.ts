@@ -155,7 +155,7 @@ it('returns 503 for new SSE requests during a graceful shutdown', async () => {
   expect((await fixture.request('GET', 'a?offset=-1&live=sse')).status).toBe(503);
 });
 
-it('returns 204 to an EventSource that reconnects at the end of a closed stream, so that it stops reconnecting', async () => {
+it('returns 204 at the end of a closed stream, so that an EventSource stops reconnecting', async () => {
   const id = (await fixture.request('POST', 'a', { headers: closing })).headers.get('stream-next-offset') ?? '';
   expect((await fixture.request('GET', 'a?offset=-1&live=sse', { headers: { 'last-event-id': id } })).status).toBe(204);
   expect((await fixture.request('GET', `a?offset=-1&live=sse&lastEventId=${id}`)).status).toBe(204);

@@ -48,6 +48,6 @@ it('strips a byte order mark only at the start of a JSON body, as the HTTP API d
   expect(messagesOf('text/plain', utf8('\u{feff}1'))).toEqual([utf8('\u{feff}1')]);
 });
 
-it('a body that is not of type JSON becomes a single message', () => {
+it('a body becomes a single message if its content type is not JSON', () => {
   expect(messagesOf('text/plain', utf8('[1,2]'))).toEqual([utf8('[1,2]')]);
 });

@@ -81,7 +81,7 @@ it('an offset that was lost in a restore from backup returns 410', async () => {
   expect([response.status, await response.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
 });
 
-it('after a restore, the last offset in the backup stays valid even if all earlier messages are trimmed', async () => {
+it("after a restore, the backup's last offset stays valid even if all earlier messages are trimmed", async () => {
   const made = await fixture.request('PUT', 'a', { headers: text, body: 'old' });
   fixture.shards.clusterId = 'rebuilt';
   await fixture.request('POST', 'a', { headers: text, body: 'new' });
@@ -132,7 +132,7 @@ it('the append permission is not enough to close a stream', async () => {
   expect(fixture.required.map(({ action }) => action)).toEqual(['append', 'append', 'write', 'write']);
 });
 
-it('a body that arrives after its token was revoked is not written', async () => {
+it("a body is not written if it arrives after the request's token was revoked", async () => {
   await fixture.request('PUT', 'a', { headers: text });
   fixture.forbid();
   expect(await statusOf('POST', 'a', { headers: text, body: 'late' })).toBe(403);
@@ -153,7 +153,7 @@ it('a full last page gets a new ETag when more messages are appended', async () 
   ]);
 });
 
-it("once a stream's message numbers are exhausted, it can be neither appended to nor recreated", async () => {
+it('once a stream has run out of message numbers, appends fail and the stream cannot be recreated', async () => {
   await fixture.request('PUT', 'a', { headers: text });
   fixture.shards.clusterId = 'rebuilt';
   fixture.shards.rebuilt = { origin: 'first', count: 8192 };

@@ -53,8 +53,8 @@ class StuckClient {
   }
 
   /**
-   * Resumes reading until the first bookmark after a change to `key`. Returns the first letter of each key's latest
-   * value.
+   * Resumes reading, and waits for the first bookmark that follows a change to `key`. Returns the first letter of each
+   * key's latest value.
    */
   async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;
@@ -73,7 +73,7 @@ class StuckClient {
   }
 }
 
-/** Starts a node with paused clients, and changes everything they watch several times. */
+/** Starts a node with paused clients, and changes every watched key several times. */
 async function startStuck(count: number) {
   const live = await startLive();
   const putAll = async (letter: string): Promise<void> => {
@@ -104,7 +104,7 @@ async function startStuck(count: number) {
 }
 
 it(
-  'the node buffers only one event, less than 256 KiB, for a client that stops reading',
+  'if a client stops reading, the node buffers only one event (less than 256 KiB) for that client',
   { tags: ['slow'] },
   async () => {
     const { live, stuck } = await startStuck(clients);

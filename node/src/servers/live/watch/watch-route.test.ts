@@ -28,7 +28,7 @@ async function put(key: string, value: string | Uint8Array): Promise<void> {
 }
 
 describe('the events of a watch', () => {
-  it("report links in the API's format, and absent links as deleted", async () => {
+  it("report links in the API's format, and report missing links as deleted", async () => {
     const link = await live.links.create({ code: 'a', url: 'https://example.com/' }, now);
     using reader = await live.watch('code=a&code=b');
     const events = await reader.untilMark();
@@ -90,7 +90,7 @@ it('a watch can select links by creator and streams by name pattern', async () =
 });
 
 describe('the ID of an event', () => {
-  it('is the ID of the previous bookmark for a change event, so that a resuming client misses no change', async () => {
+  it("equals the previous bookmark's ID if the event is a change, so that a client misses no change when it resumes", async () => {
     using reader = await live.watch('prefix=');
     const first = (await reader.untilMark()).at(-1);
     await put('k1', 'one');
@@ -121,7 +121,7 @@ describe('the ID of an event', () => {
     );
   });
 
-  it('in Last-Event-ID overrides the from parameter, and causes a reset if the watch cannot resume from it', async () => {
+  it('overrides the from parameter when it is sent as Last-Event-ID, and causes a reset if it is unusable', async () => {
     using first = await live.watch('key=k');
     const token = (await first.untilMark()).at(-1)?.lastEventId ?? '';
     const types = async (query: string, headers = {}): Promise<unknown> => {
@@ -144,7 +144,7 @@ describe('a non-retryable error', () => {
     ['keys=a', 422, /unknown query parameter "keys"/],
     ['key=%f', 400, /invalid percent escape/],
     ['code=%ff', 400, /must be percent-encoded UTF-8/],
-  ])('for the query %j is returned with status %d', async (query, status, detail) => {
+  ])('is returned for the query %j, with status %d', async (query, status, detail) => {
     const response = await live.request(query);
     expect(response.status).toBe(status);
     expect(response.headers.get('content-type')).toBe('application/problem+json');
@@ -152,14 +152,14 @@ describe('a non-retryable error', () => {
   });
 });
 
-describe('a transient error ends the event stream with a retry hint', () => {
+describe('the event stream of a watch', () => {
   const expectTransient = async (): Promise<void> => {
     const response = await live.request('key=k');
     expect([response.status, response.headers.get('content-type')]).toEqual([200, 'text/event-stream']);
     expect(await response.text()).toMatch(/^: .+\nretry: \d+\n\n$/);
   };
 
-  it('before the cluster has formed, and when there are too many watches', async () => {
+  it('ends with a retry hint if the cluster has not formed or if there are too many watches', async () => {
     live.shards.formed = false;
     await expectTransient();
     await restart({ maxWatches: 1 });
@@ -170,7 +170,7 @@ describe('a transient error ends the event stream with a retry hint', () => {
     );
   });
 
-  it('when the node shuts down, including for open watches', async () => {
+  it('ends with a retry hint when the node shuts down, even if the watch is already open', async () => {
     using reader = await live.watch('key=k');
     await reader.untilMark();
     live.route.drain();
@@ -181,7 +181,7 @@ describe('a transient error ends the event stream with a retry hint', () => {
     await live.server.drain(0);
   });
 
-  it('when the service throws an unexpected exception, which is also reported to onError', async () => {
+  it('ends with a retry hint after an unexpected exception, which is also reported to onError', async () => {
     vi.spyOn(live.shards, 'read').mockRejectedValue(new TypeError('defect'));
     using reader = await live.watch('key=k');
     expect(await reader.next()).toBeUndefined();
@@ -230,14 +230,14 @@ it('a client that stops reading is disconnected, and the others continue', { tag
   while ((await stuck.next()) !== undefined);
 });
 
-it('the token may be passed in the query, as an EventSource must do', async () => {
+it('the token may be passed in the query, because an EventSource cannot set headers', async () => {
   using reader = await EventReader.open(`${live.url}?key=k&access_token=${apiToken}`);
   expect((await reader.untilMark()).at(-1)?.type).toBe('mark');
   expect((await fetch(`${live.url}?key=k&access_token=x`)).status).toBe(401);
   expect((await fetch(`${live.url}?key=k`)).status).toBe(401);
 });
 
-it('from=now starts with a bookmark, and a client that reconnects to the same URL misses no change', async () => {
+it('a watch with from=now starts with a bookmark, and misses no change when the client reconnects', async () => {
   const query = 'prefix=k&from=now';
   const receivedBy = async (reader: EventReader) => (await reader.untilMark()).map(({ type, data }) => [type, data]);
   await put('k1', 'before');

@@ -34,7 +34,7 @@ interface Settings extends Pick<RedirectServerOptions, 'branding'> {
   readonly missesPerMinute?: number;
 }
 
-/** Wraps the shards, to record the codes of each confirmed read and to simulate the loss of the quorum. */
+/** Wraps the shards. The wrapper records the codes of each confirmed read, and can simulate a loss of quorum. */
 function observed(shards: FakeShards) {
   const quorum = { isLost: false, reads: [] as (readonly string[])[] };
   const source: Pick<Shards, 'map' | 'resolve'> = {

@@ -41,7 +41,7 @@ describe('CacheStore', () => {
     fc.assert(run, { numRuns: 50 });
   });
 
-  it("keeps thousands of keys sorted while ten times the store's capacity is written", () => {
+  it("keeps thousands of keys sorted while the test writes ten times the store's capacity", () => {
     const store = new CacheStore(3000 * (entryOverheadBytes + 5));
     const keys = Array.from({ length: 30_000 }, (_, i) => String(10_000 + ((i * 7919) % 30_011)));
     for (const [i, one] of keys.entries()) store.set(one, '', 1 + (i % 100));
@@ -59,7 +59,7 @@ describe('SCAN', () => {
     return page as [string, string[]];
   };
 
-  it('returns every key that exists throughout the scan, while other keys are deleted and the owner changes', () => {
+  it('returns every key that exists throughout the scan, even if other keys are deleted and the owner changes', () => {
     const permanent = Array.from({ length: 50 }, (_, i) => `lasting ${i}`);
     let store = new CacheStore(2 ** 20);
     for (const one of permanent.flatMap((name) => [name, `passing ${name}`])) store.set(one, '', Infinity);
