@@ -94,7 +94,7 @@ function nameOf(schema: DescEnum, prefix: string, number: number | undefined): s
 }
 
 /**
- * Returns the protobuf JSON that the generated code is expected to decode from a Raft message. Does not apply to
+ * Returns the protobuf JSON that the generated code should produce when it decodes a Raft message. Does not apply to
  * heartbeats in compact form.
  */
 function expectedMessage({ shard, message }: GroupMessage): JsonValue {
@@ -347,7 +347,7 @@ it('skips unknown fields that a later version added', () => {
   expect(decodeFrame(new Uint8Array([...later, ...known]))).toEqual(frameOf({ clockMs: 12, mapEpoch: 3 }));
 });
 
-it("copies entry data out of the frame, so that a retained entry does not keep the frame's buffer in memory", () => {
+it("copies entry data, so that a retained entry does not keep the frame's buffer in memory", () => {
   const [part] = new FrameEncoder(generous).encode(
     frameOf({ raft: [{ shard: 1, message: appendOf(1, new Uint8Array(100)) }] }),
   ).parts;

@@ -60,9 +60,9 @@ it.each([
 });
 
 it.each([
-  ['does not support the cluster level', {}, 'the cluster is at feature level 2, but this node supports only level 1'],
+  ['lacks support for the cluster level', {}, 'the cluster is at feature level 2, but this node supports only level 1'],
   ['supports it', { supportedLevel: 2 }, undefined],
-])("checks the cluster's feature level against a caller that %s", async (_what, more, words) => {
+])('compares feature levels when the caller %s', async (_what, more, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
   const caller = stream(b.address).hello({ ...valid, ...more });
   await fixture.until(() => (words === undefined ? b.peers.isConnected('node-a') : caller.ended !== undefined));
@@ -217,7 +217,7 @@ it('drops a message that exceeds the maximum frame size, and still sends the oth
   expect(a.observer.lines.join()).toContain('exceed the maximum frame size');
 });
 
-it("drops Raft messages when a slow peer's queue is full, but queues replies up to twice the queue limit", async () => {
+it("if a slow peer's queue is full, drops Raft messages but queues replies up to twice the limit", async () => {
   const { a } = await pair({ queueMaxBytes: 250_000 });
   const count = 20;
   // Send everything synchronously, so that the queue cannot drain in between.

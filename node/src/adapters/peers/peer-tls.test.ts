@@ -11,7 +11,7 @@ import { PeerCertificates } from './peer-certificates.ts';
 import type { PeerTls } from './peer-certificates.ts';
 import { GrpcFixture } from './testing/grpc-fixture.ts';
 
-/** Creates a CA, and a certificate that it issues for the loopback address. */
+/** Creates a CA, and uses it to issue a certificate for the loopback address. */
 function makeTls(directory: string, name: string): PeerTls {
   const file = (suffix: string) => join(directory, `${name}-${suffix}`);
   const openssl = (...args: string[]) => execFileSync('openssl', args, { stdio: 'ignore' });
@@ -83,7 +83,7 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     return { a, b, certificates };
   }
 
-  it('carries frames and calls between nodes with certificates from one CA', async () => {
+  it('carries frames and calls between nodes whose certificates come from the same CA', async () => {
     const { a, b } = await nodes({ a: ours, b: ours });
     await fixture.until(() => a.peers.isConnected('node-b') && b.peers.isConnected('node-a'));
     b.peers.send('node-a', frameOf({ mapEpoch: 3 }));

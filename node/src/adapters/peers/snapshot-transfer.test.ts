@@ -94,7 +94,7 @@ it('limits the combined rate of all snapshots', async () => {
   expect(sources.map((source) => source.outcomes)).toEqual([['finished'], ['finished']]);
 });
 
-it("the sender's pauses stay below the receiver's timeout, even at a very low rate limit", async () => {
+it("even at a very low rate limit, the sender's pauses are shorter than the receiver's timeout", async () => {
   const { a, time } = await senderAndReceiver(1);
   const source = new TextSource('slow', ['1'.repeat(500), '2'.repeat(500)]);
   a.peers.sendSnapshot('node-b', source);

@@ -108,7 +108,7 @@ describe('a store whose disk is full', () => {
 describe('the thread that owns the store', () => {
   const deaths = ['throws', 'exits', 'runs out of heap'];
   it.each(deaths)(
-    'lets the process write its last log line and exit with code 1 if the owner %s while other threads read',
+    'if it %s while other threads read, the process writes its last log line and exits with code 1',
     { tags: ['slow'] },
     async (death) => {
       const owner = join(import.meta.dirname, 'testing', 'dying-owner-worker.ts');
@@ -181,7 +181,7 @@ describe('a store with missing or truncated files', () => {
     },
   );
 
-  it('is rejected after a crash if its manifest lacks the records written at startup', async () => {
+  it('is rejected after a crash if its manifest lacks the startup records', async () => {
     await writeInRuns('a');
     const engine = await RocksKvEngine.open({ path });
     const crashed = join(root, 'crashed');

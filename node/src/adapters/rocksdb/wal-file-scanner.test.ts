@@ -47,7 +47,7 @@ const logs = fc
   .map(({ bodies, recycled }) => logOf(bodies, recycled ? logNumber : undefined));
 
 describe('the scan of an intact log', () => {
-  it('is clean for records of any size in the legacy and recyclable layouts, and counts the operations', () => {
+  it('reports a clean log and counts its operations, for any record size and in both layouts', () => {
     fc.assert(
       fc.property(logs, (log) => {
         expect(scan(log.bytes)).toEqual({ kind: 'clean' });
@@ -59,7 +59,7 @@ describe('the scan of an intact log', () => {
     expect(scanner.operations).toBe(5);
   });
 
-  it('is clean for an empty file, and for a recycled file that ends with stale records', () => {
+  it('reports a clean log if the file is empty, or if a recycled file ends with stale records', () => {
     expect(scan(new Uint8Array(0))).toEqual({ kind: 'clean' });
     const old = logOf([500, 500, 500], logNumber - 1).bytes;
     const now = logOf([200], logNumber).bytes;
@@ -102,7 +102,7 @@ describe('the scan of a truncated log', () => {
 
 describe('the scan of a log with one flipped bit', () => {
   it(
-    'reports corruption if the bit is before the last record, and a torn tail if it is in a short last record',
+    'reports corruption for a flip before the last record, and a torn tail for a flip in a short last record',
     { tags: ['slow'] },
     () => {
       fc.assert(
@@ -222,7 +222,7 @@ function crossesBlock(record: { readonly start: number; readonly end: number }):
   return Math.floor(record.start / walBlockBytes) !== Math.floor((record.end - 1) / walBlockBytes);
 }
 
-/** Fragments of one record can have padding between them only at the end of a block, where no header fits. */
+/** Padding between the fragments of one record can occur only at the end of a block, where no header fits. */
 function isPaddingWithin(log: WrittenLog, at: number): boolean {
   const inBlock = at % walBlockBytes;
   return (

@@ -158,7 +158,7 @@ describe('a store that was killed', () => {
   });
 
   it(
-    'is reported as clean after random corruption only if every write is still readable',
+    'after random corruption, is reported as clean only if every write is still readable',
     { tags: ['slow'] },
     async () => {
       const count = 60;
@@ -227,7 +227,7 @@ describe('checkWal', () => {
     expect(checkWal(directory, accepted).kind).toBe('corrupt');
   });
 
-  it('remembers an accepted torn tail if the process crashes after recovery, before the old log is removed', async () => {
+  it('remembers an accepted torn tail if the process crashes between recovery and the removal of the old log', async () => {
     const path = await crashedStore(10);
     const log = newestLog(path);
     truncateSync(log, statSync(log).size - 5);

@@ -76,7 +76,7 @@ test.each(['c1 OR c2', 'example NOT c1', '*', '"', 'xample', '_c616e6e', '京都
   },
 );
 
-test('any title is found by its own text', { tags: ['slow'] }, () => {
+test('a search for the text of any title finds that title', { tags: ['slow'] }, () => {
   const index = indexOf([]);
   const unit = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' }), fc.string());
   fc.assert(
@@ -102,7 +102,7 @@ test("filters match exactly, and a link's text cannot imitate a filter token", (
   expect(codes(index, { disabled: false, text: 'org' })).toEqual(['c3', 'c1']);
 });
 
-test('a query for a common prefix, which is matched row by row, returns the same results as an index lookup', () => {
+test('for a common prefix, row-by-row matching returns the same results as an index lookup', () => {
   const titles = ['common', 'common', 'uncommon'];
   const links = Array.from({ length: 60 }, (_, n) => link(n, { title: titles[n % 3] ?? '' }));
   const sampled = indexOf(links.map((one) => ({ ...one, createRevision: one.createRevision * sampleStride })));
@@ -120,7 +120,7 @@ test('a query that expands to thousands of common words succeeds, and its filter
 });
 
 test.each([{}, { text: 'example' }])(
-  'pagination with the filter %j can continue on an index that was built in a different order',
+  'with the filter %j, pagination can continue on an index that was built in a different order',
   (filter) => {
     const links = Array.from({ length: 20 }, (_, n) => link(n, { createdAtMs: startMs + Math.floor(n / 7) }));
     const [one, other] = [indexOf(links), indexOf(links.toReversed())];
@@ -148,7 +148,7 @@ test('removed links have a separate limit, and do not evict live links', () => {
 });
 
 test.each(['c1', ' /C1 ', 'c%31'])(
-  'the query %j ranks exact code matches from all domains first, with any page size',
+  'with any page size, the query %j ranks exact code matches first, regardless of their domain',
   (text) => {
     const index = indexOf([link(1), link(2, { code: 'c1@go.example' }), link(10), link(11), link(20)]);
     for (const limit of [1, 2, 3, 4]) {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { AdaptivePause } from './adaptive-pause.ts';
 import type { ThreadTimes } from './adaptive-pause.ts';
 
-/** Simulates a thread whose CPU time and wall clock are advanced by the test. */
+/** Simulates a thread. The test advances the thread's CPU time and wall clock. */
 function thread() {
   const times = { cpuMs: 100, wallMs: 1000 };
   const pause = new AdaptivePause((): ThreadTimes => ({ ...times }));
@@ -23,7 +23,7 @@ it('a thread does not pause if it never waits for a core', async () => {
   expect(await work(5, 5)).toBe(0);
 });
 
-it('a thread pauses for as long as it waited for a core, up to three times the CPU time that it used', async () => {
+it('a thread pauses for as long as it waited for a core, but for at most three times its CPU time', async () => {
   const { work } = thread();
   expect(await work(5, 9)).toBe(4);
   expect(await work(2, 100)).toBe(6);

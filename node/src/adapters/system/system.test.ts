@@ -113,7 +113,7 @@ describe('a data directory', () => {
     expect(paths.pidFile).toBe(join(path, 'pid'));
   });
 
-  it('that cannot be used is reported with advice', () => {
+  it('produces an error with advice if it cannot be used', () => {
     writeFileSync(join(directory, 'file'), '');
     expect(() => prepareDataDir(join(directory, 'file'))).toThrow(/cannot use data directory.*check the path/);
   });

@@ -48,7 +48,7 @@ test.each([
   [{ registered_country: { iso_code: 'US' } }, undefined, 0],
   [{ autonomous_system_number: 64_496 }, undefined, 1],
   [{ country: 'Germany' }, undefined, 1],
-])('the record %j has the country %s and causes %i warnings', (record, country, warnings) => {
+])('the record %j yields the country %s and causes %i warnings', (record, country, warnings) => {
   const warn = vi.fn<(error: Error) => void>();
   const database = new CountryDatabase(countryFile({ '192.0.2.0/24': record }), warn);
   const addresses = ['10.0.0.1', '192.0.2.1', '192.0.2.2'];

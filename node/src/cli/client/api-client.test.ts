@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { apiWith } from '../testing/test-api.ts';
 import { clientOf } from './api-client.ts';
 
-test('reports the error that one node returned, such as a full disk, even if another node is unreachable', async () => {
+test("reports a node's error, such as a full disk, even if another node is unreachable", async () => {
   const stop = new AbortController();
   const full = { status: 503, body: { title: 'Node overloaded', detail: 'the disk is full' } };
   // The Age header makes the test abort the call in its second round, after both nodes have failed once.
@@ -22,14 +22,14 @@ test('reports the error that one node returned, such as a full disk, even if ano
   });
 });
 
-test("retries a request that the API key's rate limit rejected", async () => {
+test("retries a request that exceeded the API key's rate limit", async () => {
   const limited = { status: 429, body: { type: 'https://example.com/rate-limited', title: 'Rate limit exceeded' } };
   const { url } = await apiWith(limited, { status: 200, body: { code: 'a' } });
   const client = clientOf({ endpoints: [url], token: undefined, timeoutMs: 60_000 });
   expect(await client.getLink({ code: 'a' })).toEqual({ code: 'a' });
 });
 
-test.each([200, 404])('does not treat status %d from a server that is not a node as an API result', async (status) => {
+test.each([200, 404])('if a server is not a node, does not treat its status %d as an API result', async (status) => {
   const client = clientOf({ endpoints: [(await apiWith({ status })).url], token: undefined, timeoutMs: 60_000 });
   await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({
     exit: 'failed',

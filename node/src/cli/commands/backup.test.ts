@@ -12,7 +12,7 @@ import { asAdmin, startGrpc } from '../../servers/grpc/testing/grpc-fixture.ts';
 import { adminToken, apiToken, startApi } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
 
-/** Serves the backup API of an in-memory cluster. The cluster's time advances while it handles a call. */
+/** Serves the backup API of an in-memory cluster. The cluster's time advances while the API handles a call. */
 async function start() {
   const bucket = new MemoryBucket();
   const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 30 * 86_400_000 };

@@ -6,8 +6,8 @@ import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
 
 /**
- * Starts a node with the cache `c`. The CLI gets the node's gRPC address under two host names, so that a failover to a
- * second address is possible.
+ * Starts a node with the cache `c`. The CLI gets the node's gRPC address under two host names, so that the CLI can fail
+ * over to a second address.
  */
 async function start() {
   const grpc = await startGrpc();

@@ -67,13 +67,13 @@ test.each(['utf8', 'utf16le'] as const)('a file in %s may have a byte-order mark
 test.each([
   ['latin1', '"ü"'],
   ['utf16le', '"\uD800"'],
-] as const)('rejects a file in %s that cannot be decoded losslessly', async (encoding, message) => {
+] as const)('rejects a file in %s if the file cannot be decoded losslessly', async (encoding, message) => {
   const result = await change(Buffer.from(appending('wrong', message), encoding));
   expect(result).toMatchObject({ exitCode: 2, err: expect.stringContaining('not valid UTF-8 or UTF-16') });
 });
 
 test.each(['\u001B]0;title\u0007', String.raw`[{"putKey": {"\u001b]0;title\u009b": 1}}]`])(
-  'keeps control characters in a file from reaching the terminal: %j',
+  "does not print a file's control characters to the terminal: %j",
   async (text) => {
     const { exitCode, err } = await change(text);
     expect(exitCode).toBe(2);

@@ -29,7 +29,7 @@ let clusterId: string;
 /** A copy of the objects, for tests that need a cluster that was never restored. */
 let untouched: string;
 
-/** Creates the objects of a cluster that has links in chunks and in a checkpoint. */
+/** Creates the objects of a cluster. Some of its links are in chunks, and others are in a checkpoint. */
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'shortlink-rebuild-'));
   const old = await ChunkCluster.start({ nodes: 3 });
@@ -68,7 +68,7 @@ describe('cluster rebuild', () => {
     expect(existsSync(join(data, 'node0'))).toBe(false);
   });
 
-  it('is suggested by the dev command if the node directories are gone but the object store still has the cluster', async () => {
+  it("is suggested by the dev command if the node directories are gone but the cluster's objects remain", async () => {
     const { exitCode, err } = await runCli(['dev', '--nodes', '1', '--data', directory]);
     expect(exitCode).toBe(4);
     expect(err).toContain(`formation is refused: the object store ${from} already contains cluster ${clusterId}`);
@@ -151,7 +151,7 @@ describe('cluster rebuild', () => {
     expect(err).not.toContain(' --');
   });
 
-  it('rebuild-volume creates a volume only on the sole initial node, and does nothing if the volume exists', async () => {
+  it('rebuild-volume creates a volume only if the node is the sole initial node and has no volume yet', async () => {
     const dataDir = join(directory, 'pod', 'data');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const target = pathToFileURL(join(directory, 'pod', 'objects')).href;
@@ -222,7 +222,7 @@ describe('cluster rebuild', () => {
     await kept.close();
   });
 
-  it('rebuild-volume repeats an interrupted restore, or installs the staged volume if it is already complete', async () => {
+  it('rebuild-volume repeats an interrupted restore, but installs a complete staged volume as it is', async () => {
     const dataDir = join(directory, 'killed');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const founder = '--cluster.initialNodes=links-0=links-0.example:8083';
@@ -245,7 +245,7 @@ describe('cluster rebuild', () => {
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8')).toBe(nodeId);
   });
 
-  it('requires --again after an earlier restore, and prints the point in time to which each shard was restored', async () => {
+  it("requires --again after an earlier restore, and prints each shard's restore point", async () => {
     const data = join(directory, 'again');
     const first = ['cluster', 'rebuild', '--from', from, '--cluster', clusterId, '--data', data, '--nodes', '1'];
     const rejected = await runCli(first);

@@ -108,7 +108,7 @@ test("transfer resolves a node name to the node's ID", async () => {
   expect(api.seen[1]).toMatchObject({ url: '/api/v1/admin/shards/1:transfer', body: { toNodeId: 'bb' } });
 });
 
-test('add-node prints a configuration for the new node that lists all members in cluster.join', async () => {
+test("add-node prints the new node's configuration, in which cluster.join lists all members", async () => {
   const api = await apiWithBodies(both);
   const result = await runCli(['add-node', '--name', 'n', '--peer-address', 'n.x:8083', '--api', api.url]);
   expect(parse(result.out)).toMatchObject({

@@ -37,7 +37,7 @@ async function start(level: number) {
 
 const matching = (...patterns: string[]): unknown[] => patterns.map((text) => expect.stringMatching(text) as unknown);
 
-test('below level 5, golink links are imported without path forwarding, which a reimport at level 5 reports as missing', async () => {
+test('below level 5, golink links are imported without path forwarding; a reimport at level 5 reports the difference', async () => {
   const { origin, shards, get } = await start(4);
   const file = golinks({ alias: '/docs', docs: `${url}docs`, app: `${url}#/app` });
   const rows = matching(...[2, 3, 1].map((line) => `^${line} created: .*${notForwarded}`));

@@ -90,7 +90,7 @@ test.each(['ndjson', 'csv'])('a %s export round-trips unchanged through another 
   expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
 });
 
-test('CSV exports escape formulas, and Shlink CSV exports omit links with restrictions that the format cannot express', async () => {
+test("CSV exports escape formulas, and a Shlink CSV export omits a link if it cannot express the link's restrictions", async () => {
   const { importText, exported } = await start();
   await importText(csv);
   await importText('code,url\n-dash,https://example.com/');
@@ -136,7 +136,7 @@ test("a row is a conflict if the existing link lacks one of the row's access res
   expect(await report('url,notes\nhttps://example.com/,Ann\nhttps://example.com/,Bob')).toMatchObject({ created: 2 });
 });
 
-test('an export pages through all shards and returns every link in code order', async () => {
+test('an export reads every page of every shard, and returns all links in code order', async () => {
   const { report, exported } = await start();
   const codes = Array.from({ length: 1100 }, (_, i) => `${i < 1050 ? 'a' : 'z'}${i}`);
   expect(await report(['code,url', ...codes.map((code) => `${code},https://example.com/`)].join('\n'))).toMatchObject({
@@ -305,7 +305,7 @@ test("an alias is invalid if its target's code already belongs to an unrelated l
   expect(await report(text, '--on-conflict', 'rename')).toMatchObject({ created: 0, renamed: 1, invalid: 1 });
 });
 
-test('a code that starts with the host of a configured domain is imported into that domain', async () => {
+test("if a code starts with a configured domain's host, the link is imported into that domain", async () => {
   const { request, report, get } = await start();
   await request('PUT', '/api/v1/domains/s.example', { token: adminToken, body: {} });
   expect(

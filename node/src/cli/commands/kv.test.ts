@@ -139,18 +139,18 @@ test('ignores http_proxy, as the other commands do', async () => {
   expect(proxy.connections()).toBe(0);
 });
 
-describe('a token', () => {
+describe('the token', () => {
   test.each(['\r', '\r\n', '\n', ' '])('may end with %j, as it does when read from a file', async (end) => {
     expect(await run(['set', 'a', 'b'], address, `${apiToken}${end}`)).toMatchObject({ exitCode: 0, err: '' });
   });
 
-  test('that is invalid is rejected without being shown', async () => {
+  test('is rejected without being shown if it is invalid', async () => {
     const result = await run(['set', 'a', 'b'], address, 'geh\reim');
     expect(result).toMatchObject({ exitCode: 2, out: '' });
     expect(result.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a valid HTTP header value: use ASCII');
   });
 
-  test('that is valid for HTTP but not for gRPC is rejected by the key-value commands', async () => {
+  test('is rejected by the key-value commands if it is valid for HTTP but not for gRPC', async () => {
     const result = await run(['get', 'a'], address, 'gehüim');
     expect(result).toMatchObject({ exitCode: 2, out: '' });
     expect(result.err).toBe('shortlink: the token contains characters that gRPC cannot send; use ASCII');

@@ -54,7 +54,7 @@ test('contacts no private address without --allow-network', async () => {
   expect(server.connections()).toBe(0);
 });
 
-test('reports an existing link whose destination is on the blocklist, without contacting the destination', async () => {
+test("if a link's destination is on the blocklist, reports the link without contacting the destination", async () => {
   const server = await startLoopback();
   await api.links.create({ code: 'older', url: server.origin }, options);
   Object.assign(api.links, { hostLists: new HostLists({ allowed: [], blocked: ['127.0.0.1'] }) });
@@ -63,7 +63,7 @@ test('reports an existing link whose destination is on the blocklist, without co
   expect([exitCode, server.connections()]).toEqual([1, 0]);
 });
 
-test('--tag-broken tags a link while its destination is dead, and rewrites the link only when that status changes', async () => {
+test('--tag-broken tags a link while its destination is dead, and writes only when that status changes', async () => {
   let status = 404;
   const { origin } = await startLoopback(() => status);
   await api.links.create({ code: 'page', url: origin, tags: ['docs'] }, options);

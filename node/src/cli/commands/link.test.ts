@@ -28,7 +28,7 @@ describe('link create', () => {
   const hintOffer = { status: 412, headers: { 'x-shortlink-near': '0123abcd' } };
 
   test.each([[[committed]], [[hintOffer, committed]]])(
-    'prints the flags needed to safely retry a failed create (%#)',
+    'if a create fails, prints the flags that make a retry safe (%#)',
     async (replies) => {
       const api = await apiWith(...replies);
       const argv = ['link', 'create', link.url, '--ack', 'all', '--api', api.url];
@@ -98,7 +98,7 @@ describe('link create', () => {
   );
 });
 
-test('reads send the consistency level given by --consistency', async () => {
+test('read commands send the consistency level that --consistency specifies', async () => {
   const api = await apiWith({ status: 200, body: { ...link, links: [] } });
   await runCli(['link', 'get', 'abc', '--api', api.url]);
   await runCli(['link', 'get', 'abc', '--consistency', 'stale', '--api', api.url]);

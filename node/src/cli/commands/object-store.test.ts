@@ -56,7 +56,7 @@ test('a server that ignores the preconditions of conditional writes is reported 
   await stub.close();
 });
 
-test('an unavailable or inaccessible store is reported with its error instead of as unsafe', async () => {
+test('if a store is unavailable or inaccessible, the check prints the error and does not call the store unsafe', async () => {
   const stub = new StubS3();
   await stub.listen();
   const { endpoint, credentialsFile } = stub.settings();

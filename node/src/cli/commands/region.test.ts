@@ -32,7 +32,7 @@ test.each([
   ['ALIVE', false, 'not responding: node1'],
   ['ALIVE', true, null],
 ])(
-  'if a node is %s and its reader has isResponding=%s, the problem reported for its region is %s',
+  "if a node is %s and its reader has isResponding=%s, the region's problem field is %s",
   async (liveness, isResponding, problem) => {
     const out = await regionList({ readers: [{ nodeId: 'b', isResponding }] }, liveness, '--output', 'json');
     expect(JSON.parse(out)).toMatchObject({ list: [{ problem: null }, { problem }] });

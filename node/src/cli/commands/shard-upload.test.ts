@@ -12,8 +12,8 @@ const upload = (shard: number, sealed: number | null, waitFor: number | null) =>
 };
 
 /**
- * Builds the response of the chunk list for one shard. `sealed` maps the ID of each sealed generation to the steps that
- * the generation is waiting for.
+ * Builds the chunk list response for one shard. `sealed` maps each sealed generation's ID to the generation's pending
+ * steps.
  */
 function page(shard: number, sealed: Readonly<Record<number, readonly [string, number][]>>): unknown {
   const generations = Object.entries(sealed).map(([id, waits]) => {
@@ -72,7 +72,7 @@ describe('shard upload', () => {
 });
 
 describe('shard upload --wait', () => {
-  test('returns once the generations that the command sealed are retired, without waiting for newer generations', async () => {
+  test('waits for the retirement of the generations that it sealed, but not for newer generations', async () => {
     const api = await apiWith(
       ok({ results: [upload(1, 7, 7), upload(2, null, null)] }),
       ok(page(1, { 6: [['readback', 1]], 7: [['export', 1]] })),

@@ -68,7 +68,7 @@ test('a file of any size round-trips as one message', async () => {
   expect((await stream('read', 'films')).out).toContain('3145729 bytes');
   expect(await stream('append', 'films', '--file', long)).toMatchObject({
     exitCode: 2,
-    // A node can report the full size only if the client declares it before the first piece.
+    // A node can report the full size only if the client declares the size before it sends the first piece.
     err: expect.stringContaining('message must be at most 8388608 bytes (streams.maxMessageBytes), got 20971520'),
   });
   expect(await stream('append', 'films', '--file', join(directory, 'none'))).toMatchObject({ exitCode: 1, out: '' });
@@ -235,7 +235,7 @@ test('suggests --grpc if the token lacks permission to list the nodes', async ()
   expect(result).toMatchObject({ exitCode: 1, err: expect.stringMatching(/Permission denied.*--grpc/) });
 });
 
-test('appending a file strips its byte order mark for a JSON stream, but keeps it for other streams', async () => {
+test("append strips a file's byte order mark only if the stream is a JSON stream", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-bom-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'a.json');

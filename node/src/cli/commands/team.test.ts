@@ -38,7 +38,7 @@ test("team set requires --adopt if links already belong to the new team's ID", a
   expect((await run('team set ops --adopt')).exitCode).toBe(0);
 });
 
-test('a bulk link transfer can be rerun after an interruption, and reports the blocked links that it skips', async () => {
+test('an interrupted bulk transfer can be rerun, and the transfer skips and reports blocked links', async () => {
   const from = `user:${(await signedIn(api, 'ann', ['members'])).id}`;
   await run('team set ops');
   for (let i = 0; i < 20; i++) await api.links.create({ url, code: `a${i}`, creatorId: from }, options);
@@ -63,7 +63,7 @@ test('link transfer rejects invalid argument combinations, and warns if the new 
   expect((await run('link transfer a --to typo@example.com')).err).toContain('used as a creator ID');
 });
 
-test("--from EMAIL transfers the user's links and the links whose creator ID is that email address", async () => {
+test("--from EMAIL transfers the user's links, and also any link with that address as its creator ID", async () => {
   const [email, ann] = ['ann@example.com', `user:${(await signedIn(api, 'ann', ['members'])).id}`];
   await api.links.create({ url, code: 'a', creatorId: email }, options);
   expect((await run(`link transfer --from ${email} --to ${email}`)).out).toBe('transferred 1 link to ann');
@@ -81,7 +81,7 @@ test('an unverified email address cannot be used to add a team member or to rece
   expect([await api.teams.list(options), await codesOf(`user:${user.id}`)]).toEqual([[], []]);
 });
 
-test('team set does not re-add a member whom another administrator removed concurrently', async () => {
+test('if another administrator concurrently removes a member, team set does not add the member back', async () => {
   await run('team set ops --member ann');
   const list = api.teams.list.bind(api.teams);
   vi.spyOn(api.teams, 'list').mockImplementationOnce(async () => {

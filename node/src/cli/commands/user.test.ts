@@ -47,7 +47,7 @@ test('lists and revokes personal keys', async () => {
   expect((await run('whoami', token)).exitCode).toBe(exitCodes.failed.code);
 });
 
-test('creating a personal key prints the URL of the console page where the user confirms it', async () => {
+test("creating a personal key prints the URL of the console's confirmation page", async () => {
   const fake = await apiWithBodies({ oidc: { consoleUrl: 'https://links.example.com/console/' } });
   const { out } = await runCli(
     ['api-key', 'create', 'my laptop', '--personal', '--team', 'sales', '--api', fake.url],

@@ -39,7 +39,7 @@ function events(lines: readonly string[]): unknown[] {
   return lines.map((line) => JSON.parse(line) as unknown);
 }
 
-test('prints a line for the initial state and each change of a link or key', async () => {
+test('prints one line for the initial state of a link or key, and one line for each change', async () => {
   await grpc.links.create({ code: 'spring', url: 'https://example.org/a', creatorId: 'ann' }, now);
   const { out, err, stop } = watch(['spring', 'summer', '--key', 'colour', '--key', ' a,b', '--prefix', 'st']);
   const time = /^\d{4}-\d\d-\d\dT[\d:.]+Z {2}/;

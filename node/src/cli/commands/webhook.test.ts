@@ -56,7 +56,7 @@ test('webhook test reports that a private address is not allowed', async () => {
   expect(receiver.connections()).toBe(0);
 });
 
-test('a create that is retried with the same idempotency key returns the same webhook for ten minutes', async () => {
+test('for ten minutes, retrying a create with the same idempotency key returns the same webhook', async () => {
   const { api, shards } = await start();
   const post = async (body: object) =>
     api.request('POST', '/api/v1/webhooks', { body, token: adminToken, headers: { 'idempotency-key': 'once' } });

@@ -33,7 +33,7 @@ function node(...settings: readonly (readonly [string, string])[]): DevNode {
 const addressOf = async ({ config, configFile }: DevNode): Promise<unknown> =>
   (await withDevLive(config, configFile)).config.live.address;
 
-it('a dev node without live.address gets a default live port that is not written to its configuration file', async () => {
+it('if live.address is unset, a dev node uses a default live port without saving it in the configuration file', async () => {
   const created = node();
   // Release 0.1 rejects unknown options, and must be able to read the file.
   expect(readFileSync(created.configFile, 'utf8')).not.toContain('live');

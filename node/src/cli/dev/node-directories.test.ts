@@ -28,7 +28,7 @@ function plan(indexes: readonly number[], more: Partial<NodesToCreate> = {}): No
   return { data, indexes, basePort: undefined, settings: new Map(), ...more };
 }
 
-test("each listener of node i uses the base port plus the listener's offset plus i", () => {
+test("the port of each listener on node i is the base port plus the listener's offset plus i", () => {
   expect(devAddresses(7400, 1)).toEqual({
     redirect: '127.0.0.1:7401',
     api: '127.0.0.1:7501',
@@ -88,7 +88,7 @@ test('add-node creates the next directory and prints how to start it', async () 
   expect(existingNodes(data, io)[3]?.config.node).toMatchObject({ name: 'node3', zone: 'b' });
 });
 
-test("the nodes' shared object directory is still found after the whole data directory is moved", async () => {
+test('if the whole data directory is moved, the nodes still find their shared object directory', async () => {
   createNodes([], plan([0, 1]), io);
   const moved = `${data}-moved`;
   renameSync(data, moved);
@@ -103,7 +103,7 @@ test("the nodes' shared object directory is still found after the whole data dir
   }
 });
 
-test('a node that is added later inherits the object store settings of the existing nodes, even if they are empty', () => {
+test("an added node inherits the existing nodes' object store settings, even if those settings are empty", () => {
   const settings = new Map([
     ['objectStore.url', 's3://chunks/dev'],
     ['objectStore.endpoint', 'http://127.0.0.1:9000'],
@@ -131,7 +131,7 @@ test('a wildcard listener is reached through the loopback address', () => {
   expect(connectable('[::1]:80')).toBe('[::1]:80');
 });
 
-test("with regions, the first region's nodes form the cluster, and later nodes join with the same simulated delay", () => {
+test('with regions, the first region forms the cluster, and later nodes join with the same simulated delay', () => {
   const settings = new Map([['peer.simulatedRoundTripMs', 80]]);
   const [, second, third] = createNodes([], plan([0, 1, 2], { regions: ['eu', 'eu', 'us'], settings }), io);
   expect(second?.config).toMatchObject({

@@ -38,27 +38,23 @@ async function until(condition: () => boolean): Promise<void> {
   await vi.waitUntil(condition, limits);
 }
 
-test(
-  "the launcher keeps running after nodes exit, a node's directory is deleted and stdout is closed",
-  limits,
-  async () => {
-    await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
-    const [first, second] = [pidOf(0), pidOf(1)];
-    dev.stdout?.destroy();
-    rmSync(join(data, 'node0'), { recursive: true });
-    process.kill(first, 'SIGKILL');
-    await until(() => output.includes('node0 ended (SIGKILL); the other nodes are still running; its directory'));
-    process.kill(second, 'SIGKILL');
-    await until(() =>
-      output.includes('node1 ended (SIGKILL); the other nodes are still running; restart it with: npx shortlink node'),
-    );
-    expect(() => process.kill(pidOf(2), 0)).not.toThrow();
-    const ended = once(dev, 'exit');
-    dev.kill('SIGTERM');
-    expect(await ended).toEqual([0, null]);
-    expect(output).not.toMatch(/^ +at /m);
-  },
-);
+test('the launcher survives node exits, a deleted node directory and a closed stdout', limits, async () => {
+  await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
+  const [first, second] = [pidOf(0), pidOf(1)];
+  dev.stdout?.destroy();
+  rmSync(join(data, 'node0'), { recursive: true });
+  process.kill(first, 'SIGKILL');
+  await until(() => output.includes('node0 ended (SIGKILL); the other nodes are still running; its directory'));
+  process.kill(second, 'SIGKILL');
+  await until(() =>
+    output.includes('node1 ended (SIGKILL); the other nodes are still running; restart it with: npx shortlink node'),
+  );
+  expect(() => process.kill(pidOf(2), 0)).not.toThrow();
+  const ended = once(dev, 'exit');
+  dev.kill('SIGTERM');
+  expect(await ended).toEqual([0, null]);
+  expect(output).not.toMatch(/^ +at /m);
+});
 
 test('on shutdown, no node exits until all nodes have flushed their counts', limits, async () => {
   await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
@@ -68,7 +64,7 @@ test('on shutdown, no node exits until all nodes have flushed their counts', lim
   expect(readFileSync(join(data, 'steps'), 'utf8')).toBe('flush flush flush exit exit exit ');
 });
 
-test('a node that is stopped individually exits without waiting for the other nodes', limits, async () => {
+test('if only one node is stopped, it exits without waiting for the other nodes', limits, async () => {
   await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
   process.kill(pidOf(1), 'SIGTERM');
   await until(() => output.includes('node1 ended'));

@@ -29,7 +29,7 @@ afterEach(() => {
   rmSync(data, { recursive: true });
 });
 
-/** Creates nodes with the given redirect addresses, and ephemeral ports for all other listeners. */
+/** Creates nodes with the given redirect addresses. All other listeners use ephemeral ports. */
 function nodesOn(...redirects: readonly string[]): DevNode[] {
   return redirects.flatMap((redirect, index) => {
     const free = ['api', 'grpc', 'peer', 'ops'].map((name) => [`${name}.address`, '127.0.0.1:0'] as const);

@@ -35,7 +35,7 @@ function supervise(path: string, death: Death): void {
   owner.once('error', (error) => process.stdout.write(`${String(error)}\n`));
   owner.once('exit', () => {
     process.stdout.write('last log line\n');
-    // Referencing the keeper here prevents it from being garbage collected earlier.
+    // This reference prevents the keeper from being garbage-collected before the process exits.
     process.exit(keeper.pointer === 0n ? 2 : 1);
   });
 }

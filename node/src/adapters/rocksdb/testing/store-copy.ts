@@ -5,9 +5,9 @@ import { basename, join } from 'node:path';
 const copyAttempts = 100;
 
 /**
- * Takes a consistent copy of a store that may be open, and retries if a background compaction changes the files
- * meanwhile. Skips the lock file, because POSIX releases a process's lock on a file when the process closes any
- * descriptor for that file.
+ * Takes a consistent copy of a store, which may be open. If a background compaction changes the files meanwhile, the
+ * function retries. It skips the lock file, because closing any descriptor for a file releases the process's POSIX lock
+ * on that file.
  */
 export function copyStoreFiles(from: string, to: string): void {
   for (let attempt = 0; attempt < copyAttempts; attempt++) {
