@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds missing platform-specific packages to package-lock.json. npm omits the builds for other platforms if the
-// registry lacks them, and `npm ci` then rejects the file ("Missing … from lock file"). Run this script after every
+// Adds missing platform-specific packages to package-lock.json. If the registry lacks the builds for other platforms,
+// npm omits them, and `npm ci` then rejects the file ("Missing … from lock file"). Run this script after every
 // dependency change.
 import { readFileSync, writeFileSync } from 'node:fs';
 
@@ -41,7 +41,8 @@ for (const owner of Object.values(lock.packages)) {
     const path = `node_modules/${name}`;
     if (lock.packages[path] !== undefined || !/^\d+\.\d+\.\d+$/.test(range)) continue;
     const platform = platformOf(name);
-    // Skip packages whose platform is unknown. Without `os` and `cpu`, npm would require them on this machine.
+    // Skip a package if its platform is unknown. Its entry would have no `os` and `cpu` fields, so npm would require
+    // the package on this machine.
     if (platform === undefined) continue;
     lock.packages[path] = { version: range, ...platform, ...(owner.dev === true ? { dev: true } : {}), optional: true };
     added++;

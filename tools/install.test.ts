@@ -12,7 +12,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** Runs the script with a fake npm that reports `version`, and exits with `exitCode` when asked to install. */
+/**
+ * Runs the script with a fake npm. The fake reports `version`, and exits with `exitCode` when it is asked to install.
+ */
 function install(version: string, exitCode: number, env: NodeJS.ProcessEnv = {}) {
   const npm = join(directory, 'npm');
   writeFileSync(npm, `#!/bin/sh\ntest "$1" = --version && echo ${version} || exit ${exitCode}\n`);

@@ -22,8 +22,8 @@ function writeProgram(path: string, body: string): void {
 }
 
 /**
- * Runs the script with a fake `uname` that reports the given platform, and with fake Node.js binaries that print their
- * package name.
+ * Runs the script with a fake `uname` and fake Node.js binaries. The fake `uname` reports the given platform, and each
+ * binary prints its package name.
  */
 function node24(system: string, machine: string) {
   writeProgram(join(checkout, 'uname'), `case $1 in -s) echo ${system} ;; -m) echo ${machine} ;; esac`);

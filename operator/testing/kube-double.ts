@@ -32,8 +32,8 @@ export interface KubeDoubleOptions {
   /** Custom resource kinds, in addition to the built-in ones. */
   readonly kinds?: readonly Kind[];
   /**
-   * The zone of each node by name, or undefined for a node without a zone label. The default is three nodes in three
-   * zones.
+   * Maps each node's name to its zone, or to undefined if the node has no zone label. The default is three nodes in
+   * three zones.
    */
   readonly nodes?: Readonly<Record<string, string | undefined>>;
   /** The `allowVolumeExpansion` setting of the default storage class. */
@@ -84,7 +84,7 @@ export class KubeDouble {
     this.#machines.set(node, state);
   }
 
-  /** Runs controllers and watching clients until nothing changes, without advancing time. */
+  /** Runs the controllers and the clients' watches until nothing changes. Time does not advance. */
   async settle(): Promise<void> {
     for (;;) {
       await turn();

@@ -9,7 +9,7 @@ interface LevelNode {
   readonly supports: number;
 }
 
-/** The feature level of a modelled cluster, by the rules of node/src/engine/cluster/level-watch.ts. */
+/** Models the feature level of a cluster. It follows the rules in node/src/engine/cluster/level-watch.ts. */
 export class LevelModel {
   current = 1;
   #possible: { readonly level: number; readonly sinceMs: number } | undefined;
@@ -20,7 +20,7 @@ export class LevelModel {
   }
 
   /**
-   * Returns the feature level report of the leader, or undefined if the leader runs release 0.1, which has no feature
+   * Returns the leader's feature level report. Returns undefined if the leader runs release 0.1, which has no feature
    * levels.
    */
   report(leader: LevelNode, nodes: readonly LevelNode[], nowMs: number): LevelReport | undefined {

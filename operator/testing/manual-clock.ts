@@ -35,7 +35,8 @@ export class ManualClock implements Clock, Timers {
   }
 
   /**
-   * Advances time and fires the due timers in order. The work that one timer starts runs before the next timer fires.
+   * Advances time and fires the due timers in order. If a timer starts any work, that work runs before the next timer
+   * fires.
    */
   async advance(ms: number): Promise<void> {
     const untilMs = this.#monotonicMs + ms;

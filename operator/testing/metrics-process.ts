@@ -65,7 +65,8 @@ const server = await startHealthServer('127.0.0.1:0', {
   metrics: async () => ({ contentType: prom.contentType, text: await prom.render() }),
 });
 const { port } = server.address() as AddressInfo;
-// The simulated cluster has no HTTP server, so API discovery is sent to the health server, which serves no API groups.
+// The simulated cluster has no HTTP server. API discovery requests therefore go to the health server, which serves no
+// API groups.
 const config = new KubeConfig();
 config.loadFromClusterAndUser(
   { name: 'c', server: `http://127.0.0.1:${port}`, skipTLSVerify: true },

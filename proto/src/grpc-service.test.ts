@@ -77,7 +77,7 @@ test('a bidirectional stream preserves frame order and 64-bit numbers', async ()
   expect(seen[0]?.messages[0]?.index).toBe(2n ** 53n - 1n);
 });
 
-test('a client stream gets one response after it ends', async () => {
+test('a client-streaming call gets one response after the client ends its stream', async () => {
   const peer = await startEcho();
   const { call, response } = peer.sendSnapshot();
   call.write(create(SnapshotChunkSchema, { data: new Uint8Array(10) }));

@@ -48,7 +48,7 @@ test('does not compile a binding that already loads, unless BINDING_BUILD is set
 });
 
 test.each([throws, dies])(
-  'tries to compile a binding that fails to load, and names the missing packages: %s',
+  'if the binding fails to load, tries to compile it and names the missing packages: %s',
   (loader) => {
     const { status, stderr } = ensure(loader);
     expect(status).toBe(1);

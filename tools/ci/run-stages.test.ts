@@ -46,45 +46,45 @@ test('prints one line for a stage that passes, and keeps its output in a log', a
   expect(readFileSync(join(directory, 'stage.log'), 'utf8')).toContain('noise');
 });
 
-describe('a test run fails', () => {
-  test('and prints the failure if a runner reports a failed test', async () => {
+describe('a test run', () => {
+  test('fails and prints the failure if a runner reports a failed test', async () => {
     const result = await run(stage('console.log("failed: a.k8s.ts: it drains: Error: no\\n1 passed, 1 failed")'));
     expect(result.exitCode).toBe(1);
     expect(result.text).toContain('\n    a.k8s.ts: it drains: Error: no\n');
   });
 
   test.each(['VIOLATION of durability with seed 19', 'MISSED reads skip the barrier'])(
-    'and prints the line if the simulator reports "%s"',
+    'prints the simulator\'s failure line "%s"',
     async (line) => {
       const result = await run(stage(`console.log("${line}\\n  details\\n1 passed, 1 failed")`));
       expect(result.text).toContain(`\n    ${line}\n`);
     },
   );
 
-  test('if tests fail, but still runs the later stages', async () => {
+  test('fails if a test fails, but still runs the later stages', async () => {
     const result = await run(stage('console.log("4 passed, 2 failed")'), stage('console.log("1 passed, 0 failed")'));
     expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 5 passed, 2 failed, 0 skipped' });
   });
 
-  test('if a runner reports no failures but exits with a nonzero code', async () => {
+  test('fails if a runner reports no failures but exits with a nonzero code', async () => {
     const result = await run(stage('console.log("4 passed, 0 failed"); process.exit(3)'));
     expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 4 passed, 1 failed, 0 skipped' });
     expect(result.text).toContain('exit code 3');
   });
 
-  test('and prints the last lines of output if a stage crashes', async () => {
+  test('fails and prints the last lines of output if a stage crashes', async () => {
     const result = await run(stage('console.log("last words"); process.kill(process.pid, "SIGKILL")'));
     expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
     expect(result.text).toContain('last words');
   });
 
-  test('if a stage runs no tests, reports no test count, or cannot decide whether a history is linearizable', async () => {
+  test('fails if a stage runs no tests, reports no test count, or cannot decide whether a history is linearizable', async () => {
     expect(await run(stage('console.log("0 passed, 0 failed")'))).toMatchObject({ exitCode: 1 });
     expect(await run(stage('console.log("a undecided (limit)")', 'verdicts'))).toMatchObject({ exitCode: 1 });
     expect(await run(stage('console.log("all good")'))).toMatchObject({ exitCode: 1 });
   });
 
-  test("if a simulator seed violates an invariant, or the simulator's output is truncated", async () => {
+  test("fails if a simulator seed violates an invariant, or if the simulator's output is truncated", async () => {
     const broken = 'seed 1: trace a\\nVIOLATION of x\\nVIOLATION of y\\nseed 2: trace b';
     const whole = stage(`console.log("${broken}\\n2 seeds, 0.1 simulated hours, 2 violations")`, 'seeds');
     expect(await run(whole)).toMatchObject({ exitCode: 1, lastLine: 'tests: 1 passed, 1 failed, 0 skipped' });
@@ -92,7 +92,7 @@ describe('a test run fails', () => {
     expect(await run(cut)).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
   });
 
-  test('if the simulator does not catch a mutant', async () => {
+  test('fails if the simulator does not catch a mutant', async () => {
     const missed = stage(
       'console.log("MISSED a: not within 2 seeds\\ncaught b: seed 1\\n2 mutants, 1 caught")',
       'mutants',
@@ -100,13 +100,13 @@ describe('a test run fails', () => {
     expect(await run(missed)).toMatchObject({ exitCode: 1, lastLine: 'tests: 1 passed, 1 failed, 0 skipped' });
   });
 
-  test('if a check fails or its program is missing', async () => {
+  test('fails if a check fails or if its program is missing', async () => {
     expect(await run(stage('process.exit(1)', 'check'))).toMatchObject({ exitCode: 1 });
     const missing: Stage = { ...stage(''), command: [join(directory, 'absent')], report: 'check' };
     expect(await run(missing)).toMatchObject({ exitCode: 1, lastLine: 'tests: 0 passed, 1 failed, 0 skipped' });
   });
 
-  test('if a stage times out', async () => {
+  test('fails if a stage times out', async () => {
     const result = await run(stage('setInterval(() => {}, 1000)', 'check', 300));
     expect(result).toMatchObject({ exitCode: 1 });
     expect(result.text).toContain('timed out');

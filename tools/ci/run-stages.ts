@@ -11,7 +11,10 @@ export interface Outcome {
   readonly exitCode: number;
 }
 
-/** Runs all stages in order, even after a failure. Prints one line per stage, its failures, and finally the total. */
+/**
+ * Runs all stages in order, even after a failure. For each stage, prints one line followed by the stage's failures.
+ * Prints the total at the end.
+ */
 export async function runStages(
   stages: readonly Stage[],
   logDirectory: string,

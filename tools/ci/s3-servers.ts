@@ -6,7 +6,10 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** Go verifies these modules and their dependencies against its checksum database. Neither is shipped with the product. */
+/**
+ * Go verifies these modules and their dependencies against its checksum database. Neither server is shipped with the
+ * product.
+ */
 export const s3Servers = {
   versitygw: { module: 'github.com/versity/versitygw/cmd/versitygw', version: 'v1.8.0' },
   minio: { module: 'github.com/minio/minio', version: 'v0.0.0-20260212201848-7aac2a2c5b7c' },

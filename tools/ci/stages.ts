@@ -10,8 +10,8 @@ const node = process.execPath;
 const bin = (name: string): string => join('node_modules', '.bin', name);
 
 /**
- * Two optional directories. The first holds third-party test data. The second holds scripts that set up Docker on a
- * machine without it.
+ * Two optional directories. The first holds third-party test data. The second holds scripts that set up Docker if the
+ * machine does not have it.
  */
 const conformanceData = process.env['CONFORMANCE_DATA'] ?? join('..', 'shared', 'data');
 const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
@@ -87,7 +87,7 @@ export function fullStages(): Stage[] {
     simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
     simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
     simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
-    // With --marks, the stage fails unless at least one seed executes each marked branch. About one seed in 30 executes
+    // With --marks, the stage fails if there is a marked branch that no seed executes. About one seed in 30 executes
     // the rarest branch.
     simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
@@ -109,8 +109,8 @@ export function fullStages(): Stage[] {
 }
 
 /**
- * Finds the files with smoke tests by searching their text. Vitest would import every scenario to read its tags, which
- * takes minutes.
+ * Searches the text of the files to find those that contain smoke tests. Vitest would import every scenario to read its
+ * tags, which takes minutes.
  */
 function smokeFiles(): string[] {
   const isTagged = (path: string): boolean => /tags: \[[^\]]*'smoke'/.test(readFileSync(path, 'utf8'));

@@ -18,8 +18,8 @@ export default class SummaryReporter implements Reporter {
 }
 
 /**
- * Returns whether a test belongs to the running tier. Vitest reports tests that a tag filter excludes as skipped, even
- * though another tier runs them.
+ * Returns whether a test belongs to the running tier. If a tag filter excludes a test, Vitest reports it as skipped
+ * even though another tier runs it.
  */
 function isInThisTier({ project, tags }: TestCase): boolean {
   const filters = project.globalConfig.tagsFilter ?? [];
@@ -37,8 +37,8 @@ function failuresIn(file: TestModule): string[] {
 }
 
 /**
- * Joins each message into one line, because the cause (such as command output or a property test's seed) often comes
- * after the first line.
+ * Joins the lines of each message into a single line, because the cause (such as command output or a property test's
+ * seed) often comes after the first line.
  */
 function linesOf(place: string, errors: readonly SerializedError[]): string[] {
   return errors.map(({ message }) => `${place}: ${message.trim().replaceAll(/\s+/g, ' ').slice(0, messageMaxChars)}`);

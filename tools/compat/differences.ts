@@ -55,7 +55,7 @@ function narrowed(released: Entry, today: Entry): string[] {
   ];
 }
 
-/** Describes how an output can now be absent or have a type that clients do not expect. */
+/** Describes the changes that allow an output to be absent, or to have a type that clients do not expect. */
 function loosened(released: Entry, today: Entry): string[] {
   const { types } = released;
   const newTypes = types === undefined ? [] : (today.types ?? ['any type']).filter((one) => !types.includes(one));

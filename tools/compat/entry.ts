@@ -12,7 +12,7 @@ export interface Entry {
   readonly use?: 'sent' | 'read';
   /** The allowed types of the value. If omitted, any type is allowed. */
   readonly types?: readonly string[];
-  /** For a sent value, clients must always send it. For a read value, clients can rely on receiving it. */
+  /** If the value is sent, clients must always send it. If the value is read, clients can rely on receiving it. */
   readonly required?: true;
   /** Properties that must not change, such as a default value or a status code. */
   readonly fixed?: Readonly<Record<string, unknown>>;

@@ -14,12 +14,12 @@ import { protobufDifferences } from './testing/protobufs.ts';
 const exceptions = JSON.parse(readSource('compat/exceptions.json')) as Readonly<Record<string, string>>;
 const releases = globSync('compat/*/interfaces', { cwd: root }).map((path) => path.split('/')[1] ?? '');
 
-/** The breaking changes that were found, with one line for each change and each release that it breaks. */
+/** The breaking changes that were found. Each change has one line per affected release. */
 const found: string[] = [];
 
 beforeAll(async () => {
   const today = new Map<string, Entry>();
-  // Round-trip through JSON to drop undefined fields, as in the stored releases.
+  // A round trip through JSON drops undefined fields, which the stored releases do not have either.
   for (const [name, read] of Object.entries(interfaces))
     today.set(name, JSON.parse(JSON.stringify(await read())) as Entry);
   for (const release of releases) {

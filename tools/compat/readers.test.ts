@@ -28,7 +28,9 @@ import { protobufDifferences } from './testing/protobufs.ts';
 import { resourceEntry } from './testing/resource.ts';
 import type { Definition } from './testing/resource.ts';
 
-/** Returns a copy of `value` with each `from` replaced by `to` in its JSON form. Fails if a `from` is not found. */
+/**
+ * Returns a copy of `value`, after replacing each `from` with `to` in the JSON text. Fails if a `from` is not found.
+ */
 function altered<T>(value: T, ...changes: readonly (readonly [from: string, to: string])[]): T {
   let text = JSON.stringify(value);
   for (const [from, to] of changes) {
@@ -151,7 +153,7 @@ test('detects changes to the names, spec and status of the custom resource', () 
   ]);
 });
 
-test('detects a stricter validation rule that rejects a resource accepted by an earlier release', async () => {
+test('detects a validation rule that rejects a resource if an earlier release accepted that resource', async () => {
   const schema = altered(readCrd(root), ["duration(self) <= duration('10m')", "duration(self) <= duration('5m')"]);
   expect(await rejectedResources(schema, join(root, 'compat/0.1'))).toEqual([
     'ring: {"spec":{"ring":{"suspectAfter":"10m","downAfter":"11m","outAfter":"12m"}}} > is rejected: must be between 100ms and 10m',

@@ -46,7 +46,7 @@ export function schemaEntry(schema: JsonSchema, dialect: Dialect): Entry {
   if (unknownKeywords.length > 0) throw new Error(`unknown keywords of a schema: ${unknownKeywords.join(', ')}`);
   if (typeof schema['$ref'] === 'string') return dialect.resolve(schema['$ref']);
   const choices = schema['oneOf'] ?? schema['anyOf'];
-  // An int-or-string repeats its two types in anyOf.
+  // The schema of an int-or-string field repeats its two types in `anyOf`.
   if (choices !== undefined && schema['x-kubernetes-int-or-string'] !== true) {
     return choiceEntry(choices as readonly JsonSchema[], dialect);
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates the table of boolean link options for the client and the console, which cannot import `common`.
+// Generates the table of boolean link options. The client and the console need a copy because they cannot import
+// `common`.
 import { booleanOptions, mapBooleanOptions } from '@shortlink/common/link-attributes.ts';
 import type { Generated } from './base/generated.ts';
 

@@ -11,7 +11,9 @@ export function chartCrds(root: string): Generated[] {
   return [chartCrd(root, crdPath, 'crd.yaml', 'cluster'), chartCrd(root, linkCrdPath, 'link-crd.yaml', 'ShortLink')];
 }
 
-/** Adds the release's labels, and an annotation that keeps the definition when the chart is uninstalled. */
+/**
+ * Adds the release's labels. Also adds an annotation so that Helm keeps the definition when the chart is uninstalled.
+ */
 function chartCrd(root: string, source: string, file: string, noun: string): Generated {
   const [comments = '', body = ''] = readFileSync(join(root, source), 'utf8').split(/(?<=\n)(?=apiVersion:)/);
   if (!comments.startsWith('#') || !name.test(body)) throw new Error(`${source} does not begin as expected`);

@@ -18,7 +18,10 @@ export interface ChartText {
   readonly intro: readonly string[];
 }
 
-/** Renders the README of a chart: its purpose, and a table of its values from the comments in values.yaml. */
+/**
+ * Renders the README of a chart, which states the chart's purpose and has a table of its values. The table is built
+ * from the comments in values.yaml.
+ */
 export function chartReadme(root: string, { name, title, intro }: ChartText): Generated {
   const source = `charts/${name}/values.yaml`;
   const document = parseDocument(readFileSync(join(root, source), 'utf8'));
@@ -38,7 +41,7 @@ function valuesOf(map: YAMLMap, prefix: string): Value[] {
     const { key, value } = pair;
     if (!isScalar(key)) return [];
     const path = `${prefix}${String(key.value)}`;
-    // The YAML parser attaches a comment that precedes the first key to the map, not to the key.
+    // If a comment precedes the first key of a map, the YAML parser attaches it to the map and not to the key.
     const comment = key.commentBefore ?? (i === 0 && prefix !== '' ? map.commentBefore : undefined);
     // Use only the last paragraph. Any text before a blank line describes the whole file.
     const [own = ''] = (comment ?? '').split(/\n\s*\n/).slice(-1);

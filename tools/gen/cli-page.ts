@@ -15,7 +15,7 @@ const intro =
 const pluginIntro =
   'See the [plugin guide](../operations/kubectl-plugin.md) for installation and examples. Results go to standard output and diagnostics to standard error.';
 
-/** A flag that at least this many commands define identically is documented once, under "Common flags". */
+/** If at least this many commands define a flag identically, the flag is documented once, under "Common flags". */
 const minCommandsForCommonFlag = 6;
 
 interface Flag {
@@ -59,8 +59,8 @@ function flagsOf(command: Command): Flag[] {
 }
 
 /**
- * Returns the flags that many commands share. If commands define a flag differently, only its most frequent definition
- * can be listed as common.
+ * Returns the flags that many commands share. If a flag has several definitions, only the most frequent one can be
+ * listed as common.
  */
 function commonFlags(program: Program): Flag[] {
   const byUsage = Map.groupBy(program.commands.flatMap(flagsOf), ({ usage }) => usage);

@@ -80,7 +80,7 @@ function objectType(path: string, schema: DescribedSchema): string {
 }
 
 /**
- * Returns whether the object gets its own section. An object whose only field is `name` is a reference, and is
+ * Returns whether the object gets its own section. If its only field is `name`, the object is a reference and is
  * documented inline.
  */
 function hasSection({ properties }: DescribedSchema): boolean {

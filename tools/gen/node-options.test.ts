@@ -14,8 +14,8 @@ const crd = readCrd(dirname(dirname(import.meta.dirname)));
 const specs: Readonly<Record<string, OptionSpec>> = options;
 
 /**
- * Options that have no CRD field. Either the pod or its mounted files determine the value, or users have no reason to
- * change it.
+ * Options that have no CRD field. For some, the pod or its mounted files determine the value. For the others, users
+ * have no reason to change the value.
  */
 const optionsWithoutField = [
   /^node\./,
@@ -49,8 +49,8 @@ function schemaAt(path: string): DescribedSchema {
 }
 
 /**
- * Converts a CRD field's value to the option's representation, such as a quantity to bytes or a duration to
- * milliseconds.
+ * Converts a CRD field's value to the option's representation. For example, a quantity becomes bytes and a duration
+ * becomes milliseconds.
  */
 function toOptionValue(spec: OptionSpec, value: unknown): unknown {
   if (typeof value !== 'string') return value;
@@ -61,8 +61,8 @@ function toOptionValue(spec: OptionSpec, value: unknown): unknown {
 }
 
 /**
- * Returns a field's minimum and maximum. For string fields (durations and quantities), they are parsed from the CEL
- * rules.
+ * Returns a field's minimum and maximum. For string fields (durations and quantities), these limits are parsed from the
+ * CEL rules.
  */
 function boundsOf(schema: DescribedSchema, spec: NumberSpec): { min: unknown; max: unknown } {
   if (schema.type === 'integer') return { min: schema.minimum, max: schema.maximum };
@@ -138,7 +138,7 @@ describe('CRD string patterns', () => {
     'spec.links.blockedDestinations',
     'spec.webhooks.allowedNetworks',
     'spec.redirect.trustedProxies',
-  ] as const)('a node accepts every value that the API server accepts for %s', (path) => {
+  ] as const)('if the API server accepts a value for %s, a node also accepts it', (path) => {
     const schema = schemaAt(path);
     const { pattern = '', maxLength } = schema.items ?? schema;
     const check = checkOf(specs[nodeOptions[path]]);

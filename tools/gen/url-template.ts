@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Copies the URL template functions for the console, which cannot import `common`. The console's live example therefore
-// runs the same code as the redirect server.
+// Copies the URL template functions into the console, which cannot import `common`. The console's live example
+// therefore runs the same code as the redirect server.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Generated } from './base/generated.ts';

@@ -26,7 +26,7 @@ function run(...flags: readonly string[]) {
   return spawnSync(process.execPath, [...flags, join(directory, 'out/node/main.mjs')], { encoding: 'utf8' });
 }
 
-test('a worker thread gets its own bundle, in which paths based on import.meta.dirname still resolve correctly', async () => {
+test('a worker thread gets its own bundle, and paths that use import.meta.dirname still resolve', async () => {
   await bundle({
     'src/cli/main.ts': `import { Worker } from 'node:worker_threads';
       new Worker(new URL('../threads/a/a-thread.ts', import.meta.url));`,
@@ -37,7 +37,7 @@ test('a worker thread gets its own bundle, in which paths based on import.meta.d
   expect(readFileSync(join(directory, 'out/node/a-thread.mjs'), 'utf8')).not.toContain('’');
 });
 
-test('stack traces show function names, and source lines with --enable-source-maps', async () => {
+test('stack traces show function names, and also source lines if --enable-source-maps is set', async () => {
   await bundle({
     'src/cli/main.ts': `import { Store } from '../store.ts';\nnew Store().open();`,
     'src/store.ts': `export class Store {\n  open(): void {\n    throw new Error(import.meta.dirname);\n  }\n}`,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bundles the programs of the npm package and the images (ADR 0006). Each thread gets its own bundle, which contains
-// only the code that the thread can reach. Threads are discovered from the `new URL('….ts', import.meta.url)`
+// only the code that the thread can reach. The bundler finds the threads through the `new URL('….ts', import.meta.url)`
 // expressions that start them. Names and line breaks are preserved, so stack traces are readable without source maps.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -36,8 +36,8 @@ export async function bundleProgram(root: string, entry: string, dir: string): P
       input,
       platform: 'node',
       plugins: [relocate(root, entries)],
-      // Without this option, shared code moves into the entry chunk. A chunk that the entry chunk awaits would then
-      // import the entry chunk, which causes a deadlock.
+      // Without this option, shared code moves into the entry chunk, and other chunks import it from there. If the
+      // entry chunk awaits one of those chunks, the result is a deadlock.
       preserveEntrySignatures: 'strict',
       onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
       output: outputOptions(root, dir, basename(input, '.ts')),

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 
 const preload = join(import.meta.dirname, 'end-on-signal.ts');
 
-/** Starts a program with the same preload as the images, and resolves once it has printed a line. */
+/** Starts a program with the preload module that the images use. Resolves once the program has printed a line. */
 async function start(program: string) {
   const argv = ['--disable-warning=ExperimentalWarning', '--import', preload, '--input-type=module', '--eval', program];
   const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -16,7 +16,7 @@ async function start(program: string) {
 
 const wait = `setInterval(() => {}, 1000); console.log('ready');`;
 
-// The kernel ignores unhandled signals for PID 1 in a container, so the preload must exit explicitly.
+// The kernel ignores unhandled signals for PID 1 in a container, so the preload module must exit explicitly.
 it.each([
   ['SIGTERM', 143],
   ['SIGINT', 130],

@@ -26,7 +26,7 @@ export function licensesOf(modules: readonly string[]): string {
   return sections.join('\n');
 }
 
-/** Returns a CycloneDX document of the packages that contain these modules, for vulnerability scanners. */
+/** Returns a CycloneDX document for vulnerability scanners. It lists the packages that contain these modules. */
 export function sbomOf(modules: readonly string[]): string {
   const components = packagesOf(modules).map(({ name, version, license }) => {
     const purl = `pkg:npm/${name.replace('@', '%40')}@${version}`;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Usage: lock-program.ts DIR CPU. Writes a package.json and a lock file to DIR, so that `npm ci` there installs the
-// pinned Node.js for the given CPU and verifies it against the checksum in the project's package-lock.json.
+// Usage: lock-program.ts DIR CPU. Writes a package.json and a lock file to DIR. Running `npm ci` in DIR then installs
+// the pinned Node.js for the given CPU, and verifies it against the checksum from the project's package-lock.json.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

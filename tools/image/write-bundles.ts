@@ -8,5 +8,5 @@ const [program, out] = process.argv.slice(2);
 if ((program !== 'node' && program !== 'operator') || out === undefined)
   throw new Error('usage: write-bundles.ts node|operator DIR');
 await (program === 'node' ? bundleNode : bundleOperator)(root, out);
-// Bundle the preload too, because a TypeScript preload would load the type stripper in every thread.
+// The preload module is bundled too. As TypeScript, it would load the type stripper in every thread.
 await bundleProgram(root, 'tools/image/end-on-signal.ts', join(out, program));

@@ -13,8 +13,8 @@ export interface NativeParts {
    */
   readonly bindings: string;
   /**
-   * Whether to skip a platform that has no binding instead of failing. Only the client commands then work on that
-   * platform.
+   * If true, a platform without a binding is skipped and the build does not fail. Only the client commands then work on
+   * that platform.
    */
   readonly isPartial: boolean;
 }

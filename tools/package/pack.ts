@@ -17,7 +17,7 @@ interface Packed {
  */
 const kept = ['name', 'version', 'description', 'license', 'bin', 'type', 'engines'];
 
-/** Writes the package's files to `directory`, where `bin/shortlink` then runs the bundles. */
+/** Writes the package's files to `directory`. In that directory, `bin/shortlink` runs the bundles. */
 export async function writePackage(root: string, directory: string, parts: NativeParts): Promise<void> {
   await buildLibrary(root, join(directory, 'lib'), parts);
   for (const name of ['bin', 'LICENSE']) cpSync(join(root, name), join(directory, name), { recursive: true });

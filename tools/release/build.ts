@@ -16,13 +16,13 @@ import { versionOf } from './set-version.ts';
 
 export interface Sources extends BaseImages {
   /**
-   * An output directory of tools/binding/build.sh with the RocksDB binding for both architectures. If undefined, the
-   * bindings are compiled.
+   * An output directory of tools/binding/build.sh. It must contain the RocksDB binding for both architectures. If this
+   * field is undefined, the bindings are compiled.
    */
   readonly bindings: string | undefined;
 }
 
-/** The directory from which the package and image builds read the binding. */
+/** The builds of the package and the images read the binding from this directory. */
 const bindingDirectory = '.binding';
 
 /**
@@ -49,7 +49,7 @@ export async function buildRelease(root: string, { bindings, ...bases }: Sources
     for (const program of programs) {
       const file = join(dist, imageFile(program, version, architecture));
       run(root, 'docker', 'save', '--output', file, `shortlink/${program}:${version}`);
-      // Docker makes the file readable only by its owner.
+      // Docker creates the file so that only its owner can read it.
       chmodSync(file, 0o644);
     }
   }

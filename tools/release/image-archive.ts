@@ -61,7 +61,9 @@ export class ImageArchive implements Disposable {
     return JSON.parse(readFileSync(join(this.#folder, file), 'utf8'));
   }
 
-  /** Applies a layer, which contains the files that it changed and a whiteout entry for each path that it deleted. */
+  /**
+   * Applies a layer. A layer contains the files that it changed, plus a whiteout entry for each path that it deleted.
+   */
   #addLayer(layer: string): void {
     const names = tar('-tf', layer)
       .split('\n')

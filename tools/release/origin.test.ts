@@ -21,14 +21,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-test('a build qualifies as a release if it has a release version, no uncommitted changes and pinned base images', () => {
+test('a build is a release if it has a release version, a clean working tree and pinned base images', () => {
   expect(reasonsToBeLocal(root, bases)).toEqual([]);
   expect(imageArguments(bases, true)).toBe(
     `--build-arg BUILD=release --build-arg BUILD_IMAGE=${bases.buildImage} --build-arg RUNTIME_IMAGE=${bases.runtimeImage}`,
   );
 });
 
-test('a development version, uncommitted changes and unpinned base images each disqualify a build as a release', () => {
+test('a build is not a release if it has a development version, uncommitted changes or unpinned base images', () => {
   writeFileSync(join(root, 'package.json'), '{ "version": "1.2.3-dev" }');
   expect(reasonsToBeLocal(root, { buildImage: 'node:24', runtimeImage: undefined })).toEqual([
     '1.2.3-dev is a development version',

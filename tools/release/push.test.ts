@@ -23,7 +23,7 @@ test.each(['', 'example/shortlink', 'ghcr.io/example:1.0', 'ghcr.io//a', 'http:/
   },
 );
 
-test('setDefaultImages makes both charts use the images in the given registry by default', () => {
+test('setDefaultImages points the default images of both charts at the given registry', () => {
   const copy = mkdtempSync(join(tmpdir(), 'charts-'));
   onTestFinished(() => rmSync(copy, { recursive: true }));
   cpSync(join(import.meta.dirname, '../../charts'), copy, { recursive: true });

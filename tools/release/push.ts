@@ -14,7 +14,10 @@ const host = String.raw`(?:localhost|[a-z\d-]+(?:\.[a-z\d-]+)+|[a-z\d-]+(?=:))(?
 const location = new RegExp(String.raw`^${host}(?:/[a-z\d]+(?:(?:\.|__?|-+)[a-z\d]+)*)*$`);
 const loopback = /^(?:localhost|127\.0\.0\.1)(?:[:/]|$)/;
 
-/** Matches the `shortlink` of `shortlink/node` and `shortlink/operator` where the charts define their default images. */
+/**
+ * In the charts' definitions of their default images, these patterns match the `shortlink` prefix of `shortlink/node`
+ * and `shortlink/operator`.
+ */
 const defaultImages: Readonly<Record<string, RegExp>> = {
   'shortlink-operator/values.yaml': /(?<=^ {2}repository: )shortlink(?=\/)/gm,
   'shortlink-operator/README.md': /(?<=repository` \| `")shortlink(?=\/)/g,
@@ -22,8 +25,8 @@ const defaultImages: Readonly<Record<string, RegExp>> = {
 };
 
 /**
- * Normalizes a registry location to `HOST[:PORT][/PATH]`. The result is in lower case, which registries require even
- * though Git hosts allow capitals in names.
+ * Normalizes a registry location to `HOST[:PORT][/PATH]`. The result is in lower case, because Git hosts allow capitals
+ * in names but registries do not.
  * @throws Error if `text` is not a valid location
  */
 export function parseRegistry(text: string): string {
@@ -36,7 +39,7 @@ export function parseRegistry(text: string): string {
 }
 
 /**
- * Changes the charts in `directory` so that they use the images in `registry` by default.
+ * Changes the charts in `directory` so that their default images are those in `registry`.
  * @throws Error if a chart file contains no default image
  */
 export function setDefaultImages(directory: string, registry: string): void {

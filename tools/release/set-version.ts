@@ -53,7 +53,7 @@ export function versionOf(root: string): string {
   return (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly version: string }).version;
 }
 
-/** Throws unless at least one version was found and all of them equal `current`. */
+/** Throws if no version was found, or if any version differs from `current`. */
 function checkVersions(path: string, found: readonly (string | undefined)[], current: string): void {
   const other = found.find((one) => one !== current);
   if (found.length > 0 && other === undefined) return;

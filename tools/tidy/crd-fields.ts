@@ -2,8 +2,8 @@
 import type { DescribedSchema } from '../../operator/src/crd/schema.ts';
 
 /**
- * Returns whether the schema has a field such as `spec.chunks.sealAfter`. Below a field that preserves unknown fields,
- * every path counts as existing.
+ * Returns whether the schema has a field such as `spec.chunks.sealAfter`. If a field preserves unknown fields, every
+ * path below it counts as existing.
  */
 export function hasField(schema: DescribedSchema | undefined, [name, ...rest]: readonly string[]): boolean {
   if (schema === undefined) return false;

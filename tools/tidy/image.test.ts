@@ -5,7 +5,7 @@ import { readSource, sourceFiles } from './tree.ts';
 const dockerfile = readSource('Dockerfile');
 const { workspaces } = JSON.parse(readSource('package.json')) as { readonly workspaces: readonly string[] };
 
-it('the image build includes every workspace, which npm ci requires', () => {
+it('the image build includes every workspace, because npm ci needs all of them', () => {
   const ignore = readSource('.dockerignore').split('\n');
   for (const workspace of workspaces) {
     expect(dockerfile).toContain(`COPY ${workspace}/package.json ${workspace}/`);

@@ -26,13 +26,13 @@ describe('the project', () => {
 });
 
 describe('directories', () => {
-  test('never import each other in both directions', () => {
+  test('never import each other', () => {
     // Tests and their helpers are exempt, because they may import anything that they test.
     const code = sources.filter((path) => !/\.(?:test|e2e|k8s)\.ts$|\/testing\//.test(path));
     expect(directoryCycles(new Map(code.map((path) => [path, readSource(path)])))).toEqual([]);
   });
 
-  test('that import each other are reported, including a subdirectory and its parent, and type-only imports', () => {
+  test("are reported if they import each other, even if one is the other's parent and an import is type-only", () => {
     const files = new Map([
       ['a/x.ts', `import { y } from './b/y.ts';\nimport { z } from '../c/z.ts';`],
       ['a/b/y.ts', `import type { X } from '../x.ts';`],

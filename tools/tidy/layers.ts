@@ -41,12 +41,12 @@ export const allowed: Readonly<
       'proto',
     ],
   },
-  // CLI operations on volumes, files and object stores that need no running node.
+  // CLI operations on volumes, files and object stores. These operations need no running node.
   offline: {
     values: ['threads', 'adapters', 'services', 'engine', 'core', 'ports', 'config', 'common'],
   },
-  // `main` and `threads` are the composition roots of the process and its threads. Only they and `offline` construct
-  // adapters.
+  // `main` and `threads` are the composition roots of the process and its threads. Only these two layers and `offline`
+  // construct adapters.
   main: {
     values: [
       'threads',
@@ -147,8 +147,7 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'node/src/cli/commands/dev.ts',
     to: 'node/src/threads/engine/formation-guard.ts',
-    reason:
-      'dev runs the same check as the nodes, and reports a failure immediately instead of starting nodes that wait',
+    reason: 'the dev command runs the same check as the nodes, so it can fail at once instead of leaving them waiting',
   },
   {
     from: 'node/src/adapters/peers/raft-message-codec.ts',
@@ -163,7 +162,7 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'e2e/harness/s3-server.ts',
     to: 'tools/ci/s3-servers.ts',
-    reason: 'the tests start the servers that the build stages compile, and compile them when run on their own',
+    reason: 'the tests start the S3 servers, and must compile them first if no build stage has done so',
   },
   {
     from: 'node/sim/process/sim-codec.ts',

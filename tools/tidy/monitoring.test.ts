@@ -47,7 +47,7 @@ describe('each alert', () => {
     }
   });
 
-  test('has a runbook, and every runbook has an alert and is listed in the index', () => {
+  test('has a runbook that is listed in the index, and every runbook has an alert', () => {
     const pages = globSync(`${runbooks}/ShortLink*.md`, { cwd: root }).map((path) => basename(path, '.md'));
     expect(pages.toSorted()).toEqual(names);
     const list = readSource(`${runbooks}/README.md`);
@@ -63,9 +63,9 @@ describe('each alert', () => {
     }
   });
 
-  test('has a rate window of at most half its "for" duration, so that a brief burst cannot trigger it', () => {
+  test('has a rate window of at most half its "for" duration, so that a brief burst cannot trigger the alert', () => {
     const tooWide = alerts.filter(({ expr, for: pending }) => {
-      // Burn-rate alerts are exempt, because they are meant to fire for a burst that has used much of the error budget.
+      // Burn-rate alerts are exempt. They are meant to fire if a burst has used much of the error budget.
       if (pending === undefined || expr.includes(':ratio_rate')) return false;
       const windows = [...expr.matchAll(/(?:rate|increase|changes)\([^[]*\[(\w+)\]/g)];
       return windows.length > 0 && windows.every(([, window = '']) => minutes(window) > minutes(pending) / 2);
@@ -92,8 +92,8 @@ const ours = new Map<string, MetricDefinition>(
  */
 const others = /^(?:process_|nodejs_|up$)/;
 /**
- * Labels that are not declared in the metric tables. Prometheus adds `namespace` and `pod`, the project's monitors add
- * `shortlink_cluster`, and histograms have `le`.
+ * Labels that are not declared in the metric tables. Prometheus adds `namespace` and `pod`. The project's monitors add
+ * `shortlink_cluster`. Histograms have `le`.
  */
 const targetLabels = ['namespace', 'pod', 'shortlink_cluster', 'le'];
 const recorded = new Set(rules.flatMap(({ record }) => record ?? []));
@@ -167,7 +167,8 @@ interface Panel {
 }
 
 /**
- * Returns an upper bound on the number of series that a query returns at one instant, regardless of the cluster's size.
+ * Returns an upper bound on the number of series that a query returns at one instant. The bound does not depend on the
+ * cluster's size.
  */
 function maxSeries(expression: string): number {
   const limit = /^(?:topk|bottomk)\((\d+),/.exec(expression)?.[1];

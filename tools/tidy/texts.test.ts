@@ -35,7 +35,7 @@ describe('project files', () => {
   });
 
   test('contain no markers of unfinished work', () => {
-    // The character classes keep the pattern from matching this line.
+    // The character classes prevent the pattern from matching its own source line.
     const later = /\b(?:TOD[O]|FIXM[E]|XX[X]|HAC[K])\b/;
     expect(linesMatching(ours, later)).toEqual([]);
   });
@@ -46,7 +46,7 @@ describe('project files', () => {
     expect(linesMatching(ours, absent)).toEqual([]);
   });
 
-  test('in node/src and common/src never call `slice()` without arguments, because it does not copy a Buffer', () => {
+  test('never call `slice()` without arguments in node/src or common/src, because that does not copy a Buffer', () => {
     const product = code.filter(
       (path) => /^(?:common|node)\/src\//.test(path) && !/\.test\.ts$|\/testing\//.test(path),
     );

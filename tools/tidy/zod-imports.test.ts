@@ -14,7 +14,7 @@ function eagerImports(file: string): readonly string[] {
     importsOf(file, readSource(file).replaceAll(/\b(?:import|new URL)\(/g, '('))
       .filter(({ isTypeOnly, isInside, target }) => !isTypeOnly && (isInside || target === 'zod'))
       .map(({ target }) => target)
-      // Skip generated protobuf code, which the package's `exports` map to another directory.
+      // Skip generated protobuf code, because the package's `exports` field maps it to another directory.
       .filter((target) => !target.startsWith('proto/'));
   cache.set(file, imports);
   return imports;

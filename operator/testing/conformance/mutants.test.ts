@@ -130,6 +130,6 @@ async function failures({ area, api, paused }: Mutant): Promise<readonly string[
   return failed;
 }
 
-test.each(mutants)('the suite detects $name ($area)', async (mutant) => {
+test.each(mutants)('the suite detects the fault: $name ($area)', async (mutant) => {
   expect(await failures(mutant)).not.toEqual([]);
 });

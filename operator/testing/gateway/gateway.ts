@@ -54,7 +54,7 @@ export class Gateway implements KubeApi {
     });
   }
 
-  /** Every attempted write in order, without dry runs. */
+  /** Every attempted write, in order. Dry runs are not included. */
   get writes(): readonly WriteRecord[] {
     return this.#writes;
   }
@@ -178,7 +178,10 @@ export class Gateway implements KubeApi {
     });
   }
 
-  /** Records a call and applies outages and faults. Returns the fault to raise after the call has executed, if any. */
+  /**
+   * Records a call and applies outages and faults. If a fault must be raised after the call has executed, returns that
+   * fault.
+   */
   async #enter(
     call: Call,
     signal: AbortSignal,

@@ -9,7 +9,7 @@ import { controllerRevisions, hasEnded, podDisruptionBudgets, pods, statefulSets
 import type { Pod, StatefulSet } from './workloads.ts';
 
 /**
- * The tolerations that the DefaultTolerationSeconds plugin adds. They limit how long a pod stays on an unavailable
+ * The DefaultTolerationSeconds plugin adds these tolerations. They limit how long a pod stays on an unavailable
  * machine.
  */
 const nodeTolerations = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'].map((key) => ({

@@ -61,11 +61,11 @@ describe.skipIf(missing.length > 0)('the API server validates objects against th
     podMonitor(fullCluster, { interval: '1m' }),
   ];
 
-  test('Certificate and PodMonitor of a cluster are accepted', async () => {
+  test("a cluster's Certificate and PodMonitor are accepted", async () => {
     expect(await Promise.all(objects.map(objection))).toEqual(objects.map(() => undefined));
   });
 
-  test('ServiceMonitor and PrometheusRule of the chart are accepted', async () => {
+  test("the chart's ServiceMonitor and PrometheusRule are accepted", async () => {
     const chart = new Chart('path' in helm ? helm.path : '', 'shortlink-operator', 'shortlink-operator');
     const values = { metrics: { serviceMonitor: { enabled: true } }, monitoring: { rules: { enabled: true } } };
     const manifests = (await chart.render(values)).filter(({ apiVersion }) => apiVersion.startsWith('monitoring.'));

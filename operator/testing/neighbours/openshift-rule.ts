@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// OpenShift's rule for pod user and group IDs, as a ValidatingAdmissionPolicy that works on any Kubernetes cluster.
+// Expresses OpenShift's rule for the user and group IDs of pods as a ValidatingAdmissionPolicy, which works on any
+// Kubernetes cluster.
 import type { KubeObject, Resource } from '../../src/ports/kube-api.ts';
 
 /**
  * The first of the 10,000 IDs in a namespace's range. OpenShift stores the range in the `openshift.io/sa.scc.uid-range`
- * annotation and assigns the first ID to pods that specify none.
+ * annotation. If a pod specifies no ID, OpenShift assigns it the first ID.
  */
 export const firstId = 1_000_650_000;
 
@@ -24,9 +25,9 @@ const range = `{${firstId}, ${firstId + 9999}}`;
 const inRange = (id: string): string => `(${id} >= ${firstId} && ${id} <= ${firstId + 9999})`;
 
 /**
- * Returns the policy and its binding to one namespace. They follow the `restricted-v2` SecurityContextConstraints:
- * `runAsUser` is MustRunAsRange, `fsGroup` is MustRunAs, and other groups are unrestricted. A pod that specifies no IDs
- * is accepted.
+ * Returns the policy and a binding that applies it to one namespace. The policy follows the `restricted-v2`
+ * SecurityContextConstraints: `runAsUser` is MustRunAsRange, `fsGroup` is MustRunAs, and other groups are unrestricted.
+ * A pod that specifies no IDs is accepted.
  */
 export function openShiftRule(namespace: string): readonly (readonly [Resource, KubeObject])[] {
   const name = `openshift-${namespace}`;

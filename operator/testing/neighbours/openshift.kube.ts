@@ -22,7 +22,7 @@ const { signal } = new AbortController();
 const rule = openShiftRule(namespace);
 
 describe.skipIf(missing.length > 0)(
-  "when pods may use only their namespace's range of user and group IDs, as on OpenShift",
+  'when pods may use only the user and group IDs of their namespace, as on OpenShift',
   () => {
     let kube: ReturnType<typeof connectTestKube>;
 
@@ -58,13 +58,13 @@ describe.skipIf(missing.length > 0)(
       kube.close();
     });
 
-    test('node pods are accepted with userIDs: Namespace and rejected without it', async () => {
+    test('node pods are accepted only if userIDs is set to Namespace', async () => {
       expect(await Promise.all(ofNodes(true).map(rejection))).toEqual([undefined, undefined]);
       for (const response of await Promise.all(ofNodes().map(rejection)))
         expect(response).toContain('runAsUser: Invalid value: must be in the ranges');
     });
 
-    test('chart pods are accepted with the values from the OpenShift documentation page', async () => {
+    test("the charts' pods are accepted if the values follow the documentation for OpenShift", async () => {
       const render = async (chart: string, values: object): Promise<readonly Manifest[]> =>
         new Chart(helmPath, chart, 'links').render({ ...values });
       const manifests = [

@@ -75,7 +75,7 @@ export function canonicalText(value: Json): string {
   );
 }
 
-/** Returns a copy of `fields` that omits the given names and all undefined values. */
+/** Returns a copy of `fields` without the named fields and without undefined values. */
 export function without(fields: JsonMap, names: readonly string[]): JsonMap {
   return Object.fromEntries(
     Object.entries(fields).filter(([name, value]) => value !== undefined && !names.includes(name)),

@@ -56,7 +56,7 @@ describe('watches', () => {
     expect(seen.texts).toEqual(['BOOKMARK', 'BOOKMARK']);
   });
 
-  test("throw their signal's reason when aborted", async () => {
+  test('throw the abort reason of their signal when they are aborted', async () => {
     const api = new KubeDouble().connect();
     const seen = watch(api, { resourceVersion: await newest(api) });
     await turn();
@@ -123,7 +123,7 @@ describe('paginated lists', () => {
   });
 });
 
-test('resource versions are not in lexicographic order, so that a client that compares them as strings fails', async () => {
+test('resource versions are not in lexicographic order, so a client cannot compare them as strings', async () => {
   const api = new KubeDouble().connect();
   const versions: string[] = [await newest(api)];
   for (let i = 0; i < 20; i++)

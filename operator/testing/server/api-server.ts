@@ -20,7 +20,10 @@ import { evictPod } from './eviction.ts';
 import { listPage } from './lists.ts';
 import { visibleRevision, watchEvents } from './watches.ts';
 
-/** Create and replace requests name no field manager, so the API server uses the client program's name. */
+/**
+ * Create requests and replace requests do not specify a field manager, so the API server uses the name of the client
+ * program.
+ */
 const client: Manager = { manager: 'client', operation: 'Update', subresource: undefined };
 
 /**

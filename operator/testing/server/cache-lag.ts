@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** How far the lists and watches of one client lag behind the writes, like a watch cache that has not caught up. */
+/**
+ * How far one client's lists and watches lag behind the writes. This simulates a watch cache that has not caught up.
+ */
 export class CacheLag {
   #events = 0;
   readonly #listeners = new Set<() => void>();

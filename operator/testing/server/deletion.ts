@@ -28,8 +28,8 @@ function finalizersAfter(object: KubeObject, propagation: DeleteOptions['propaga
 }
 
 /**
- * Returns whether an object that is marked for deletion can be removed, because it has no finalizers or grace period
- * left.
+ * Returns whether an object can be removed. This is the case once it is marked for deletion and has neither finalizers
+ * nor a grace period left.
  */
 export function isReleased(object: KubeObject): boolean {
   const specFinalizers = mapIn(fieldsOf(object), 'spec')['finalizers'];

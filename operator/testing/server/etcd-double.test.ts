@@ -48,7 +48,7 @@ test('records an event for every revision, and compacts the oldest events when t
   expect([store.forgotten, store.eventsAfter(0)]).toEqual([store.revision, []]);
 });
 
-test('notifies listeners only of writes that change something', () => {
+test('notifies listeners only if a write changes something', () => {
   const store = new EtcdDouble(10);
   let notifications = 0;
   const stop = store.onChange(() => notifications++);

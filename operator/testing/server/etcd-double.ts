@@ -99,7 +99,7 @@ export class EtcdDouble {
     return this.#history.slice(Math.max(0, revision - this.#forgotten));
   }
 
-  /** Returns the event that follows `revision`, for any resource. Every revision has exactly one event. */
+  /** Returns the event that follows `revision`, regardless of its resource. Every revision has exactly one event. */
   eventAfter(revision: number): StoredEvent | undefined {
     return this.#history[Math.max(0, revision - this.#forgotten)];
   }

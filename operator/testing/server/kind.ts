@@ -10,7 +10,7 @@ export interface ResourceOf<T extends KubeObject> extends Resource {
   readonly sample?: T;
 }
 
-/** Gives admission and validation functions read access to other objects. */
+/** Lets admission and validation functions read other objects. */
 export interface Scope {
   readonly nowMs: number;
   get<T extends KubeObject>(resource: ResourceOf<T>, key: ObjectKey): T | undefined;
@@ -31,8 +31,8 @@ export interface Kind {
   /** Sets server-assigned fields after the schema defaults are applied. `old` is undefined for a new object. */
   readonly admit?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => JsonMap;
   /**
-   * Validates the object. Returns the reason for a 422 response, or undefined if the object is valid. It may throw to
-   * return a different status. CRD validation rules can be added here.
+   * Validates the object. Returns the reason for a 422 response, or undefined if the object is valid. To produce a
+   * different status, the function may throw. CRD validation rules can be added here.
    */
   readonly validate?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => string | undefined;
   /** The grace period of a deleted object; 0 for kinds that are removed immediately. */

@@ -25,8 +25,8 @@ function eventOf(event: StoredEvent, isWanted: (object: KubeObject) => boolean):
   const is = event.after !== undefined && isWanted(event.after);
   if (is && event.after !== undefined) return { type: was ? 'MODIFIED' : 'ADDED', object: event.after };
   if (!was || event.before === undefined) return undefined;
-  // A DELETED event carries the object's last state with the resource version of the deletion, so that a watch can
-  // resume from it.
+  // A DELETED event carries the object's last state, but the resource version of the deletion. A watch can therefore
+  // resume from that event.
   const last = fieldsOf(event.after ?? event.before);
   const metadata = { ...mapIn(last, 'metadata'), resourceVersion: String(event.revision) };
   return { type: 'DELETED', object: objectOf({ ...last, metadata }) };
@@ -58,7 +58,10 @@ class Alarm {
   }
 }
 
-/** Yields a resource's changes after a version, until the client's requested timeout. */
+/**
+ * Yields the changes to a resource that follow a given version. It stops when the timeout that the client requested
+ * expires.
+ */
 export async function* watchEvents(
   source: WatchSource,
   resource: Resource,

@@ -4,7 +4,10 @@ import { readSource } from '../../tidy/tree.ts';
 import { listOf, namesOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 
-/** Describes the values and types that the typed client exports, and the members of the objects that it returns. */
+/**
+ * Describes the values and types that the typed client exports. Also describes the members of the objects that the
+ * client returns.
+ */
 export function clientEntry(): Entry {
   const shortlink = client.connect({ nodes: ['http://127.0.0.1:1'] });
   const objects = { Shortlink: shortlink, Links: shortlink.links, Keys: shortlink.keys, Stream: shortlink.stream('a') };

@@ -16,8 +16,8 @@ import type { Entry } from '../entry.ts';
 import { objectsEntry } from './objects.ts';
 
 /**
- * Describes the objects that the operator creates for a cluster, and the labels and annotations that it uses to find
- * them.
+ * Describes the objects that the operator creates for a cluster. Also describes the labels and annotations by which the
+ * operator finds those objects.
  */
 export function clusterObjects(): Entry {
   const cluster = withPod({ tlsSecret: 'links-nodes-tls' }, { podMonitor: { interval: '30s' } });

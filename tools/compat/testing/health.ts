@@ -7,7 +7,10 @@ import { shapeEntry } from '../shape-entry.ts';
 
 const metrics = { contentType: 'text/plain', text: '' };
 
-/** Describes the probe and metrics responses of nodes and of the operator, both when healthy and when unhealthy. */
+/**
+ * Describes how nodes and the operator respond to probes and metrics requests, in both the healthy and the unhealthy
+ * state.
+ */
 export async function healthEntry(): Promise<Entry> {
   const [node, unhealthyNode, operator, unhealthyOperator] = await Promise.all([
     nodePages(true),

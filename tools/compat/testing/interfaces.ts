@@ -41,8 +41,8 @@ const plugin = pluginProgram(() => {
 });
 
 /**
- * Functions that describe each public interface of the current code. A release stores each result in a JSON file named
- * after its key.
+ * Each function describes one public interface of the current code. A release stores each result in a JSON file that is
+ * named after the function's key.
  */
 export const interfaces: Readonly<Record<string, () => Entry | Promise<Entry>>> = {
   http: () => httpEntry(apiDocument()),

@@ -24,7 +24,7 @@ function metricEntry(metric: MetricDefinition): Entry {
   return { fixed: { type, labels: Object.keys(labels).toSorted() }, parts: { ...values.parts, ...bounds } };
 }
 
-/** Describes the alerts with their labels, and the names of the recording rules. */
+/** Describes the alerts and their labels. For recording rules, it describes only the names. */
 export function alertsEntry({ groups }: Rules): Entry {
   const rules = groups.flatMap((group) => group.rules);
   return {

@@ -46,7 +46,7 @@ export interface NamedObject {
   };
 }
 
-/** Labels that contain the version, so their values change with every release. */
+/** These labels contain the version, so their values change with every release. */
 const releaseLabels = ['helm.sh/chart', 'app.kubernetes.io/version'];
 
 /** Describes the names, data keys, labels, annotations and ports of Kubernetes objects. */

@@ -90,7 +90,7 @@ async function shortlinkOutputs(directory: string): Promise<Readonly<Record<stri
   return Object.fromEntries(found);
 }
 
-/** Creates the data directory of a one-node `shortlink dev` cluster, for `add-node` to extend. */
+/** Creates the data directory of a one-node `shortlink dev` cluster, so that `add-node` can extend the cluster. */
 function createDevDirectory(directory: string): string {
   const data = join(directory, 'nodes');
   mkdirSync(join(data, 'node0'), { recursive: true });
@@ -152,7 +152,9 @@ async function planOfFile(argv: readonly string[]): Promise<CliResult> {
   return { exitCode: await runProgram(shortlinkPlan, argv, io), out: out.join('\n'), err: '' };
 }
 
-/** Runs the kubectl plugin's commands against an in-memory Kubernetes API, once the cluster has settled. */
+/**
+ * Waits until the cluster has settled, and then runs the kubectl plugin's commands against an in-memory Kubernetes API.
+ */
 async function pluginOutputs(directory: string): Promise<Readonly<Record<string, Entry>>> {
   const scene = new Scene();
   const rig = new PluginRig(scene);

@@ -13,8 +13,8 @@ function condition(type: string): string {
 }
 
 /**
- * Wraps a query so that it yields 0 if there are no clusters. It yields no data while the operator has no leader,
- * because cluster status is then stale.
+ * Wraps a query so that it yields 0 if there are no clusters. While the operator has no leader, the query yields no
+ * data, because the status of the clusters is stale.
  */
 function whileLeading(expr: string): string {
   return `(${expr} or vector(0)) and ${leaders} > 0`;

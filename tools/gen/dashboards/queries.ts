@@ -30,7 +30,8 @@ export function quantile(
 }
 
 /**
- * Returns a query for the fraction of a counter's events that also match `chosen`. It yields 0 if there are no events.
+ * Returns a query for the fraction of a counter's events that also match `chosen`. The query yields 0 if there are no
+ * events.
  */
 export function share(name: string, matchers: string, chosen: string, window = '$__rate_interval'): string {
   const all = `sum(rate(${name}{${matchers}}[${window}]))`;

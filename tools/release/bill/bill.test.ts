@@ -30,14 +30,14 @@ function namesOf({ components }: Pick<Bill, 'components'>): string[] {
   return components.map(({ name, version }) => `${name} ${version}`);
 }
 
-test('lists every npm package that some workspace needs at run time, and omits dev dependencies', () => {
+test('lists every npm package that a workspace needs at run time, and omits dev dependencies', () => {
   const names = npm.components.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['rocksdb', 'yaml', 'zod', 'preact', '@kubernetes/client-node']));
   expect(names).not.toContain('@marcbachmann/cel-js');
   expect(names).not.toContain('vitest');
 });
 
-test('lists installed Debian packages with a package URL that scanners recognize', () => {
+test('lists each installed Debian package under a package URL that scanners recognize', () => {
   const [libc, ...others] = debianPackages(status, '12');
   expect(others).toEqual([]);
   expect(libc).toMatchObject({ name: 'libc6', version: '2.36-9+deb12u10' });

@@ -20,8 +20,8 @@ export function npmBill(root: string): Bill {
 }
 
 /**
- * Removes development dependencies. `--omit=dev` cannot be used, because it also drops a package that one workspace
- * needs at runtime and another only for tests (npm/cli#7909).
+ * Removes development dependencies. `--omit=dev` cannot be used: if one workspace needs a package at run time and
+ * another needs it only for tests, that flag drops the package (npm/cli#7909).
  */
 export function withoutDevelopment(bill: Bill): Bill {
   const components = bill.components.filter((one) => !isForDevelopment(one));
