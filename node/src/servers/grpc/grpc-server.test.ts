@@ -172,7 +172,7 @@ describe('streams', () => {
   }
 
   test(
-    '2,000 pipelined puts and gets get responses with matching IDs, and a failure does not close the stream',
+    'responses to 2,000 pipelined requests have matching IDs, and a failed request does not close the stream',
     { tags: ['slow'] },
     async () => {
       const puts = Array.from({ length: 2000 }, (_, i) => {

@@ -275,7 +275,7 @@ describe('connections', () => {
   test.each([
     ['a request', 0],
     ['the rest of a request header', 10],
-  ])('serves a request if %s arrives while the server is stalled', async (_, sentBytes) => {
+  ])('responds if %s arrives while the server is stalled', async (_, sentBytes) => {
     let monotonicMs = 0;
     const { open } = await start({ clock: { nowMs: () => nowMs, monotonicMs: () => monotonicMs } });
     const socket = open().setNoDelay();
