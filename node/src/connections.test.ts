@@ -16,8 +16,8 @@ let ports: Readonly<Record<'redirect' | 'api' | 'ops' | 'peer', number>>;
 const sockets: Socket[] = [];
 
 /**
- * Starts a node that is limited to 400 open files. That leaves 200 for client connections, of which 50 are for the
- * APIs.
+ * Starts a node that is limited to 400 open files. That leaves 200 file descriptors for client connections, including
+ * 50 for the APIs.
  */
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'shortlink-connections-'));
@@ -60,8 +60,8 @@ async function crowd(listener: keyof typeof ports, count: number): Promise<void>
     socket.on('error', () => {});
   };
   await Promise.all(Array.from({ length: count }, open));
-  // Connections are accepted in order, so all the idle connections have been accepted once this later request
-  // completes.
+  // The node accepts connections in order. Once this later request completes, the node has accepted all the idle
+  // connections.
   await status(listener, '/');
 }
 

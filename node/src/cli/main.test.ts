@@ -11,7 +11,7 @@ const main = fileURLToPath(new URL('./main.ts', import.meta.url));
 const timeout = 60_000;
 
 /**
- * Runs the program in a child process. `stdout` is the output file descriptor; by default, output goes to a pipe that
+ * Runs the program in a child process. `stdout` is the output file descriptor. By default, output goes to a pipe that
  * is closed immediately.
  */
 async function run(argv: readonly string[], stdout?: number, more: NodeJS.ProcessEnv = {}) {
@@ -56,7 +56,7 @@ test.runIf(process.platform === 'linux')(
       return text(child.stderr);
     };
     expect(await runShell(shell(latin1))).toBe('shortlink: argument 3 is not valid UTF-8; convert it to UTF-8\n');
-    // A literal U+FFFD, which Node.js substitutes for invalid bytes, is still accepted.
+    // Node.js substitutes U+FFFD for invalid bytes, but a literal U+FFFD is still accepted.
     expect(await runShell(shell('\uFFFD'))).toContain('"127.0.0.1:x" is not');
   },
 );

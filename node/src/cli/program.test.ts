@@ -54,7 +54,7 @@ describe('a usage error exits with code 2 and explains the problem', () => {
 
 describe('help', () => {
   test.each(shortlink.commands.map((command) => [command.path.join(' '), command] as const))(
-    'of %s lists all flags of the command',
+    'for %s, lists all flags of the command',
     async (_, command) => {
       const result = await runCli([...command.path, '--help']);
       expect(result).toMatchObject({ exitCode: 0, err: '' });

@@ -14,7 +14,7 @@ it('lists no options for a node that sets only its identity, listeners and objec
   expect(optionsOf([...tls, 'node.zone=a', 'objectStore.url=s3://bucket/links'])).toEqual([]);
 });
 
-it('lists each non-default cluster-wide option as a setting that can be loaded again', () => {
+it('lists each non-default cluster-wide option in a form that can be loaded again', () => {
   const settings = [
     'tls.peer.caFile=/ca',
     'tls.peer.certFile=/cert',

@@ -29,7 +29,7 @@ function problems(sources: Parameters<typeof load>[0]): string[] {
 }
 
 describe('sources', () => {
-  test('flags override environment variables, which override the file, which overrides the defaults', () => {
+  test('the order of precedence is flags, environment variables, the file and then the defaults', () => {
     const yaml = 'redirect: { status: 301, threads: 3, maxAgeSeconds: 9 }';
     const env = { SHORTLINK_REDIRECT_STATUS: '307', SHORTLINK_REDIRECT_THREADS: '2' };
     const config = accepted({ argv: [...needed, '--redirect.status=308'], env, yaml });
@@ -66,7 +66,7 @@ describe('sources', () => {
     ]);
   });
 
-  test('relative paths in the config file resolve against its directory, and paths in flags stay unchanged', () => {
+  test("resolves a relative path against the config file's directory, unless the path comes from a flag", () => {
     const config = accepted({ argv: needed.with(3, 'data'), yaml: 'auth: { tokensFile: tokens.yaml }' });
     expect(config.data.dir).toBe('data');
     expect(config.auth.tokensFile).toBe('/etc/sl/tokens.yaml');
@@ -164,7 +164,7 @@ describe('the TLS ports of the APIs', () => {
     );
   });
 
-  test('require their own port numbers, and require tokens if other machines can reach them', () => {
+  test('require their own port numbers, and require tokens if they are reachable from other machines', () => {
     const open = (address: string): string[] => [...needed, ...files, '--api.tlsAddress', address];
     expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['api.tlsAddress: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(/^api\.tlsAddress: .* set auth\.tokensFile/);
@@ -199,7 +199,7 @@ describe('the live listener', () => {
       expect(problems({ argv: origins(wrong) })[0]).toMatch(/must be \* or an origin/);
   });
 
-  test('requires its own port, and requires tokens if other machines can reach it', () => {
+  test('requires its own port, and requires tokens if it is reachable from other machines', () => {
     const open = (address: string): string[] => [...needed, '--live.address', address];
     expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['live.address: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(
@@ -231,7 +231,7 @@ describe('an object store', () => {
     });
   });
 
-  test('with an invalid option is rejected', () => {
+  test('is rejected if one of its options is invalid', () => {
     const found = (...argv: string[]): string => problems({ argv }).join('\n');
     expect(found(...needed, '--objectStore.url', 'http://chunks')).toContain('s3://BUCKET');
     expect(found(...withStore('--objectStore.endpoint', '127.0.0.1:9000'))).toContain('not http://host:port');
@@ -264,7 +264,7 @@ describe('the hot tier limit', () => {
 });
 
 describe('the erasure deadline for deleted messages', () => {
-  test('defaults to 30 days, or longer if chunks.sealAfterMs and chunks.gcMinAgeMs require it', () => {
+  test('defaults to 30 days, unless chunks.sealAfterMs and chunks.gcMinAgeMs require more time', () => {
     const dayMs = 24 * 60 * 60_000;
     expect(accepted({ argv: needed }).streams.eraseWithinMs).toBe(30 * dayMs);
     const late = ['--chunks.sealAfterMs', '40d', '--chunks.gcMinAgeMs', '1d'];
@@ -323,7 +323,7 @@ test('an API on a non-loopback address requires tokens', () => {
   expect(problems({ argv: [...argv, '--auth.tokensFile', 'tokens'] })).toEqual([]);
 });
 
-test("no option's environment variable resembles a variable that Kubernetes injects for a Service", () => {
+test('the environment variables of options do not resemble the Service variables that Kubernetes injects', () => {
   const link = /_(?:SERVICE_HOST|SERVICE_PORT|PORT)(?:_|$)/;
   expect(
     Object.keys(options)
@@ -333,7 +333,7 @@ test("no option's environment variable resembles a variable that Kubernetes inje
 });
 
 describe('an ambiguous config file', () => {
-  test('causes a warning if YAML parses an unquoted string as a number and changes its text, as with 1.10', () => {
+  test('causes a warning if YAML changes an unquoted string such as 1.10 by parsing it as a number', () => {
     expect(load({ yaml: 'node: { zone: 1.10 }' })).toMatchObject({
       config: { node: { zone: '1.1' } },
       warnings: ['config.yaml: node.zone: 1.10 is parsed as 1.1; write "1.1" or "1.10" to say which you mean'],
@@ -342,7 +342,7 @@ describe('an ambiguous config file', () => {
       expect(load({ yaml })).toMatchObject({ warnings: [] });
   });
 
-  test('causes a warning if it sets an option twice, and the last value is used', () => {
+  test('causes a warning if it sets an option twice; the last value wins', () => {
     expect(load({ yaml: 'redirect.status: 301\nredirect: { status: 307 }' })).toMatchObject({
       config: { redirect: { status: 307 } },
       warnings: ['config.yaml: redirect.status: is specified more than once; using the last value'],

@@ -4,7 +4,7 @@ import { ChangesSchema } from '@shortlink/proto/watch.ts';
 import { expect, it } from 'vitest';
 import { eventJsonLines } from './watch-text.ts';
 
-it('prints only the attributes that are set on a link, as the HTTP API does', () => {
+it('prints only the link attributes that are set, as the HTTP API does', () => {
   const link = { code: 'hello', title: 'Hello', tags: ['docs'] };
   const value = create(ChangesSchema, { changes: [{ change: { case: 'link', value: link } }] });
   const [line = ''] = eventJsonLines({ case: 'changes', value });

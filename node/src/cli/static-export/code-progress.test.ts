@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { codeProgress } from './code-progress.ts';
 
-test('estimates progress from the last code of each page, and stops estimating if the codes are out of order', () => {
+test("estimates progress from each page's last code, and stops estimating if the codes are out of order", () => {
   const pages = [['-a', '0b'], [], ['V1'], ['zz', 'é'], ['a'], ['é']];
   expect(pages.map(codeProgress())).toEqual([0, 0, 50, 100, undefined, undefined]);
 });

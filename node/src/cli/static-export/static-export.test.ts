@@ -136,7 +136,7 @@ test('exports the links of a team', async () => {
   expect(Object.values(api.seen[1]?.headers ?? {})).toContain('web');
 });
 
-test('omits and reports codes that are not usable as file names, and writes nothing outside the site', async () => {
+test('if a code is not a usable file name, omits and reports the link and writes nothing outside the site', async () => {
   const site = newSite();
   mkdirSync(site);
   writeFileSync(join(site, 'CNAME'), 'kept');

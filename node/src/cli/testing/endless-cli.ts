@@ -4,8 +4,8 @@ import { runProgram } from '@shortlink/common/cli/run.ts';
 import { shortlink } from '../commands.ts';
 
 /**
- * Starts a long-running command. `leave` simulates a closed output pipe, which the command notices when it prints its
- * next line.
+ * Starts a long-running command. `leave` simulates a closed output pipe. The command notices the closed pipe when it
+ * prints its next line.
  */
 export function startCli(args: readonly string[], env: Io['env'], more: Pick<Io, 'outDrained'> = {}) {
   const out: string[] = [];

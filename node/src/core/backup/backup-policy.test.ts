@@ -33,7 +33,7 @@ it('if the first backup fails, reports the failure immediately and retries after
   );
 });
 
-it('reports a scheduled backup or verification as overdue once it is late by half the configured interval', () => {
+it('reports a scheduled backup or verification as overdue once it is half an interval late', () => {
   const state = { ...empty, last, verification };
   expect(backupProblem(state, policy, 36 * hourMs)).toBeUndefined();
   expect(backupProblem(state, policy, 37 * hourMs)?.reason).toBe('BackupOverdue');
@@ -56,7 +56,7 @@ it('after damage is found, verifies the next backup without waiting for the inte
   expect(dueJob(state, policy, hourMs)).toEqual({ kind: 'verify', backup: 'b' });
 });
 
-it('after a damaged backup is deleted, clears the reported problem and immediately verifies the latest backup', () => {
+it('after a damaged backup is deleted, clears the problem and immediately verifies the latest backup', () => {
   const queued = withJob({ ...empty, last }, { kind: 'verify', backup: 'deleted' }, 0);
   const state = withJobChanged(queued, 1, { state: 'failed', endedAtMs: 1, message: 'backup deleted is damaged' });
   expect(backupProblem(state, policy, 2)).toBeUndefined();

@@ -91,7 +91,7 @@ it("deletes garbage after its minimum age, even if the shard's clock does not ad
   expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 100 })).toEqual(['old']);
 });
 
-it('shortens the rewrite interval and the garbage grace period only if the erasure deadline requires it', () => {
+it('uses a shorter rewrite interval and garbage grace period only if the erasure deadline requires them', () => {
   expect(checkpointAgesWithin(15 * 24 * 60 * 60_000, 1000)).toEqual(defaultCheckpointAges);
   expect(checkpointAgesWithin(2000, 1000)).toEqual({ rewriteAfterMs: 1000, garbageMinAgeMs: 1400 });
 });

@@ -51,7 +51,7 @@ it('encodes a manifest as one JSON object whose checksum can be verified with sh
   expect(checksum).toBe(createHash('sha256').update(text.slice(start, -2)).digest('hex'));
 });
 
-it('rejects a document that is corrupt or truncated, or that has the wrong kind, version or cluster ID', () => {
+it('rejects a corrupt or truncated document, and a document with the wrong kind, version or cluster ID', () => {
   const expected = { kind: 'shard', clusterId, name } as const;
   const bytes = encodeDocument(manifest, sha256Of);
   for (let i = 13; i < bytes.length - 2; i += 7) {

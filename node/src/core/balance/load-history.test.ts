@@ -41,9 +41,7 @@ class LoadedCluster {
 }
 
 describe('balancing by load (P-I16)', () => {
-  /**
-   * Starts with two busy shards that are led by the same node, and returns the cluster after one minute of balancing.
-   */
+  /** Creates a cluster in which one node leads two busy shards. Returns the cluster after one minute of balancing. */
   function separated(): { cluster: LoadedCluster; busy: number[]; load: (shard: number) => number } {
     const cluster = new LoadedCluster(3, 9);
     const busy = cluster.ledBy('n0').slice(0, 2);
@@ -52,13 +50,13 @@ describe('balancing by load (P-I16)', () => {
     return { cluster, busy, load };
   }
 
-  it('gives each busy shard a leader node that leads no other shard, and then makes no further moves', () => {
+  it("gives each busy shard's leader a node without other leaders, and then makes no further moves", () => {
     const { cluster, busy, load } = separated();
     for (const shard of busy) expect(cluster.ledBy(cluster.groups.leaderNode(shard) ?? '')).toEqual([shard]);
     expect(cluster.run(120, load)).toBe(0);
   });
 
-  it('moves nothing while measurements are incomplete, while the cluster is idle, or after the load history is reset', () => {
+  it('moves nothing if measurements are incomplete, the cluster is idle, or the load history was reset', () => {
     const { cluster, load } = separated();
     expect(cluster.run(90, () => 0, false)).toBe(0);
     expect(cluster.run(12 * 60, () => 0)).toBe(0);
@@ -103,7 +101,7 @@ describe('balancing by load (P-I16)', () => {
     expect(groups.plan()).toHaveLength(1);
   });
 
-  it('balances any load on 10 nodes and 64 shards until no further leader transfer would improve the balance', () => {
+  it('with 10 nodes, 64 shards and any load, transfers leaders until no transfer would improve the balance', () => {
     const loads = fc.array(fc.oneof(fc.nat(200), fc.nat(6000)), { minLength: 64, maxLength: 64 });
     fc.assert(
       fc.property(loads, (writes) => {

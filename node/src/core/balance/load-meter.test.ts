@@ -9,8 +9,8 @@ import { LoadMeter } from './load-meter.ts';
 const windowMs = 8000;
 
 /**
- * Returns the meter of a replica that has been the leader for `forMs`, and has recorded 10 writes and 1000 bytes every
- * 10 ms.
+ * Returns the meter of a replica that has been the leader for `forMs`. The meter has recorded 10 writes and 1000 bytes
+ * every 10 ms.
  */
 function meterOf(keyOf: (i: number) => string, forMs = 20_000): LoadMeter {
   const meter = new LoadMeter(windowMs);

@@ -9,7 +9,7 @@ import { testBalancing } from './testing/settings.ts';
 const gib = 2 ** 30;
 const dayMinutes = 24 * 60;
 
-/** Returns the split and merge candidates after two shards have reported their load once a minute for `minutes`. */
+/** Makes two shards report their load once a minute for `minutes`, and returns the split and merge candidates. */
 function candidatesAfter(
   minutes: number,
   loadOf: (shard: number, minute: number) => Partial<ShardLoad>,
@@ -34,7 +34,7 @@ describe('automatic splits', () => {
     expect(candidatesAfter(60, (shard, minute) => (minute % 4 === 1 ? {} : busy(shard)))).toEqual([]);
   });
 
-  it('are triggered by the size of chunks (or of hot data, without an object store) until maxShards is reached', () => {
+  it('are triggered by chunk size (or by hot data size if there is no object store) until maxShards is reached', () => {
     const large = (shard: number) => (shard === 1 ? { hotBytes: 3 * gib } : { chunkBytes: 2.1 * gib });
     expect(candidatesAfter(0, large)).toEqual(['split 2 size']);
     expect(candidatesAfter(0, large, { hasObjectStore: false })).toEqual(['split 1 size']);
@@ -51,7 +51,7 @@ describe('automatic merges', () => {
     expect(candidatesAfter(week, (_, minute) => ({ writesPerSecond: minute === dayMinutes ? 400 : 0 }))).toEqual([]);
   });
 
-  it('skip shards whose combined size is too large, and boundaries that were not created automatically', () => {
+  it('skip shards that are too large in total, and keep boundaries that were not created automatically', () => {
     expect(candidatesAfter(week, () => ({ chunkBytes: gib / 4 }))).toEqual([]);
     expect(candidatesAfter(week, () => ({}), { isAutoCut: false })).toEqual([]);
   });

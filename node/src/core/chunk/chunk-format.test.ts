@@ -8,8 +8,8 @@ import { exampleChunk, exampleRows } from './testing/example.ts';
 const page = readFileSync(new URL('../../../../docs/spec/chunk-format.md', import.meta.url), 'utf8');
 
 /**
- * Returns the bytes of the worked example as hexadecimal digits. Each line of the example starts with the digits,
- * followed by three spaces and an explanation.
+ * Returns the bytes of the worked example as hexadecimal digits. Each line of the example consists of the digits, three
+ * spaces and an explanation.
  */
 function exampleOfPage(): string {
   const listing = /```example\n([\s\S]*?)```/.exec(page)?.[1] ?? '';

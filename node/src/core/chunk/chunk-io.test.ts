@@ -20,7 +20,7 @@ import { deadRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/
 
 const links = plausibleLinks(4000);
 const rows = rowsOfLinks(links);
-// The training sample covers only some of the links, so that the other links contain values that the model has not
+// The training sample covers only some of the links. The other links therefore contain values that the model has not
 // seen.
 const parameters = { ...defaultChunkParameters, sampleBytes: 150_000 };
 const { bytes, pieces, summary } = buildChunk(rows, parameters);
@@ -60,7 +60,7 @@ describe('a chunk of many links', () => {
 });
 
 describe('reading a chunk', () => {
-  it('takes one read to open the chunk, one read of at most 32 KiB per row, and usually none for an absent key', async () => {
+  it('takes one read to open the chunk, one read per row (at most 32 KiB), and usually no read for an absent key', async () => {
     const source = new BytesSource(bytes);
     const reader = await openBytes(bytes, { source, tailBytes: summary.tailBytes });
     expect(source.reads).toEqual([{ offset: bytes.length - summary.tailBytes, length: summary.tailBytes }]);
@@ -95,7 +95,7 @@ describe('reading a chunk', () => {
     expect(source.reads).toHaveLength(1);
   });
 
-  it('loads the blocks for lookups and scans through the loadBlock hook, so that they can be cached', async () => {
+  it('loads blocks through the loadBlock hook, so that lookups and scans can use a cache', async () => {
     const kept = new Map<number, Block>();
     const source = new BytesSource(bytes);
     const loadBlock = async (block: number, read: () => Promise<Block>): Promise<Block> => {

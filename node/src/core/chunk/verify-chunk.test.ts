@@ -35,7 +35,7 @@ interface Falsification {
   readonly blocks?: (actual: BlockIndexEntry[]) => BlockIndexEntry[];
 }
 
-/** Returns the test chunk with the same blocks, but with a falsified tail whose checksums are valid. */
+/** Returns a copy of the test chunk with a falsified tail. The blocks are unchanged, and the checksums are valid. */
 function withFalsification({
   properties = (actual) => actual,
   blocks = (actual) => actual,

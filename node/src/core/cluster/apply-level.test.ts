@@ -32,7 +32,7 @@ describe('raising the feature level', () => {
   });
 });
 
-it('rejects a joining node that does not declare support for the raised feature level', () => {
+it('rejects a joining node unless the node declares support for the raised feature level', () => {
   const addresses = { peer: 'x:1', redirect: 'x:2', api: 'x:3', grpc: 'x:4' };
   const node = { id: 'late', name: 'late', zone: '', weight: 100, addresses };
   const rejected = applyMetaCommand(raised, { type: 'putNode', node });

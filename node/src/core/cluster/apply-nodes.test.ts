@@ -11,7 +11,7 @@ import { formed, mapOf, nodeInfo, run } from './testing/maps.ts';
 const ids = (state: MetaState): string[] => ringMembers(mapOf(state).nodes).map(({ id }) => id);
 
 describe('marking a node OUT', () => {
-  it('removes the node from the ring until it returns, but keeps it in the cluster map', () => {
+  it('keeps the node in the cluster map, but removes it from the ring until the node returns', () => {
     const state = formed({ nodes: 3, shards: 1 });
     const out = run(state, { type: 'markOut', nodeId: 'n1', ringEpoch: 1, reason: 'silent' });
     expect(ids(out)).toEqual(['n0', 'n2']);
@@ -127,7 +127,7 @@ describe('the event log', () => {
     expect(same.events).toEqual(state.events);
   });
 
-  it('records why a node is draining when a new node takes the same name', () => {
+  it("if a new node takes an existing node's name, records why the existing node is draining", () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('new'), name: 'n2' } });
     expect(state.events.slice(-2)).toMatchObject([
       { kind: 'nodeJoined', nodeId: 'new' },

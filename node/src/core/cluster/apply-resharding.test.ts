@@ -35,7 +35,7 @@ function idsOf({ shards }: ClusterMap): number[] {
 }
 
 describe('a split or merge in the cluster map', () => {
-  it('is decided by whichever of completion and abandonment comes first', () => {
+  it('is either completed or abandoned, depending on which command comes first', () => {
     expect(idsOf(mapAfter(split))).toEqual([1]);
     expect(idsOf(mapAfter(split, complete, abandon))).toEqual([2, 3]);
     expect(idsOf(mapAfter(split, abandon, complete))).toEqual([1]);

@@ -33,7 +33,7 @@ it('a revocation is rejected below the feature level for signed tokens', () => {
   expect(revoke(old, idsOf(1, 1))).toMatchObject({ result: { ok: false }, lists: [] });
 });
 
-it("a revocation is dropped after the token's expiry plus a margin, by both the leader's and the gateway's clock", () => {
+it("a revocation is dropped once the leader's and the gateway's clocks both pass the token's expiry plus a margin", () => {
   const { state } = revoke(empty, idsOf(1, 1));
   const overMs = endsAtMs + revocationLimits.marginMs;
   expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
@@ -41,7 +41,7 @@ it("a revocation is dropped after the token's expiry plus a margin, by both the 
   expect(revoke(state, [], overMs).lists).toEqual([]);
 });
 
-it("when an issuer's revocation list is full, the oldest IDs of that list are replaced with a cutoff time", () => {
+it("when an issuer's revocation list is full, a cutoff time replaces the list's oldest IDs", () => {
   const many = idsOf(2, revocationLimits.idsOfIssuer + 10);
   expect(revoke(empty, [...idsOf(1, 200), ...many.toReversed()]).lists).toMatchObject([
     { ids: idsOf(1, 200), issuedUpToMs: 0 },
@@ -58,7 +58,7 @@ it('the longest revocation lists are shortened when the total number of IDs exce
   expect(lists.map(({ issuedUpToMs }) => issuedUpToMs)).toEqual([0, 50, 50, 50, 50, 50]);
 });
 
-it('a revocation for a new issuer is rejected at the issuer limit, and the existing lists are kept', () => {
+it('at the issuer limit, a revocation for a new issuer is rejected, and the existing lists are kept', () => {
   const full = revoke(empty, Array.from({ length: revocationLimits.issuers }, (_, i) => idsOf(i, 1)).flat());
   expect(full.lists.filter(({ issuedUpToMs }) => issuedUpToMs === 1)).toHaveLength(revocationLimits.issuers);
   expect(revoke(full.state, idsOf(revocationLimits.issuers, 1))).toMatchObject({
@@ -67,7 +67,7 @@ it('a revocation for a new issuer is rejected at the issuer limit, and the exist
   });
 });
 
-it('a cutoff time is kept until every token that it covers has expired', () => {
+it('a cutoff time is kept until all the tokens that it revokes have expired', () => {
   const { state } = revoke(empty, idsOf(1, revocationLimits.idsOfIssuer + 1));
   const dayMs = 86_400_000;
   expect(revoke(state, [], dayMs).lists).toMatchObject([{ ids: [], issuedUpToMs: 1 }]);

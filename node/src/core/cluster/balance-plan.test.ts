@@ -31,7 +31,7 @@ function settleSlowly(cluster: FakeGroups, afterRound?: () => void): void {
 }
 
 describe('replicas that share a zone (P-I16)', () => {
-  it("are spread over all zones again when a lost zone returns, including the meta group's replicas", () => {
+  it('are spread over all zones again when a lost zone returns, even in the meta group', () => {
     const cluster = new FakeGroups(formed({ nodes: 6, shards: 2, zones: ['a', 'b', 'c', 'a', 'b', 'c'] }));
     for (const id of ['n2', 'n5']) cluster.lose(id);
     cluster.settle();
@@ -53,7 +53,7 @@ describe('replicas that share a zone (P-I16)', () => {
     expect(cluster.plan()).toEqual([]);
   });
 
-  it('converge on as many zones as possible, however nodes join, leave and change zones', () => {
+  it('spread over as many zones as possible after any sequence of node joins, departures and zone changes', () => {
     const zones = fc.constantFrom('a', 'b', 'c', '');
     const event = fc.record({ kind: fc.constantFrom('join', 'drain', 'return', 'move'), pick: fc.nat(), zone: zones });
     const founders = fc.array(zones, { minLength: 3, maxLength: 7 });
@@ -84,7 +84,7 @@ describe('replicas that share a zone (P-I16)', () => {
 });
 
 describe('replicas that share a machine (P-I16)', () => {
-  /** Returns for each group the number of machines that its voters are on. */
+  /** For each group, returns the number of machines that host its voters. */
   function machineCounts(cluster: FakeGroups): number[] {
     const machineOf = (id: string) => cluster.map.nodes.find((node) => node.id === id)?.machine;
     return cluster.shards().map((shard) => {
@@ -133,7 +133,8 @@ describe('replicas that share a machine (P-I16)', () => {
           expectBestSpread();
         },
       ),
-      // Five nodes on three machines without zones: first as the result of a scale-up, then as an existing cluster.
+      // Five nodes run on three machines without zones. The first case reaches this layout through a scale-up, and the
+      // second case starts with it.
       {
         examples: [
           [[], [0, 1, 2], [0, 1], 4],
@@ -146,8 +147,7 @@ describe('replicas that share a machine (P-I16)', () => {
 
 describe('a shard with a learner', () => {
   /**
-   * Returns a cluster in which a learner on n3 will replace the replica of shard 1 on n0. Both nodes are in the same
-   * zone.
+   * Returns a cluster in which shard 1 is moving a replica from n0 to a learner on n3. Both nodes are in the same zone.
    */
   function moving(): FakeGroups {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 3, zones: ['a', 'b', 'c'] }));
@@ -165,7 +165,7 @@ describe('a shard with a learner', () => {
     cluster.leaders.set(shard, replicasOf(cluster.map, shard)?.find(({ nodeId }) => nodeId === node)?.id ?? 0);
   }
 
-  it('still spans all zones if the replica that the learner replaces has become the leader', () => {
+  it('still spans all zones if the outgoing replica has become the leader', () => {
     const cluster = moving();
     lead(cluster, 1, 'n0');
     for (let round = 0; round < 4; round++) {

@@ -58,7 +58,7 @@ describe('caches in the cluster map', () => {
     [3000, false, ['n2']],
     [5000, true, ['n2']],
   ])(
-    'after the owner is silent for %i ms (connected: %s), get these new owners: %j',
+    'get a new owner only after a timeout (silent for %i ms, connected: %s, new owners: %j)',
     (silentMs, isConnected, owners) => {
       const map = mapOf(run(empty, put('a'), put('b')));
       const settings = { suspectAfterMs: 5000, downAfterMs: 15_000, outAfterMs: 60_000, brakePercent: 50 };

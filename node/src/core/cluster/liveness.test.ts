@@ -25,7 +25,7 @@ function nodes(count: number, changes: Readonly<Record<number, Partial<NodeInfo>
 const states = ({ nodes: assessed }: ClusterLiveness): string[] => assessed.map(({ state }) => state);
 
 describe('a node', () => {
-  it('is ALIVE, SUSPECT or DOWN depending on the time since its last heartbeat, and OUT only if marked OUT', () => {
+  it('is ALIVE, SUSPECT or DOWN based on the age of its last heartbeat, and becomes OUT only when marked OUT', () => {
     const assessed = assessLiveness(
       nodes(6, { 5: { isOut: true } }),
       silence(0, 4_999, 5_000, 14_999, 15_000, 0),
@@ -40,7 +40,7 @@ describe('the brake (P-I7)', () => {
   const isPaused = (list: readonly NodeInfo[], historyOf: (id: string) => HeartbeatHistory): boolean =>
     assessLiveness(list, historyOf, settings).brake !== undefined;
 
-  it('stays off if one node of three or five is DOWN, and is on if two of five are DOWN', () => {
+  it('is off if one of three or one of five nodes is DOWN, and is on if two of five are DOWN', () => {
     expect(isPaused(nodes(3), silence(0, 0, 20_000))).toBe(false);
     expect(isPaused(nodes(5), silence(0, 0, 20_000))).toBe(false);
     expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
@@ -124,7 +124,7 @@ describe('planRing', () => {
     expect(plan(silence(0, 700_000, 20_000))).toBeUndefined();
   });
 
-  it('does not mark a held node OUT before the hold expires, or while the clock is not trusted', () => {
+  it('does not mark a held node OUT while the hold lasts or while the clock is not trusted', () => {
     const holds = [{ nodeId: 'n1', untilMs: 2000 }];
     expect(plan(silence(0, 700_000), { holds })).toBeUndefined();
     expect(plan(silence(0, 700_000), { holds, nowMs: 0 })).toBeUndefined();
@@ -132,7 +132,7 @@ describe('planRing', () => {
     expect(plan(silence(700_000), { holds })?.type).toBe('markOut');
   });
 
-  it('readmits a node once its heartbeats are steady, but not while they flap', () => {
+  it('readmits a node once its heartbeats are steady, but not while they are intermittent', () => {
     const out = mapOf(run(formed({ nodes: 5, shards: 1 }), { type: 'markOut', nodeId: 'n1', ringEpoch: 1 }));
     const historyOf =
       (silentMs: number, steadyMs: number) =>

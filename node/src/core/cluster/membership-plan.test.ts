@@ -25,7 +25,7 @@ describe('the membership plan', () => {
     expect([...led.values()].sort((a, b) => a - b)).toEqual([2, 2, 2]);
   });
 
-  it('grows a cluster of one node to three voters per group when nodes join, each first as a learner', () => {
+  it('grows each group from one voter to three as nodes join, and adds each new replica as a learner first', () => {
     const cluster = new FakeGroups(formed({ nodes: 1, shards: 2 }));
     for (const id of ['n1', 'n2'])
       cluster.state = applyMetaCommand(cluster.state, { type: 'putNode', node: nodeInfo(id) }).state;
@@ -60,7 +60,7 @@ describe('the membership plan', () => {
   });
 
   it.each(['stalled', 'unheard', 'silent'] as const)(
-    'keeps a draining voter if the other voters lack a quorum because one of their nodes is %s (P-I15)',
+    "if another voter's node is %s, keeps a draining voter that the quorum needs (P-I15)",
     (absence) => {
       const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
       cluster[absence].add('n1');
@@ -179,7 +179,7 @@ function shardReplicasOn(map: ClusterMap, nodeId: string): number {
 }
 
 describe('repair', () => {
-  it('replaces each voter on an OUT node with a learner, in a single joint configuration change (P-I8)', () => {
+  it("promotes a learner and removes the OUT node's voter in one joint configuration change (P-I8)", () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 4 }));
     cluster.settle();
     cluster.lose('n0');
@@ -202,7 +202,7 @@ describe('repair', () => {
     }
   });
 
-  it("keeps a lost node's voter until a node joins that can replace it", () => {
+  it("keeps a lost node's voter until a replacement node joins", () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 2 }));
     cluster.settle();
     cluster.lose('n1');
@@ -216,7 +216,7 @@ describe('repair', () => {
     expect(cluster.replicasOn('n9')).toBe(3);
   });
 
-  it('moves nothing while the brake is on, and continues when it is off (P-I7)', () => {
+  it('moves nothing while the brake is on, and resumes when the brake is off (P-I7)', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 4 }));
     cluster.settle();
     cluster.lose('n0');
@@ -235,7 +235,7 @@ describe('repair', () => {
     cluster.expectVoters(3);
   });
 
-  it('transfers leadership away from a DOWN node, but neither moves its replicas nor assigns it new ones', () => {
+  it('transfers leadership away from a DOWN node, but leaves its replicas in place and assigns it no new ones', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 5 }));
     cluster.settle();
     cluster.silent.add('n2');

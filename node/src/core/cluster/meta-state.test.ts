@@ -42,7 +42,7 @@ describe('the meta group’s state', () => {
     expect(map.meta).toHaveLength(3);
   });
 
-  it("spreads each group's initial replicas over zones, and replicas evenly over nodes", () => {
+  it("spreads each group's initial replicas over zones, and balances the replica counts of the nodes", () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 1, maxLength: 9 }),
@@ -121,7 +121,7 @@ describe('the meta group’s state', () => {
     expect(applyMetaCommand(drained, { type: 'setNodeState', nodeId: 'n1', state: 'draining' }).result.ok).toBe(false);
   });
 
-  it("drains a node when a new node takes the same name, which means that the old node's volume is lost", () => {
+  it("if a new node takes an existing node's name, drains the existing node because its volume is lost", () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     const map = mapOf(state);
     expect(map.nodes.find((node) => node.id === 'n1')?.state).toBe('draining');
@@ -161,7 +161,7 @@ describe('initial shards', () => {
     }
   });
 
-  it('divide streams evenly among the shards reserved for streams, and keep links out of those shards', () => {
+  it('divide streams evenly among dedicated stream shards, which hold no links', () => {
     const ranges = initialRanges({ links: 3, streams: 4 });
     const shardOfKey = (key: Uint8Array) => ranges.findLast(({ start }) => compareBytes(start, key) <= 0)?.id;
     const counts = new Map<number | undefined, number>();

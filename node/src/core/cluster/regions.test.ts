@@ -21,7 +21,7 @@ function drain(nodeId: string): MetaCommand {
   return { type: 'setNodeState', nodeId, state: 'draining' };
 }
 
-/** Creates a cluster with nodes n0 to n2, which have no region, and `nodes` more nodes (us0, us1, …) in region us. */
+/** Creates a cluster. Nodes n0 to n2 have no region, and `nodes` more nodes (us0, us1, …) are in region us. */
 function withUs(nodes: number, shards = 4): MetaState {
   const raised = run(formed({ nodes: 3, shards }), { type: 'raiseLevel', to: 4, members: ['n0', 'n1', 'n2'] });
   return run(raised, ...Array.from({ length: nodes }, (_, i) => put(`us${i}`, 'us')));
@@ -90,7 +90,7 @@ describe('readers (RG-I1)', () => {
     groups.expectVoters(3);
   });
 
-  it('do not prevent automatic splits when they are unavailable', () => {
+  it('do not prevent automatic splits, even if a reader is unavailable', () => {
     const groups = new FakeGroups(withUs(2));
     groups.silent.add('us0').add('us1');
     expect(areHomesHealthy(groups.map, groups.liveness())).toBe(true);
@@ -98,7 +98,7 @@ describe('readers (RG-I1)', () => {
     expect(areHomesHealthy(groups.map, groups.liveness())).toBe(false);
   });
 
-  it('and the home region are inherited by both shards after a split', () => {
+  it('are assigned to both shards after a split, and both shards keep the home region', () => {
     const groups = settled(settled(new FakeGroups(withUs(3, 2))), twoHomes);
     const plan = { kind: 'split', shard: 2, at: utf8('r') } as const;
     const map = mapOf(
@@ -114,7 +114,7 @@ describe('readers (RG-I1)', () => {
 });
 
 describe('home regions', () => {
-  it('each get a share of the shards, and lose those shards when they are no longer listed as homes', () => {
+  it('each get a share of the shards, and a region loses its shards when it stops being a home', () => {
     const groups = settled(settled(new FakeGroups(withUs(3))), twoHomes);
     expect(layout(groups.map)).toEqual(['3 eu voter', inEu, inEu, inUs, inUs]);
     expect(layout(settled(groups, { type: 'setShardHome', shard: 1, region: 'us' }).map)[1]).toBe(inUs);
@@ -156,7 +156,7 @@ describe('home regions', () => {
     expect(rejection(withUs(2), command)).toContain(message);
   });
 
-  it("reject too few shards, a shard assigned to a region that is not a home, and the drain of a home's last node", () => {
+  it('require enough shards and at least one node each, and a shard cannot be assigned to any other region', () => {
     expect(rejection(withUs(3, 1), twoHomes)).toContain('too few shards');
     expect(rejection(withUs(3), { type: 'setShardHome', shard: 1, region: 'us' })).toContain('region us is not a home');
     expect(rejection(run(withUs(3), twoHomes, drain('us0'), drain('us1')), drain('us2'))).toContain(
@@ -177,7 +177,7 @@ describe('home regions', () => {
 });
 
 describe('isolation between regions (RG-I5)', () => {
-  it('the brake of one region does not stop a node in another region from being marked OUT', () => {
+  it("one region's brake does not prevent marking a node OUT in another region", () => {
     const map = mapOf(withUs(3));
     const settings = { suspectAfterMs: 1, downAfterMs: 2, outAfterMs: 3, brakePercent: 34 };
     const plan = (isDown: (id: string) => boolean) => {

@@ -13,7 +13,7 @@ function group(acked: Record<number, number>) {
   return { known, leases };
 }
 
-it('a new leader releases a change once every member has either acknowledged it or reported holding no lease', () => {
+it('a new leader releases a change once each member has acknowledged the change or reported that it has no lease', () => {
   const { known, leases } = group({ 1: 9, 2: 8, 3: 0 });
   expect(leases.ackedByAll(laterMs)).toBe(0);
   known.set(3, 7);
@@ -25,7 +25,7 @@ it('a new leader releases a change once every member has either acknowledged it 
   expect(leases.ackedByAll(laterMs)).toBe(7);
 });
 
-it("a new leader releases no change for one lease duration after a restart, a member's removal or a snapshot", () => {
+it("after a restart, a member's removal or a snapshot, a new leader holds back changes for one lease duration", () => {
   const { known, leases } = group({ 1: 9, 2: 9 });
   expect(leases.ackedByAll(laterMs - 1)).toBe(0);
   expect(leases.ackedByAll(laterMs)).toBe(9);

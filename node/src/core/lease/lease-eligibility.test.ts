@@ -20,13 +20,13 @@ it.each([
   { acked: 1000, roundTripMs: 300, delayMs: 499, isAdmitted: true },
   { acked: 1000, roundTripMs: 300, delayMs: 500, isAdmitted: false },
 ])(
-  "the maximum lag at which a replica gets a lease increases by the replica's round-trip time: %j",
+  "a replica's round-trip time is added to the maximum lag that still allows a lease: %j",
   ({ isAdmitted, ...applicant }) => {
     expect(afterOneSecond().admits({ id: 2, ...applicant }, leader)).toBe(isAdmitted);
   },
 );
 
-it('a lagging replica gets no lease until it has acknowledged all entries released before the lag was detected', () => {
+it('once a replica is found to lag, it gets no lease until it acknowledges the entries that were already released', () => {
   const eligibility = afterOneSecond();
   const admits = (acked: number) => eligibility.admits({ id: 2, acked, roundTripMs: 0, delayMs: undefined }, leader);
   expect([admits(1), admits(999), admits(1000)]).toEqual([false, false, true]);

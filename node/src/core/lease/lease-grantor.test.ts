@@ -5,7 +5,7 @@ import { LeaseGrantor } from './lease-grantor.ts';
 import type { LeaseRequest } from './lease-message.ts';
 import { leaseLengthMs } from './lease-times.ts';
 
-/** Creates the lease grantor of leader 1, together with a map of the index that each member has acknowledged. */
+/** Creates the lease grantor of leader 1, and a map from each member to its acknowledged index. */
 function leader(incoming: readonly number[], outgoing: readonly number[] = []) {
   const acked = new Map<number, number>();
   const grantor = new LeaseGrantor(1, {
@@ -49,7 +49,7 @@ it('a lease in a joint configuration needs confirmation from both the old and th
   expect(grantor.grant(requestOf(2, round), 1000)).toBe(leaseLengthMs);
 });
 
-it('changes wait for every lease holder until its lease expires, even if the holder has left the group', () => {
+it('changes wait for a lease holder until the lease expires, even if the holder has left the group', () => {
   const { grantor, acked } = leader([1]);
   expect(grantor.ackedByHolders(1000)).toBe(Number.POSITIVE_INFINITY);
   grantor.grant(requestOf(2, 0), 1000);

@@ -21,7 +21,7 @@ function grantOf(requestId: number, more: Partial<LeaseGrant> = {}): LeaseGrant 
   };
 }
 
-it('a lease starts once the granted index is settled, and expires at request time + duration - drift margin', () => {
+it('a lease starts once the granted index is settled, and lasts for its duration minus the drift margin', () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask));
@@ -32,7 +32,7 @@ it('a lease starts once the granted index is settled, and expires at request tim
   expect(holder.lease(2600)).toBeUndefined();
 });
 
-it('a lease keeps its number while it is renewed in time, and gets a new number after it has expired', () => {
+it('a lease keeps its number if it is renewed in time, and gets a new number after an expiry', () => {
   const holder = new LeaseHolder(1);
   const renew = (atMs: number): void => {
     holder.granted(grantOf(holder.ask(term, atMs).ask));
@@ -69,7 +69,7 @@ it('requests a lease again immediately if the leader needs a confirmation, or af
   expect(holder.ask(term + 1, 1002).round).toBe(0);
 });
 
-it('end() gives up the lease immediately, and returns the request ID of the grant that the leader may forget', () => {
+it('end() gives up the lease immediately, and returns the request ID so that the leader can forget the grant', () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask));

@@ -63,7 +63,7 @@ describe('the merge policy', () => {
     expect(inputs.map(({ object }) => object.name)).toEqual(['4-4', '3-3']);
   });
 
-  it('adds the next older run to the merge while the output would be larger than that run', () => {
+  it('adds older runs to the merge as long as the output would be larger than the next older run', () => {
     const sizes = [10, 20, 10, 10];
     const inputs = chooseMerge(runsOf(sizes.map((size, i) => chunk([i + 1, i + 1], size))), policy);
     expect(inputs).toHaveLength(4);
@@ -89,7 +89,7 @@ describe('the merge policy', () => {
     }
   });
 
-  it('respects maxCandidates for any generation sizes, with at most about twice the optimal write amplification', () => {
+  it('respects maxCandidates for any generation sizes, and write amplification stays within about twice the optimum', () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 100_000 })), { maxLength: 300 }),
@@ -115,7 +115,7 @@ describe('the merge policy', () => {
   });
 });
 
-it('merge outputs have the target size, or a larger size if there would otherwise be too many outputs', () => {
+it('gives merge outputs the target size, but enlarges them if there would be too many', () => {
   expect(outputBytes([chunk([1, 1], 2000 * mib)], policy)).toBe(256 * mib);
   expect(outputBytes([chunk([1, 1], 512_000 * mib)], policy)).toBe(512 * mib);
 });

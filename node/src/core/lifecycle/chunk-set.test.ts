@@ -35,14 +35,14 @@ describe('a chunk set', () => {
     expect(names).toEqual([undefined, 'old-a', 'old-a', undefined, undefined, 'old-b', 'old-c', 'old-c', undefined]);
   });
 
-  it('CL-I9: is rejected if two chunks overlap in both generations and keys, so that row order is ambiguous', () => {
+  it('CL-I9: is rejected if two chunks overlap in both generations and keys, because row order would be ambiguous', () => {
     expect(() => runsOf([testChunk('a', [1, 3]), testChunk('b', [1, 3])])).toThrow(InvariantError);
     expect(() => runsOf([testChunk('a', [1, 3]), testChunk('b', [3, 4])])).toThrow(/CL-I9/);
     const apart = [testChunk('a', [1, 3], [0x10, 0x18]), testChunk('b', [3, 4], [0x19, 0x20])];
     expect(runsOf(apart)).toHaveLength(2);
   });
 
-  it('reports the same maximum number of candidates per key as a brute-force check of every key', () => {
+  it('reports a maximum candidate count that matches a brute-force check of every key', () => {
     const chunk = fc.tuple(fc.integer({ min: 0, max: 30 }), fc.nat({ max: 10 }));
     fc.assert(
       fc.property(fc.array(chunk, { maxLength: 12 }), (ranges) => {

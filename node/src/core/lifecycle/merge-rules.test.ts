@@ -111,7 +111,7 @@ describe('REPLACE', () => {
     expect(replaceProblem(replace, { ...done, result: { ...result, dropped } }, inputs)).toBe('unbalanced');
   });
 
-  it("assigns outputs the inputs' generation range, and increments the level only if there are several inputs", () => {
+  it('gives the outputs the generation range of the inputs, and increments the level only if there are several inputs', () => {
     const deep = { ...old, level: 2 };
     expect(mergedChunks([young, deep], result.outputs, 9)).toEqual([
       { object: output, firstGeneration: 1, lastGeneration: 2, level: 3, addedVersion: 9, holders: ['n1', 'n3'] },

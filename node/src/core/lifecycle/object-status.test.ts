@@ -43,8 +43,8 @@ it('CL-I14: an object is an orphan only if no current or future log entry can re
     [name(5, 50, 1), 'referenced'],
     [name(4, 60, 1), 'referenced'],
     [name(3, 30, 1), 'garbage'],
-    // These objects come from another attempt to export a generation that is still hot, or to run the merge in
-    // progress.
+    // These objects come from other attempts: an export of a generation that is still hot, or a run of the merge that
+    // is in progress.
     [name(5, 50, 2), 'pending'],
     [name(6, 99, 1), 'pending'],
     [name(4, 60, 2), 'pending'],
@@ -82,13 +82,13 @@ it.each([
   expect(garbageWait(garbage, { timeMs: garbage.unlinkedAtMs + shardMs }, rule)).toBe(wait);
 });
 
-it('CL-I13: garbage is not deleted until a manifest that no longer references it has been published', () => {
+it('CL-I13: garbage is not deleted until a published manifest no longer references it', () => {
   const rule = { minAgeMs: 3000, knownForMs: () => 3000 };
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 5 })).toBe('manifest');
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 4 })).toBeUndefined();
 });
 
-it('CL-I13: an object is deleted only if the records confirmed by the leader still list it as garbage', () => {
+it('CL-I13: an object is deleted only if the leader-confirmed records still list it as garbage', () => {
   const { records } = view;
   expect(confirmedGarbage([garbage.name, 'forgotten meanwhile'], records)).toEqual([garbage.name]);
   const both = { ...records, chunks: [testChunk(garbage.name, [3, 3])] };

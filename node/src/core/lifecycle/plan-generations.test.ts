@@ -57,7 +57,7 @@ function input(records: readonly GenerationRecord[], fields: Partial<PlanInput> 
 const names = (work: readonly LifecycleWork[]): string[] =>
   work.map((one) => (one.kind === 'propose' ? one.command.type : one.kind));
 
-it("seals a generation by its locally measured age when shard time is ahead of the node's clock", () => {
+it("if shard time is ahead of the node's clock, seals a generation based on its locally measured age", () => {
   const base = input([]);
   const ahead = { ...base, view: { ...base.view, generations: [generation(9, 'active', { startedAtMs: 3_600_000 })] } };
   expect(names(planGenerations({ ...ahead, activeForMs: 59_999 }))).toEqual([]);
@@ -81,7 +81,7 @@ describe('a leader', () => {
     for (const [fields, expected] of steps) expect(names(planGenerations(input([record(fields)])))).toEqual(expected);
   });
 
-  it("exports a generation again if a quorum voted for a digest that differs from the exported object's", () => {
+  it("exports a generation again if the quorum's digest differs from the digest of the exported object", () => {
     const other = { object, readback: digest, placement, holders: ['n1', 'n2'] };
     const disagreeing = votes.map(({ replica }) => ({ replica, digest: 'b'.repeat(64) }));
     expect(names(planGenerations(input([record({ ...other, votes: disagreeing })])))).toEqual(['export']);
@@ -99,7 +99,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('seals the active generation by size or age, unless it is empty or too many sealed generations are waiting', () => {
+  it('seals the active generation by size or age, but not if it is empty or the sealed backlog is full', () => {
     const sealing = (active: Partial<GenerationSummary>, waiting = 0): string[] => {
       const base = input([]);
       const older = Array.from({ length: waiting }, (_, i) => generation(i + 1, 'sealed'));

@@ -55,14 +55,14 @@ it('a node downloads its missing chunks, least replicated first, and reports cop
   expect(plan.reports).toEqual([{ shard: 1, holds: [c], drops: [] }]);
 });
 
-it('a node asks to be removed as a holder of chunks that it is no longer assigned, even without a local copy', () => {
+it('if a chunk is no longer assigned to a node, the node asks to be removed as a holder, even if it has no copy', () => {
   const [a = '', b = '', c = ''] = names('n1', false);
   const shards = [shard([chunk(a, ['n1', 'n2']), chunk(b, ['n1']), chunk(c)])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set([a]) });
   expect(plan).toEqual({ downloads: [], reports: [{ shard: 1, holds: [], drops: [a, b] }], unknown: [] });
 });
 
-it("downloads a generation's chunk only after placement, and lists local files that no record references", () => {
+it("downloads a generation's chunk only after placement, and lists unreferenced local files", () => {
   const [a = '', b = ''] = names('n1', true);
   const shards = [shard([], [generation(a), generation(b, { placement })])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set(['left-over']) });
@@ -90,7 +90,7 @@ it.each([
   ['the only node of the first home', 'eu', ['n1'], [], 1],
   ['the only node of another region', 'us', ['n1'], [], 0],
   ['an unreachable node of another region', 'us', ['n1', 'n2'], ['n2'], 1],
-])('counts the under-replicated chunks with %s', (_, region, holders, unreachable, underReplicated) => {
+])('counts the under-replicated chunks in this case: %s', (_, region, holders, unreachable, underReplicated) => {
   const nodes = holders.map((id) => ({ ...nodeInfo(id), region, state: 'active' as const, isOut: false }));
   const map = { ...mapOf(formed({ nodes: 1, shards: 1 })), nodes, regions: { homes: ['eu'], readers: 2 } };
   const reported = reportedPlacement({ ...placement, nodes: holders }, { map, self: 'n1', unreachable });

@@ -49,7 +49,7 @@ describe('a merge', () => {
     expect(plan({ isLeader: false })).toBeUndefined();
   });
 
-  it('that erases messages includes their chunk and all newer runs, and starts even if no regular merge is due', () => {
+  it('is started early to erase messages, and includes the chunk with those messages and all newer runs', () => {
     const names = (erases: string, runs = runsOf(chunks.slice(1))): unknown => {
       const work = plan({ runs, erases: { chunk: erases, deadBytes: 0 } });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
@@ -61,8 +61,8 @@ describe('a merge', () => {
   });
 
   it('is not started to erase messages while the disk lacks space for the outputs', () => {
-    // Each output is copied to two of the three nodes, so this node needs space for 134 of the 200 bytes, plus one
-    // 10-byte output.
+    // Each output is copied to two of the three nodes. This node therefore needs space for 134 of the 200 bytes, plus
+    // one 10-byte output.
     const inputs = (fields: Partial<MergeInput>): number => {
       const work = plan({ runs: runsOf(chunks.slice(1)), erases: { chunk: 'c3', deadBytes: 0 }, ...fields });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs.length : 0;
@@ -88,7 +88,7 @@ describe('a merge', () => {
     expect(inputs(143)).toBeUndefined();
   });
 
-  it('is run by the node named in the merge record, even if that node is a follower or has restarted', () => {
+  it('runs on the node that the merge record names, even if that node is a follower or has restarted', () => {
     expect(plan({ merge: record, isLeader: false })).toEqual({ kind: 'merge', record });
     expect(plan({ merge: record, self: 'n2' })).toBeUndefined();
   });
@@ -111,7 +111,7 @@ describe('a merge', () => {
     }
   });
 
-  it('is verified by a node other than the merging node, and by the next verifier after a timeout', () => {
+  it('is verified by a node other than the merging node, and passes to the next verifier after a timeout', () => {
     const verify = { kind: 'verify', record: merged, result: merged.result };
     expect(plan({ merge: merged, self: 'n3', isLeader: false })).toEqual(verify);
     expect(plan({ merge: merged, self: 'n2' })).toBeUndefined();
@@ -128,7 +128,7 @@ describe('a merge', () => {
     expect(plan({ merge, remoteNodes: ['us0'] })).toBeUndefined();
   });
 
-  it("times out by locally measured time when shard time is ahead of the node's clock", () => {
+  it("times out based on locally measured time if shard time is ahead of the node's clock", () => {
     const waited = { nowMs: 0, stepForMs: 2 * 24 * 60 * 60_000 };
     const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };
     expect(plan({ merge: merged, self: 'n3', nowMs: 0 })).toMatchObject({ kind: 'verify' });

@@ -94,8 +94,8 @@ function step(lifecycle: Lifecycle, next: GenerationEvent) {
 }
 
 /**
- * Random events alone hardly ever reach RETIRE, so three in four events are steps that healthy nodes would propose
- * next.
+ * Random events alone hardly ever reach RETIRE. Three in four events are therefore the next step that a healthy node
+ * would propose.
  */
 const history = fc.array(fc.oneof({ weight: 3, arbitrary: fc.nat({ max: 8 }) }, { weight: 1, arbitrary: event }), {
   minLength: 10,

@@ -22,7 +22,7 @@ function viewOf(shard: TestShard): LifecycleView {
   return result.kind === 'lifecycle' ? result.view : expect.fail('no view');
 }
 
-/** Returns the steps that a generation is waiting for, each with its missing count, as in `votes 2`. */
+/** Returns a generation's pending steps. Each step includes the number that is still missing, as in `votes 2`. */
 function waits(shard: TestShard, generation = 1): string[] {
   const view = viewOf(shard);
   const record = view.records?.generations.find(({ id }) => id === generation) ?? expect.fail('no record');

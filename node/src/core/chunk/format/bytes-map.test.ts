@@ -15,7 +15,7 @@ describe('a map of bytes', () => {
     expect([...map.entries()]).toHaveLength(keys.length);
   });
 
-  it('uses a copy of the first `length` bytes as the key if a length is given', () => {
+  it('if `length` is given, copies the first `length` bytes and uses them as the key', () => {
     const map = new BytesMap<string>();
     const bytes = utf8('https://example.com/');
     map.set(bytes, 'scheme', 8);

@@ -12,7 +12,7 @@ import { Timeline } from './timeline.ts';
 import { chooseUrlPrefixes, UrlPrefixes } from './url-prefixes.ts';
 
 describe('the value of a link row', () => {
-  it('is split into the same fields that the state machine decodes, and joining them restores the original bytes', () => {
+  it('is split into the fields that the state machine decodes, and joining the fields restores the original bytes', () => {
     fc.assert(
       fc.property(linkRows, (rows) => {
         for (const { value } of rows) {

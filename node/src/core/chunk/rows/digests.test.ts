@@ -46,7 +46,7 @@ describe('the content digest', () => {
     expect(digestOf(rows)).toBe(sha256(...rows));
   });
 
-  // Replicas compare these digests, so they must be the same on each machine and in each version.
+  // Replicas compare these digests, so the digests must be the same on each machine and in each version.
   it('has stable values for known rows', () => {
     expect(digestOf([])).toBe('e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855');
     expect(digestOf([row('\u0010ab', 'value')])).toBe(

@@ -87,7 +87,7 @@ describe('a merge', () => {
     expect((await merge([[pair('a', 'new', 3)], [pair('a', 'old', 3)]])).rows).toEqual([pair('a', 'new', 3)]);
   });
 
-  it('drops a tombstone only if no older row of its key can exist outside the merge', async () => {
+  it('drops a tombstone only if no older row with the same key can exist outside the merge', async () => {
     const index = rowKey(namespaces.linkByCreator, creatorIndexSuffix(utf8('bob'), 4));
     const rows = sortedRows([pair('a', undefined, 2), pair('b', undefined, 3), { key: index, value: indexTombstone }]);
     const requested: Uint8Array[] = [];
@@ -106,7 +106,7 @@ describe('a merge', () => {
     expect(merged).toEqual({ rows: [dead], dropped: [link('gone', 3)] });
   });
 
-  it('loses no rows: the row sum of the input equals the row sum of the output plus the dropped rows', async () => {
+  it("loses no rows: the row sums of the output and of the dropped rows add up to the input's row sum", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(stateRows, { maxLength: 5 }), fc.boolean(), async (sources, isOldest) => {
         const { rows, dropped } = await merge(sources, () => isOldest);
@@ -129,7 +129,7 @@ describe('a merge', () => {
     await expect(merge([[pair('b', 'x', 1), pair('a', 'x', 2)]])).rejects.toThrow(/not in ascending order/);
   });
 
-  it('closes its sources when its reader stops early', async () => {
+  it('closes its sources if the consumer stops reading early', async () => {
     let closed = 0;
     async function* endless(): SortedRows {
       try {

@@ -21,7 +21,7 @@ function remainders(asOfMs: number, ...rows: readonly ChunkRow[]): (ChunkRow | u
 }
 
 describe('retention of stream rows in a merge', () => {
-  it('drops batches before the first retained message, and trims the batch that contains that message', () => {
+  it('drops the batches that precede the first retained message, and trims the batch that contains that message', () => {
     const rows = [
       headRow('s', { first: 5 }),
       batchRow('s', 1, 'a', 'b'),

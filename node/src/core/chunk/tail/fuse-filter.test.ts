@@ -30,7 +30,7 @@ describe('MurmurHash3', () => {
 });
 
 describe('a fuse filter', () => {
-  it('contains every key that it was built from, both before and after an encoding round trip', () => {
+  it('contains all its input keys, both before and after an encoding round trip', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.uint8Array({ maxLength: 12 }), { minLength: 1, maxLength: 300 }), (keys) => {
         const filter = filterOf(keys);

@@ -25,7 +25,7 @@ export const testOrigin: ChunkOrigin = {
   term: 5,
 };
 
-/** Parameters with blocks so small that a few rows span several blocks. */
+/** Parameters with very small blocks, so that a few rows span several blocks. */
 export const smallBlocks: ChunkParameters = { ...defaultChunkParameters, blockMaxBytes: 400, sampleBytes: 1000 };
 
 export interface BuiltChunk {

@@ -27,7 +27,7 @@ export class FakeGroups {
   readonly unheard = new Set<NodeId>();
   /** Nodes whose disks are full. */
   readonly full = new Set<NodeId>();
-  /** Nodes whose replicas do not respond to their leaders, although the nodes count as ALIVE. */
+  /** Nodes that count as ALIVE, although their replicas do not respond to the leaders. */
   readonly stalled = new Set<NodeId>();
   /** The brake of the first home region. The brakes of other regions are derived from `silent`. */
   brake: string | undefined;
@@ -63,7 +63,7 @@ export class FakeGroups {
     return this.shards().filter((shard) => replicasOf(this.map, shard)?.some(({ nodeId }) => nodeId === id)).length;
   }
 
-  /** Marks the node as silent and OUT; the groups that it led elect another leader. */
+  /** Marks the node as silent and OUT. Each group that the node led elects another leader. */
   lose(id: NodeId): void {
     this.silent.add(id);
     this.state = applyMetaCommand(this.state, { type: 'markOut', nodeId: id, ringEpoch: this.map.ringEpoch }).state;
