@@ -43,14 +43,14 @@ export async function s3Store(): Promise<TestStore> {
   };
 }
 
-/** Lists the paths of the chunks in the object store that `shortlink dev` keeps in its data directory. */
+/** Lists the paths of the chunks in the object store. `shortlink dev` keeps that store in its data directory. */
 export function chunkObjectsOf({ data }: { readonly data: string }): string[] {
   const directory = join(data, 'objects');
   const names = filesBelow(directory).filter((name) => name.endsWith('.chunk') && name.includes('chunks/'));
   return names.map((name) => join(directory, name));
 }
 
-/** Lists files except hidden ones, which belong to uploads in progress. */
+/** Lists all files that are not hidden. Hidden files belong to uploads in progress. */
 function filesBelow(directory: string): string[] {
   return below(directory, '').toSorted();
 }

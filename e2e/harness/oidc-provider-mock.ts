@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs oidc-provider-mock, an OpenID Connect provider that is built on Python's Authlib and so shares no code with
+// Runs oidc-provider-mock, an OpenID Connect provider. It is built on Python's Authlib, so it shares no code with
 // openid-client or oidc-provider. It is installed under node_modules on first use.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -9,7 +9,7 @@ export interface OperatorProcess extends AsyncDisposable {
   readonly ops: string;
 }
 
-/** Starts the operator in a separate process, with one cluster on a fake Kubernetes API. */
+/** Starts the operator in a separate process. It connects to a fake Kubernetes API that contains one cluster. */
 export async function startOperator(): Promise<OperatorProcess> {
   const child = spawn(
     process.execPath,

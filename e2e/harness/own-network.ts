@@ -19,8 +19,9 @@ export const podBridge = 'pods';
 const unshare = ['unshare', ...(userInfo().uid === 0 ? [] : ['--user', '--map-root-user']), '--net', '--mount'];
 
 /**
- * A Perl script that runs a command without IPv6 sockets, like a kernel booted with `ipv6.disable=1`. Its seccomp
- * filter makes socket(AF_INET6, …) fail with EAFNOSUPPORT. System call numbers depend on the CPU architecture.
+ * A Perl script that runs a command with IPv6 sockets disabled, as if the kernel were booted with `ipv6.disable=1`. The
+ * script's seccomp filter makes socket(AF_INET6, …) fail with EAFNOSUPPORT. System call numbers depend on the CPU
+ * architecture.
  */
 const withoutIpv6Sockets = `
 my ($prctl, $socket) = @{{ x64 => [157, 41], arm64 => [167, 198] }->{shift @ARGV}};
@@ -33,8 +34,8 @@ syscall($prctl, 38, 1, 0, 0, 0) == 0 && syscall($prctl, 22, 2, $program) == 0 or
 exec { $ARGV[0] } @ARGV or die "$ARGV[0]: $!";`;
 
 /**
- * Returns the script that sets up the namespace. It mounts a private /run, where `ip netns` stores its namespaces, and
- * mounts the file $E2E_HOSTS as /etc/hosts.
+ * Returns the script that sets up the namespace. The script mounts the file $E2E_HOSTS as /etc/hosts. It also mounts a
+ * private /run, where `ip netns` stores its namespaces.
  */
 function script(family: Family): string {
   const { other, bridge, length } = podNet[family];
@@ -51,7 +52,7 @@ mount --bind "$E2E_HOSTS" /etc/hosts
 exec "$@"`;
 }
 
-/** Wraps a command so that it runs in a network with only addresses of `family`. */
+/** Wraps a command so that it runs in a separate network. All addresses in that network belong to `family`. */
 export function inOwnNetwork(family: Family, command: readonly string[]): readonly string[] {
   const filter = family === 'IPv6' ? [] : ['perl', '-e', withoutIpv6Sockets, arch()];
   return [...unshare, 'sh', '-c', script(family), 'sh', ...filter, ...command];

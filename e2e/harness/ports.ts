@@ -6,7 +6,7 @@ import { defined } from '@shortlink/common/assert.ts';
 
 const offsets = [0, 100, 200, 300, 400, 500, 600];
 const firstBase = 21_000;
-// All ports stay below 32,768, where the ephemeral port range of Linux begins.
+// All ports stay below 32,768, which is the start of Linux's ephemeral port range.
 const bases = 16;
 const stepPorts = 700;
 

@@ -11,7 +11,7 @@ export interface PrometheusPrograms {
 export type Found = { readonly programs: PrometheusPrograms } | { readonly why: string };
 
 /**
- * Finds Prometheus in the directory that PROMETHEUS names or on the PATH, and otherwise downloads the Linux
+ * Looks for Prometheus in the $PROMETHEUS directory or on the PATH. If it is not found, downloads the Linux
  * distribution's package.
  */
 export async function findPrometheus(): Promise<Found> {

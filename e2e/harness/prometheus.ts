@@ -9,9 +9,9 @@ import { freePort } from './ports.ts';
 import type { PrometheusPrograms } from './prometheus-programs.ts';
 import { eventually } from './wait.ts';
 
-/** An address that Prometheus scrapes, and the labels that it adds to the series. */
+/** An address that Prometheus scrapes, and the labels that Prometheus adds to the scraped series. */
 export interface ScrapeTarget {
-  /** host:port that serves /metrics. */
+  /** The host:port that serves /metrics. */
   readonly address: string;
   readonly labels: Readonly<Record<string, string>>;
 }
@@ -75,13 +75,13 @@ export class PrometheusServer implements AsyncDisposable {
     return server;
   }
 
-  /** Evaluates an expression at an instant, by default now. */
+  /** Evaluates an expression at `time`, which defaults to the current time. */
   async query(expression: string, time?: Date): Promise<QueryResult> {
     const { data, error } = await this.#evaluate(expression, time);
     return { series: data?.result.length ?? 0, error };
   }
 
-  /** Returns the names of the alerts that were pending or firing at an instant, sorted. */
+  /** Returns the sorted names of the alerts that were pending or firing at `time`. */
   async alerts(time: Date): Promise<readonly string[]> {
     const { data, error } = await this.#evaluate('count by (alertname) (ALERTS)', time);
     if (data === undefined) throw new Error(`Prometheus did not list its alerts: ${error}`);

@@ -4,8 +4,8 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
 /**
- * A decoded reply. A bulk string is represented by its content, and an aggregate by an array. Other types keep their
- * type prefix, as in `+OK` and `:1`.
+ * A decoded reply. A bulk string is represented by its content, and an aggregate is represented by an array. Other
+ * types keep their type prefix, as in `+OK` and `:1`.
  */
 export type RawReply = string | null | readonly RawReply[];
 

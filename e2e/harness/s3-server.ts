@@ -16,12 +16,12 @@ const region = 'us-east-1';
 const credentials = { AWS_ACCESS_KEY_ID: 'shortlink-tests', AWS_SECRET_ACCESS_KEY: 'for-tests-only' } as const;
 const startTimeoutMs = 120_000;
 /**
- * A shell script that runs the server and stops it when standard input closes, which also happens if the tests are
- * killed.
+ * A shell script that runs the server and stops it when standard input closes. Standard input also closes if the tests
+ * are killed.
  */
 const supervisor = '"$@" & read -r _; kill $!; wait';
 
-/** Returns why no S3 server can be started here, or undefined if one can. */
+/** Returns the reason why an S3 server cannot be started on this machine, or undefined if it can be started. */
 export function whyNoS3Servers(): string | undefined {
   const hasGo = spawnSync('go', ['version'], { stdio: 'ignore' }).status === 0;
   return hasGo ? undefined : 'the Go toolchain, which builds S3 servers, is not on the PATH';
@@ -38,7 +38,7 @@ export interface S3Location {
 }
 
 export interface S3Server {
-  /** The access key ID and secret, under the names of their AWS environment variables. */
+  /** The access key ID and the secret access key, keyed by the names of their AWS environment variables. */
   readonly credentials: { readonly AWS_ACCESS_KEY_ID: string; readonly AWS_SECRET_ACCESS_KEY: string };
   /** The directory in which the server stores its objects as files. */
   readonly folder: string;
@@ -80,8 +80,8 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
 }
 
 /**
- * Writes a credentials file whose permissions are limited to `policy`, and returns its path. MinIO issues the
- * credentials through its AWS STS API.
+ * Writes a credentials file and returns its path. The credentials grant only the permissions in `policy`. MinIO issues
+ * them through its AWS STS API.
  */
 export async function limitedCredentials(server: S3Server, policy: string): Promise<string> {
   const { endpoint } = server.place('');
@@ -108,7 +108,7 @@ interface Invocation {
 
 function invocationOf(kind: S3ServerKind, address: string, directory: string): Invocation {
   const { AWS_ACCESS_KEY_ID: user, AWS_SECRET_ACCESS_KEY: password } = credentials;
-  // versitygw needs --iam-dir to reject an unknown access key in the same way as AWS.
+  // With --iam-dir, versitygw rejects an unknown access key in the same way as AWS does.
   if (kind === 'versitygw')
     return {
       args: ['--port', address, '--region', region, '--quiet', '--iam-dir', dirname(directory), 'posix', directory],

@@ -47,7 +47,7 @@ it('forwards bytes in order after the delay, and passes them to the observer', a
   socket.destroy();
 });
 
-it('closes existing and new connections after cut() until heal() is called', async () => {
+it('closes both existing and new connections between cut() and heal()', async () => {
   using server = await echoServer();
   await using proxy = await TcpProxy.open({ host: '127.0.0.1', port: server.port });
   const socket = await connect(proxy.port);

@@ -105,7 +105,7 @@ export class TcpProxy implements AsyncDisposable {
       line.push(this.#delayMs, () => {
         this.#lines.delete(line);
         // Destroy the other socket only if this connection broke. After a graceful close, the other side may still have
-        // bytes to read.
+        // unread bytes.
         if (!from.readableEnded) to.destroy();
       });
     });

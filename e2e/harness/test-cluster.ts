@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Launches the local clusters of all scenarios, compatibility tests, load tests and benchmarks.
+// Launches local clusters for all scenarios, compatibility tests, load tests and benchmarks.
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { eventually } from './wait.ts';
 export interface ClusterOptions extends Launch {
   readonly nodes: number;
   readonly shards?: number;
-  /** Passes --regions, which must list `nodes` nodes. */
+  /** The value of --regions. It must list as many nodes as the `nodes` option specifies. */
   readonly regions?: string;
   readonly regionDelayMs?: number;
   /** Passes --demo. */
@@ -38,7 +38,7 @@ export interface ExistingCluster extends Launch {
 
 const run = promisify(execFile);
 const startTimeoutMs = 120_000;
-/** The number of extra nodes for which ports are reserved, so that `addNode` can create them later. */
+/** Ports are reserved for this many extra nodes, so that `addNode` can create those nodes later. */
 const spareNodes = 2;
 
 /** Real node processes on the loopback interface. */
@@ -109,12 +109,12 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Waits until the given nodes accept writes.
-   * @throws Error with the tails of their logs after the timeout
+   * @throws Error if the timeout expires. The message includes the tails of the nodes' logs.
    */
   async ready(nodes: readonly TestNode[] = this.nodes, timeoutMs = this.#startTimeoutMs): Promise<void> {
     const areWritable = async (): Promise<boolean> => {
-      // Ignore the exit code after startup. `shortlink dev` also exits with an error if a test kills all nodes before
-      // the command has seen them become ready.
+      // Ignore the exit code after startup. A test may kill all nodes before `shortlink dev` has seen them become
+      // ready, and the command then exits with an error.
       if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
       return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
     };
@@ -239,8 +239,8 @@ export async function clusterStatus(node: { readonly api: string }): Promise<Clu
 function tailOf(node: TestNode): string {
   try {
     const lines = node.log.split('\n');
-    // Show all error lines in addition to the tail, because other threads may log many lines after the error that
-    // explains the exit.
+    // Show all error lines in addition to the tail. The error that caused the exit may not be in the tail, because
+    // other threads may log many lines after it.
     const shown = lines.filter((line, i) => i >= lines.length - 15 || /^\{"level":[56]0,/.test(line));
     return `${node.folder}:\n${shown.slice(-30).join('\n')}`;
   } catch {

@@ -13,8 +13,8 @@ export interface Launch {
   /** Environment variables for the nodes, in addition to those of this process. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /**
-   * Starts each restarted node in its own process session, as `shortlink dev` does. This affects performance, because
-   * Linux shares CPU time equally among sessions, and only then among the processes of each session.
+   * Starts each restarted node in its own process session, as `shortlink dev` does. This affects performance: Linux
+   * first divides CPU time equally among sessions, and then divides each session's share among its processes.
    */
   readonly isDetached?: boolean;
   /** Serves Redis clients, as with `shortlink dev --resp`. */
@@ -65,7 +65,7 @@ export class TestNode {
     return readFileSync(join(this.folder, 'log'), 'utf8');
   }
 
-  /** Reads the process id from the file that the storage process writes. */
+  /** Reads the process ID from the node's pid file. */
   pid(): number {
     const pid = Number(readFileSync(join(this.folder, 'pid'), 'utf8'));
     // The file may still be empty, and process ID 0 would signal the whole process group.
@@ -118,12 +118,12 @@ export class TestNode {
     await eventually(`${this.name} to be ready`, async () => this.isReady(), 120_000);
   }
 
-  /** Signals the process that `start` spawned, even before it has written its pid file. */
+  /** Signals the process that `start` spawned. This works even before the process has written its pid file. */
   signalStarted(name: NodeJS.Signals): void {
     this.#started?.kill(name);
   }
 
-  /** Waits until the process that `start` spawned exits, and returns its exit code. */
+  /** Waits for the exit of the process that `start` spawned, and returns its exit code. */
   async exitCode(): Promise<number | null> {
     const child = this.#started;
     if (child === undefined) throw new Error('the node was not started by the test');
@@ -161,7 +161,7 @@ export class TestNode {
   stopIfRunning(): void {
     this.#started?.kill('SIGKILL');
     try {
-      // SIGCONT first, in case a test has stopped the process.
+      // Send SIGCONT first, in case a test has paused the process.
       this.signal('SIGCONT');
       this.signal('SIGKILL');
     } catch {

@@ -11,7 +11,8 @@ export interface WebSite extends Disposable {
 }
 
 /**
- * Serves an empty page and the given scripts, keyed by path. The site's origin differs from the origins of all nodes.
+ * Serves an empty page and the given scripts, which are keyed by path. The site's origin differs from the origins of
+ * all nodes.
  */
 export async function startWebSite(scripts?: ReadonlyMap<string, Buffer>): Promise<WebSite> {
   const server = createServer(({ url = '' }, response) => {

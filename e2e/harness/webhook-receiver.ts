@@ -19,7 +19,7 @@ export interface Receiver extends Disposable {
   /** The requests that failed verification. */
   readonly errors: unknown[];
   secret: string;
-  /** Returns the HTTP status to respond with, or undefined to leave the request without a response. */
+  /** Returns the HTTP status of the response, or undefined to send no response. */
   respond: () => number | undefined;
 }
 

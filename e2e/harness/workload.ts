@@ -24,11 +24,11 @@ export interface WorkloadOptions {
   /** The pause between two requests of a create-only client. */
   readonly createPauseMs?: number;
   /**
-   * How long an operation with an unknown outcome is retried; 0 disables retries. A retried write keeps its idempotency
-   * key. Retries are needed because an HTTP request can fail if it is sent while the server is closing the connection.
+   * How long an operation is retried if its outcome is unknown. 0 disables retries. A retried write keeps its
+   * idempotency key. Retries are needed because an HTTP request can fail while the server is closing the connection.
    */
   readonly retryMs?: number;
-  /** The number of read-only clients per node. Each requests redirects for the shared codes from its node. */
+  /** The number of read-only clients per node. Each client asks its node for the redirects of the shared codes. */
   readonly visitors?: number;
   /** The fraction of reads that use the API instead of the redirect listener. */
   readonly apiReads?: number;
@@ -88,7 +88,7 @@ export class Workload implements AsyncDisposable {
     return this.#acknowledged;
   }
 
-  /** The number of operations of all clients so far, with or without a response. */
+  /** The total number of operations so far, including those that received no response. */
   get operations(): number {
     return this.#operations;
   }
@@ -98,7 +98,7 @@ export class Workload implements AsyncDisposable {
     return this.#unanswered;
   }
 
-  /** The highest latency of an operation that received a response. */
+  /** The highest latency among the operations that received a response. */
   get slowestMs(): number {
     return this.#slowestMs;
   }

@@ -10,7 +10,7 @@ const stored = 0;
 const deflated = 8;
 
 /**
- * Returns the bytes of one file of a zip archive (APPNOTE 6.3, without 64-bit sizes and encryption).
+ * Returns the contents of one file in a zip archive (APPNOTE 6.3). 64-bit sizes and encryption are not supported.
  * @throws Error when the file is missing or the archive is malformed.
  */
 export function readZipFile(archive: Buffer, path: string): Buffer {
@@ -29,7 +29,7 @@ export function readZipFile(archive: Buffer, path: string): Buffer {
   throw new Error(`there is no ${path} in the zip archive`);
 }
 
-/** Returns the content of the file whose directory entry begins at `at`. */
+/** Returns the contents of a file. `at` is the offset of the file's directory entry. */
 function contentOf(archive: Buffer, at: number): Buffer {
   const method = archive.readUInt16LE(at + 10);
   const packedBytes = archive.readUInt32LE(at + 20);

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { KindCluster } from './providers/kind/kind-cluster.ts';
 
-/** Creates a kind cluster without the operator for the `contract` project, and returns the function that deletes it. */
+/**
+ * Creates a kind cluster for the `contract` project, without installing the operator. Returns a function that deletes
+ * the cluster.
+ */
 export async function setup(): Promise<(() => Promise<void>) | undefined> {
   if (process.env['E2E_PROVIDER'] === 'existing') return undefined;
   const cluster = await KindCluster.create(`${process.env['E2E_CLUSTER'] ?? 'shortlink-e2e'}-contract`, 'zones');

@@ -104,8 +104,8 @@ async function setUpKind(shape: Shape): Promise<Setup> {
 }
 
 /**
- * Prepares an existing Kubernetes cluster. E2E_LOAD is an optional command that loads an image, given as its last
- * argument, onto the machines.
+ * Prepares an existing Kubernetes cluster. E2E_LOAD is an optional command that loads an image onto the machines. The
+ * image is passed as the command's last argument.
  */
 async function setUpExisting(): Promise<Installed> {
   const kubeconfig = process.env['KUBECONFIG'];

@@ -33,7 +33,7 @@ export async function highest(cluster: TestCluster, name: string): Promise<numbe
   return Math.max(...(await Promise.all(cluster.nodes.map(async (node) => metric(node, name)))));
 }
 
-/** Returns the node with the most chunk copies, excluding the first node. */
+/** Returns the node that holds the most chunk copies. The first node is never chosen. */
 export async function largestHolder(cluster: TestCluster): Promise<TestNode> {
   const held = await Promise.all(
     cluster.nodes.slice(1).map(async (node) => ({ node, copies: await metric(node, 'shortlink_node_chunks_held') })),

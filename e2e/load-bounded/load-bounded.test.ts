@@ -44,7 +44,7 @@ describe('verdicts', () => {
     expect(notFlat(measurements)).toEqual([]);
   });
 
-  it('reports values that double with the link count as not flat', () => {
+  it('does not report a value as flat if it doubles with the link count', () => {
     const grown = (links: number): Measurement =>
       measuredAt(links, {
         hotKeys: links / 10,
@@ -108,7 +108,7 @@ describe('report', () => {
   });
 });
 
-it('parses the command line with defaults, rejects invalid arguments, and lists the options in the usage text', () => {
+it('parses the command line, applies defaults and rejects invalid arguments', () => {
   expect(parseCommandLine([])).toMatchObject({ links: 2_000_000, 'seal-bytes': 4 * mib });
   expect(parseCommandLine(['--links', '5'])).toContain('--links');
   expect(parseCommandLine(['more'])).toContain('unexpected arguments: more');

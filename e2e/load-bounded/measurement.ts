@@ -14,20 +14,23 @@ export interface Measurement {
   readonly tableBytes: number;
   readonly logBytes: number;
   readonly residentBytes: number;
-  /** The total size of the snapshots that a replaced node received for all groups. */
+  /** The total size of the snapshots that a replaced node received, summed over all groups. */
   readonly snapshotBytes: number;
   /**
-   * The time from restarting a killed node until it was ready. `firstRedirectMs` is the time until its first redirect.
+   * The time between the restart of a killed node and its readiness. `firstRedirectMs` is the time until its first
+   * redirect.
    */
   readonly readyMs: number;
   readonly firstRedirectMs: number;
-  /** The time from starting a node with an empty disk until all replicas and chunk copies were restored. */
+  /**
+   * A node is started with an empty disk. This is the time that it then takes to restore all replicas and chunk copies.
+   */
   readonly replacedMs: number;
   readonly chunks: number;
   /** The number of objects awaiting deletion. */
   readonly garbage: number;
   readonly candidates: number;
-  /** Average number of times that merges rewrote a row. */
+  /** The average number of times that a row was rewritten by merges. */
   readonly rewrites: number;
   /** Number of sampled links with a wrong redirect. */
   readonly wrongCount: number;

@@ -34,7 +34,7 @@ export function usage(): string {
     'usage: npm run -s load:bounded -- [flags]',
     '',
     'Loads links into three nodes with small generations and an S3 server, and checks that the size of the hot data does not',
-    'grow with the links. Then kills a node and deletes its disk, disconnects the object store, reads every link through every',
+    'grow with the link count. Then kills a node and deletes its disk, disconnects the object store, reads every link through every',
     'node, deletes all disks and rebuilds the cluster from the bucket.',
     '',
     flagsHelp(flags),

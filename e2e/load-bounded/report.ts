@@ -56,7 +56,7 @@ export function renderReport(report: BoundedReport): string {
     `every link through every node: ${readText(readAll)}`,
     `all disks lost: rebuilt after ${seconds(disaster.rebuiltMs)}, nodes ready after ${seconds(disaster.readyMs)}, first response after ${seconds(disaster.firstAnswerMs)}, all responses after ${seconds(disaster.allAnswersMs)}: ${readText(disaster.read)}`,
     ...[whileCut, readAll, disaster.read].flatMap(({ wrong }) => wrong),
-    isGood(report) ? 'the hot data did not grow with the links, and every redirect was right' : 'FAILED',
+    isGood(report) ? 'the hot data did not grow with the link count, and every redirect was right' : 'FAILED',
   ];
   return lines.join('\n');
 }

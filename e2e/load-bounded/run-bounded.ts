@@ -28,7 +28,7 @@ export interface BoundedReport {
   readonly createdPerSecond: number;
   readonly measurements: readonly Measurement[];
   readonly verdicts: readonly Verdict[];
-  /** The result of reading a sample while the object store was unavailable and one node had lost its disk. */
+  /** The result of reading a sample during the object store outage. One node had also lost its disk. */
   readonly whileCut: ReadBackResult;
   /** Reads of every link through every node. */
   readonly readAll: ReadBackResult;
@@ -69,7 +69,7 @@ function settingsOf(flags: BoundedFlags, store: TestStore, proxy: TcpProxy): str
     // the run.
     'rocksdb.memtableBytes=8MiB',
     'raft.compactBytes=8MiB',
-    // Without a cache every redirect reads from the hot or cold tier.
+    // Without a cache, every redirect reads from the hot or cold tier.
     'redirect.cacheBytes=0',
   ];
 }

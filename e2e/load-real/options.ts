@@ -39,7 +39,7 @@ export function usage(): string {
     'usage: npm run -s load:real -- [flags]',
     '',
     'Creates a link for every URL in three npm packages, reads each back through another node, and prints a report.',
-    'Without --api and --redirect it starts a cluster of its own, and also measures disk, memory and restarts.',
+    'If --api and --redirect are omitted, starts its own cluster and also measures disk usage, memory usage and restarts.',
     '',
     flagsHelp(flags),
   ].join('\n');

@@ -17,7 +17,7 @@ import type { LoadFlags } from './options.ts';
 import type { LoadReport, NodeUse } from './report/load-report.ts';
 
 const sampleLinks = 1000;
-/** The total number of URLs, both from the packages and generated. */
+/** The total number of URLs, including both the packages' URLs and the generated URLs. */
 const allLinks = 1_815_900;
 
 /** Loads the links, reads them back, and measures time, disk and memory. */

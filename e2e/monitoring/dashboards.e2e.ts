@@ -143,8 +143,8 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('max(max_over_time(shortlink_node_chunks_under_replicated[10s])) == 0');
       return series > 0;
     });
-    // Keep visiting links, because ratio metrics have no series without recent visits. Stay below 100 visits in total,
-    // because slow redirects can raise alerts above that threshold.
+    // Keep visiting links, because ratio metrics have no series without recent visits. Stay below 100 visits in total.
+    // Above that threshold, slow redirects can raise alerts.
     let count = 0;
     time = await prometheus.wellScrapedInstant(targets.length, async () => {
       await use(cluster, [`c${count++}`]);
@@ -186,7 +186,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     });
   });
 
-  it('the metrics that this test lists as absent have no series', async () => {
+  it('none of the metrics in the `absent` list has a series', async () => {
     for (const metric of absent.keys())
       expect(await prometheus.query(metric, time)).toEqual({ series: 0, error: undefined });
   });

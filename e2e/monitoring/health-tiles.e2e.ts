@@ -25,7 +25,9 @@ interface Tile {
 
 /** A gauge's value, or a counter's increase per minute. */
 type Series = readonly [name: string, value: number];
-/** A new value for the series that match a pattern. If several changes match a series, only the first applies. */
+/**
+ * A new value for all series that match a pattern. If several changes match a series, only the first change applies.
+ */
 type Change = readonly [series: RegExp, value: number | 'gone'];
 type Scenario = readonly [
   dashboard: string,
@@ -137,7 +139,7 @@ function samples([name, before]: Series, changes: readonly Change[]): string {
 }
 
 /**
- * Returns a query that counts the tile's values that are displayed in the `wanted` colour. As in Grafana, value
+ * Returns a query that counts how many of the tile's values are displayed in the `wanted` colour. As in Grafana, value
  * mappings override thresholds.
  */
 function colorQuery({ targets: [{ expr }], fieldConfig: { defaults } }: Tile, wanted: string): string {

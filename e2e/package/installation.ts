@@ -13,8 +13,8 @@ import { defined } from '@shortlink/common/assert.ts';
 const run = promisify(execFile);
 
 /**
- * The PATH without the node_modules directories that the test runner prepends, so that programs use the system's
- * Node.js.
+ * The test runner prepends node_modules directories to the PATH. This value omits them, so that programs use the
+ * system's Node.js.
  */
 const systemPath = (process.env['PATH'] ?? '')
   .split(delimiter)
@@ -30,7 +30,7 @@ export class Installation {
 
   constructor(npm: 'system' | 10 | 12) {
     this.npm = npm;
-    // npm 12 needs a newer Node.js than users may have.
+    // npm 12 needs a recent Node.js, and the system's version may be too old.
     const path = npm === 12 ? [dirname(process.execPath), systemPath].join(delimiter) : systemPath;
     const { NODE_COMPILE_CACHE: _, ...env } = process.env;
     this.#env = { ...env, PATH: path };

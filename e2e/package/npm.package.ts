@@ -61,7 +61,7 @@ describe('npm archive', () => {
 test.skipIf(!existsSync(join(root, '.git')))('npm installs the latest commit from Git', async () => {
   installation = new Installation('system');
   const before = await installation.run('npm', 'run', '--silent', 'version');
-  // npm 12 requires this flag, which older versions do not recognize.
+  // npm 12 requires this flag. Older versions do not recognize it.
   await installation.install('--allow-git=root', `git+${pathToFileURL(root).href}`);
   expect(await installation.run('npm', 'run', '--silent', 'version')).toBe(before);
   expect(await followFirstLink(installation)).toBe(destination);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the node image for arm64, which compiles RocksDB, and runs it under emulation on an x64 machine.
+// Builds the node image for arm64, and runs the image under emulation on an x64 machine. The build compiles RocksDB.
 import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

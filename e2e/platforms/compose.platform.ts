@@ -53,7 +53,10 @@ async function untilServing(host = 'go.test'): Promise<void> {
   await eventually(`a redirect on ${host}`, async () => (await status()) === 302, 120_000);
 }
 
-/** Fails unless Caddy uses only its internal CA to issue certificates. Caddy would otherwise contact a public CA. */
+/**
+ * Fails if Caddy has any certificate issuer other than its internal CA. This prevents Caddy from contacting a public
+ * CA.
+ */
 async function requireInternalIssuer(): Promise<void> {
   const adapt = ['caddy', 'adapt', '--config', '/etc/caddy/Caddyfile'];
   const { apps } = JSON.parse(await compose('run', '--rm', '--no-deps', '-T', 'caddy', ...adapt)) as {
@@ -122,7 +125,7 @@ test('Caddy issues certificates for a new domain and its alias, but not for unkn
   await expect(visitThrough(proxy, 'https://other.test/hello')).rejects.toThrow('tlsv1 alert internal error');
 });
 
-test('a request sent while the node restarts is held by the proxy and then succeeds', async () => {
+test('if a request arrives during a node restart, the proxy holds it until it can succeed', async () => {
   await compose('stop', 'node');
   const node = await compose('ps', '--all', '--quiet', 'node');
   expect(await inspect('container', node, '{{.State.ExitCode}}')).toBe('0');
@@ -130,7 +133,7 @@ test('a request sent while the node restarts is held by the proxy and then succe
   expect(visit).toEqual(redirect);
 });
 
-test('links, the token and the CA survive a crash and container recreation', async () => {
+test('links, the token and the CA survive when the containers are killed and recreated', async () => {
   await compose('kill');
   await compose('down');
   await compose('up', '--detach', '--wait');
@@ -138,7 +141,7 @@ test('links, the token and the CA survive a crash and container recreation', asy
   expect(await clientThrough(proxy).links.get('hello')).toMatchObject({ url });
 });
 
-test('a visitor cannot evade the rate limit on unknown codes by forging X-Forwarded-For', async () => {
+test('a forged X-Forwarded-For header does not bypass the rate limit on unknown codes', async () => {
   const statuses = new Set<number | undefined>();
   for (let i = 0; i < 60; i++) {
     const headers = { 'x-forwarded-for': `198.18.${i}.1` };

@@ -13,7 +13,10 @@ export async function findQemu(cpu: 'aarch64' | 'x86_64'): Promise<string> {
   return join(unpacked.folder, 'usr/bin', name);
 }
 
-/** Writes scripts to `bin` that run the programs of an unpacked arm64 image on a Cortex-A53, the oldest supported CPU. */
+/**
+ * Writes wrapper scripts to `bin`. They run the programs of an unpacked arm64 image on an emulated Cortex-A53, the
+ * oldest supported CPU.
+ */
 export async function emulateImage(image: string, bin: string): Promise<{ node: string; shortlink: string }> {
   const [node, shortlink, preload] = [join(bin, 'node'), join(bin, 'shortlink'), join(bin, 'exec-path.cjs')];
   mkdirSync(bin);

@@ -28,7 +28,7 @@ export async function exchangeDatabases(other: Runtime): Promise<void> {
 }
 
 /**
- * Returns Node.js flags that load the binding from `directory`/prebuilds. The environment variable is set from
+ * Returns Node.js flags that load the binding from `directory`/prebuilds. The flags set an environment variable from
  * JavaScript, because shells drop variables whose names contain `@` or `/`.
  */
 export function bindingFlags(directory: string): string[] {

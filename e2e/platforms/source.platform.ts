@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compiles RocksDB with the system's compiler, as on an x64 machine where npm's binding does not load.
+// Compiles RocksDB with the system's compiler. An x64 machine needs this fallback if the prebuilt binding from npm does
+// not load.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -28,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(checkout, { recursive: true }));
 
-/** Runs `make up` until it has followed its example link, then stops it and returns its output. */
+/** Runs `make up` until the command has followed its example link. Then stops the command and returns its output. */
 async function makeUp(): Promise<string> {
   const args = ['-C', checkout, 'up', `BASE_PORT=${await freeBasePort(3)}`];
   const make = spawn('make', args, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -53,7 +54,7 @@ test('a second make up does not recompile', async () => {
   expect(output).toContain('followed  302');
 });
 
-test('the compiled binding runs on a CPU without AVX, and its databases are compatible with the prebuilt binding', async () => {
+test('the compiled binding runs without AVX and can exchange databases with the prebuilt binding', async () => {
   const nehalem = [await findQemu('x86_64'), '-cpu', 'Nehalem', process.execPath] as const;
   await expect(exchangeDatabases([...nehalem, ...bindingFlags(rocksdb)])).resolves.toBeUndefined();
 });
@@ -61,8 +62,8 @@ test('the compiled binding runs on a CPU without AVX, and its databases are comp
 test('an install from Git uses the compiled binding, and skips the install script of rocksdb', async () => {
   const installation = new Installation('system');
   onTestFinished(async () => installation.remove());
-  // `npm_config_build_from_source` makes the install script of rocksdb call node-gyp and fail, as it does when there is
-  // no prebuilt binding.
+  // With `npm_config_build_from_source`, rocksdb's install script calls node-gyp and fails. The same happens when there
+  // is no prebuilt binding.
   const env = ['BINDING_BUILD=always', 'npm_config_build_from_source=true'];
   const source = `git+${pathToFileURL(root).href}`;
   await installation.run('env', ...env, 'npm', 'install', '--no-audit', '--allow-git=root', source);

@@ -60,8 +60,8 @@ const npmPackages = [
 ];
 
 /**
- * Returns a directory with the Node.js clients and a module that imports them by name. Change the cache name
- * `node-clients-N` whenever a version changes.
+ * Returns a directory that contains the Node.js clients and an index module. The module imports the clients by name.
+ * Change the cache name `node-clients-N` whenever a version changes.
  */
 export async function nodeClients(): Promise<Download> {
   return download('node-clients-1', async (run, directory) => {

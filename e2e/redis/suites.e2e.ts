@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the test suites of Redis and redis-py against a two-node cluster. Also runs the programs in `clients`, which use
-// popular Node.js libraries with their default settings. One node owns the cache, and the other node forwards commands
-// to the owner.
+// Runs the test suites of Redis and redis-py against a two-node cluster. One node owns the cache, and the other node
+// forwards commands to the owner. Also runs the programs in `clients`, which use the default settings of popular
+// Node.js libraries.
 import { execFile } from 'node:child_process';
 import { connect as connectSocket } from 'node:net';
 import { join } from 'node:path';

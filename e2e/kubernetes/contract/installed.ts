@@ -9,7 +9,7 @@ export interface Installed {
   readonly nextTag: string;
   /** The name of the kind cluster, or undefined for an existing Kubernetes cluster. */
   readonly kindCluster?: string | undefined;
-  /** The namespace that all scenarios share, or undefined if each creates its own. */
+  /** The namespace that all scenarios share, or undefined if each scenario creates its own namespace. */
   readonly namespace?: string | undefined;
   /** The resource quota for each scenario's pods, or undefined if there is none. */
   readonly quota?: Quota | undefined;

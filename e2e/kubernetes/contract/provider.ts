@@ -7,7 +7,7 @@ import type { LinksTarget } from '../../harness/links-api.ts';
 export type Capability =
   /** Installation with the Helm charts. */
   | 'helm'
-  /** kubectl with the plugin of this project. */
+  /** kubectl with this project's plugin. */
   | 'kubectl'
   /** Namespaces that tests may create and delete. */
   | 'namespaces'
@@ -16,19 +16,19 @@ export type Capability =
   | 'objectStoreOutage'
   /** Machines that can be powered off and on. */
   | 'power'
-  /** Machines that can be disconnected from the network while they run. */
+  /** Machines that can be disconnected from the network while they are running. */
   | 'partition'
   /** An API server that can be stopped. */
   | 'apiServer'
   /** An API server that enforces the validation rules of the CRD. */
   | 'rules'
-  /** DNS names for pods, which certificates require. */
+  /** DNS names for pods. Certificates require these names. */
   | 'tls'
   /** A second image of the operator. */
   | 'operatorUpgrade'
   /** The images and the chart of an earlier release. */
   | 'release'
-  /** An ingress controller that a scenario installs and reaches on the loopback interface. */
+  /** An ingress controller that a scenario can install and then reach on the loopback interface. */
   | 'ingress'
   /** Several operators at once. */
   | 'twoOperators';
@@ -41,7 +41,7 @@ export interface ClusterName {
   readonly name: string;
 }
 
-/** URLs at which tests reach the ready pods of a cluster, as through a Service. */
+/** The URLs at which tests reach a cluster's ready pods, as they would through a Service. */
 export interface Exposed extends AsyncDisposable {
   readonly api: string;
   readonly redirect: string;
@@ -73,7 +73,7 @@ export interface OperatorControl {
   /** Uninstalls and reinstalls the operator chart. Existing clusters are kept. */
   reinstall(): Promise<void>;
   /**
-   * Replaces the operator with a separate operator in each namespace, each with access to only its own namespace.
+   * Replaces the operator with one operator per namespace. Each new operator can access only its own namespace.
    * Disposal restores the original operator.
    */
   onePerNamespace(namespaces: readonly string[]): Promise<AsyncDisposable>;
@@ -89,14 +89,19 @@ export interface ReleasedOperator extends AsyncDisposable {
 
 /** The cluster chart. Each method throws with Helm's output if Helm fails. */
 export interface ClusterChart {
-  /** Installs or upgrades the release, which is named after the cluster. `flags` are passed to `helm upgrade`. */
+  /**
+   * Installs or upgrades the Helm release. The release has the same name as the cluster. `flags` are passed to `helm
+   * upgrade`.
+   */
   install(cluster: ClusterName, spec: Readonly<Record<string, unknown>>, flags?: readonly string[]): Promise<void>;
   test(cluster: ClusterName): Promise<void>;
-  /** Uninstalls the release, and returns once the ShortLinkCluster is deleted. Its pods may still be running. */
+  /**
+   * Uninstalls the release, and returns once the ShortLinkCluster is deleted. The cluster's pods may still be running.
+   */
   uninstall(cluster: ClusterName): Promise<void>;
 }
 
-/** Controls the machines that pods run on, which are identified by their Kubernetes Node names. */
+/** Controls the machines on which pods run. Each machine is identified by its Kubernetes Node name. */
 export interface Machines {
   off(machine: string): Promise<void>;
   on(machine: string): Promise<void>;
@@ -105,13 +110,16 @@ export interface Machines {
   reconnect(machine: string): Promise<void>;
 }
 
-/** A Kubernetes cluster with the operator installed. It can inject faults into both Kubernetes and the operator. */
+/**
+ * A Kubernetes cluster with the operator installed. The provider can inject faults into both Kubernetes and the
+ * operator.
+ */
 export interface Provider extends AsyncDisposable {
   readonly name: 'kind' | 'existing' | 'process';
   readonly kube: KubeApi;
   /** Spec fields that every ShortLinkCluster needs on this provider. */
   readonly specs: Readonly<Record<string, unknown>>;
-  /** The namespace that all scenarios share, or undefined if each creates its own. */
+  /** The namespace that all scenarios share, or undefined if each scenario creates its own namespace. */
   readonly namespace: string | undefined;
   /** The resource quota for each scenario's pods, or undefined if there is none. */
   readonly quota: Quota | undefined;
@@ -122,7 +130,8 @@ export interface Provider extends AsyncDisposable {
   readonly operator: OperatorControl;
   /**
    * Runs kubectl as a user would, and returns its output.
-   * @throws with its error output if it fails, or if the provider lacks the `kubectl` capability
+   * @throws if the provider lacks the `kubectl` capability, or if kubectl fails. A failure includes kubectl's error
+   * output.
    */
   kubectl(...args: readonly string[]): Promise<string>;
   /**

@@ -2,7 +2,7 @@
 import { installed } from '../contract/installed.ts';
 import type { Provider } from '../contract/provider.ts';
 
-/** Opens the provider that E2E_PROVIDER names, `kind` by default, and loads only its module. */
+/** Opens the provider that is selected by E2E_PROVIDER (`kind` by default). Only that provider's module is loaded. */
 export async function chosenProvider(): Promise<Provider> {
   const name = process.env['E2E_PROVIDER'] ?? 'kind';
   switch (name) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks a TLS-terminating proxy against the requirements in docs/operations/reverse-proxy.md. The proxy must listen on
-// the loopback interface and serve the API at `localhost`, and the test process must trust the proxy's certificates.
+// the loopback interface and serve the API at `localhost`. The test process must trust the proxy's certificates.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -19,8 +19,8 @@ export function clientThrough({ port, token }: Proxy): Shortlink {
 }
 
 /**
- * Sends a request for `url` to the proxy, regardless of the URL's host. Rejects unless the certificate is valid for
- * that host.
+ * Sends a request for `url` to the proxy, regardless of the URL's host. The promise rejects if the certificate is not
+ * valid for that host.
  */
 export async function visitThrough(
   { port }: Proxy,
@@ -56,7 +56,7 @@ export async function checkProxy(proxy: Proxy, linksHost: string): Promise<void>
   const created = await fetch(stream, { method: 'PUT', headers, body: new Uint8Array(3_000_000) });
   expect([created.status, created.headers.get('location')]).toEqual([201, stream]);
 
-  // This watch has a 24 kB URL. The proxy must forward its events without waiting for the response to end.
+  // This watch has a 24 kB URL. The proxy must forward the watch's events without waiting for the response to end.
   const links = [link.code, ...Array.from({ length: 999 }, (_, i) => `a-long-code-${i}`)];
   let isUpdated = false;
   for await (const { changes, mark } of client.watch({ links, signal: AbortSignal.timeout(120_000) })) {

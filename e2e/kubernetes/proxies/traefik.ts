@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs Traefik on kind as an ingress controller and as a Gateway, each on its own HTTPS port.
+// Runs Traefik on a kind cluster, both as an ingress controller and as a Gateway. Each role has its own HTTPS port.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ export interface Traefik extends AsyncDisposable {
 
 /**
  * Starts Traefik with the IngressClass `traefik` and the Gateway `public`. Each host gets a TLS Secret and a Gateway
- * listener, both named after the host. As an exception, the first host's listener is named `https`. The test process
+ * listener. Both are named after the host, except that the first host's listener is named `https`. The test process
  * trusts the certificates until the returned object is disposed.
  */
 export async function startTraefik({ provider, namespace }: World, hosts: readonly string[]): Promise<Traefik> {

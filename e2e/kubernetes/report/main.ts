@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a report of the latest `full` scenario run to .reports.
+// Writes a report to .reports that covers the latest run of the `full` scenarios.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../harness/program.ts';

@@ -22,8 +22,8 @@ export interface LoadOptions {
 }
 
 /**
- * Background load for a scenario: clients write and read links, and visitors follow them. `verdict` checks the recorded
- * history at the end.
+ * Background load for a scenario. Clients write and read links, and visitors follow those links. `verdict` checks the
+ * recorded history at the end.
  */
 export class Load implements AsyncDisposable {
   readonly #workload: Workload;
@@ -131,7 +131,7 @@ export class Load implements AsyncDisposable {
   }
 }
 
-/** Picks a random link, biased towards new links because they are the most likely to be lost. */
+/** Picks a random link. New links are favoured, because they are the most likely to be lost. */
 function pickLink(links: Workload['links']): Workload['links'][number] | undefined {
   return links[links.length - 1 - Math.floor(Math.random() ** 2 * links.length)];
 }

@@ -8,13 +8,13 @@ import { root } from '../../harness/program.ts';
 import type { Fields } from './tested-cluster.ts';
 import type { World } from './world.ts';
 
-/** Runs the commands of a documentation page as written, in a scenario's namespace. */
+/** Runs the commands from a documentation page verbatim. They run in the scenario's namespace. */
 export class Manual implements Disposable {
   /** Maps the page's example values to the values that replace them. */
   readonly values = new Map<string, string>();
   /**
-   * A callback that replaces the page's `helm` commands, because only the provider knows the chart location and the
-   * image values.
+   * A callback that replaces the page's `helm` commands. It is needed because only the provider knows the chart
+   * location and the image values.
    */
   helm: (() => Promise<void>) | undefined;
   readonly #world: World;
@@ -31,7 +31,7 @@ export class Manual implements Disposable {
     return parse(this.#block(heading, 'yaml', 0)) as Fields & { readonly spec: Fields };
   }
 
-  /** Saves a file that later commands refer to by name. */
+  /** Saves a file, so that later commands can refer to it by name. */
   save(name: string, object: Fields): void {
     writeFileSync(join(this.#directory, name), stringify(object));
     this.values.set(name, join(this.#directory, name));

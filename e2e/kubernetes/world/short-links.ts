@@ -7,8 +7,8 @@ import { clusterName } from './world.ts';
 import type { World } from './world.ts';
 
 /**
- * Applies a ShortLink whose code equals its name. It refers to the cluster in the same namespace, unless `spec` names
- * another cluster.
+ * Applies a ShortLink, using `name` as both its name and its code. The ShortLink refers to the cluster in the same
+ * namespace, unless `spec` names another cluster.
  */
 export async function applyShortLink({ objects, namespace }: World, name: string, spec: Fields): Promise<void> {
   const { apiVersion, kind } = shortLinks;

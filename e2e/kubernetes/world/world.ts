@@ -44,7 +44,7 @@ export class World {
     if (this.provider.quota !== undefined) await this.limit(this.provider.quota);
   }
 
-  /** Creates another namespace, which is deleted together with this one. */
+  /** Creates another namespace, which is deleted together with the scenario's namespace. */
   async sibling(suffix: string): Promise<World> {
     const other = new World(this.provider, `${this.namespace}-${suffix}`);
     this.siblings.push(other);
@@ -52,7 +52,7 @@ export class World {
     return other;
   }
 
-  /** Runs a separate operator for this namespace and for each sibling until the scenario ends. */
+  /** Runs one operator for this namespace and one for each sibling namespace until the scenario ends. */
   async separateOperators(): Promise<void> {
     const namespaces = [this, ...this.siblings].map(({ namespace }) => namespace);
     this.#disposables.push(await this.provider.operator.onePerNamespace(namespaces));
@@ -86,7 +86,10 @@ export class World {
     return cluster;
   }
 
-  /** Returns an object store and the `objectStore` spec for it, and creates the Secret with its credentials. */
+  /**
+   * Returns an object store and the matching `objectStore` spec. Also creates the Secret that holds the store's
+   * credentials.
+   */
   async objectStoreSpec(): Promise<{ readonly store: ObjectStore; readonly spec: Fields }> {
     const store = await this.provider.objectStore();
     await this.objects.apply(kinds.secrets, {
@@ -134,7 +137,7 @@ export class World {
     else await this.#empty();
   }
 
-  /** Deletes the cluster, claims and Secrets from a namespace that later scenarios reuse. */
+  /** Deletes the cluster, claims and Secrets, so that later scenarios can reuse the namespace. */
   async #empty(): Promise<void> {
     const { namespace } = this;
     await this.objects.delete(clusters, { namespace, name: clusterName });

@@ -5,7 +5,10 @@ const sources = ['newsletter', 'search', 'social', 'partner', 'print'];
 const names = ['ref', 'q', 'page', 'lang', 'session', 'item', 'sort', 'campaign'];
 const maxParameters = 6;
 
-/** Generates URLs with query strings, some with non-ASCII characters. The npm packages contain few such URLs. */
+/**
+ * Generates URLs with query strings. Some of these URLs contain non-ASCII characters. The npm packages contain few such
+ * URLs.
+ */
 export function* generatedUrls(count: number, seed: number): Generator<string> {
   const random = seededRandom(seed);
   const pick = (from: readonly string[]): string => from[Math.floor(random() * from.length)] ?? '';

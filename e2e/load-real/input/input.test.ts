@@ -82,7 +82,7 @@ describe('readTarFile', () => {
     Buffer.alloc(1024),
   ]);
 
-  test('extracts one file from an archive of several, regardless of chunk size', async () => {
+  test('extracts one file from a multi-file archive, regardless of chunk size', async () => {
     for (const sizes of [[1], [511, 2], [512], [10_000]]) {
       expect(await textOf(readTarFile(from(cut(archive, sizes)), 'package/wanted'))).toBe(wanted);
     }
@@ -114,7 +114,7 @@ describe('load input', () => {
     expect(taken).toEqual(['a1', 'a2', 'b6', 'a3', 'a4', 'b7', 'a5']);
   });
 
-  test('generates unique URLs with query strings deterministically', () => {
+  test('deterministically generates unique URLs that have query strings', () => {
     const urls = [...generatedUrls(2000, 7)];
     expect(urls).toEqual([...generatedUrls(2000, 7)]);
     expect(new Set(urls).size).toBe(urls.length);

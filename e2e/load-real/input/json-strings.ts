@@ -13,7 +13,7 @@ const stringMaxBytes = 2 ** 20;
 export class JsonStringScanner {
   /** The bytes of an incomplete string, starting at its opening quote. */
   #carry: Buffer = Buffer.alloc(0);
-  /** The last complete string. It is a key if a colon follows it, and otherwise a value. */
+  /** The last complete string. If a colon follows, the string is a key. Otherwise, it is a value. */
   #candidate: string | undefined;
 
   *push(chunk: Buffer): Generator<string> {
@@ -59,7 +59,9 @@ function skipSpace(bytes: Buffer, from: number): number {
   return at;
 }
 
-/** Finds the closing quote, which follows an even number of backslashes. Returns -1 when it has not arrived yet. */
+/**
+ * Finds the closing quote, which follows an even number of backslashes. Returns -1 if that quote has not arrived yet.
+ */
 function closingQuote(bytes: Buffer, from: number): number {
   for (let end = bytes.indexOf(quote, from); end >= 0; end = bytes.indexOf(quote, end + 1)) {
     let escapes = 0;

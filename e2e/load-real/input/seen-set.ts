@@ -4,8 +4,8 @@ import { hash } from 'node:crypto';
 const initialSlots = 2 ** 16;
 
 /**
- * A set of strings that stores only a 64-bit hash of each, using about 16 bytes per string. With two million strings,
- * the chance of any false positive is one in nine million.
+ * A set of strings. It stores only a 64-bit hash of each string, and uses about 16 bytes per string. With two million
+ * strings, the chance of any false positive is one in nine million.
  */
 export class SeenSet {
   #slots = new BigUint64Array(initialSlots);

@@ -3,7 +3,7 @@
 const blockBytes = 512;
 
 /**
- * Returns the bytes of one file of a tar stream (POSIX ustar) and skips the rest.
+ * Returns the contents of one file in a tar stream (POSIX ustar), and skips all other files.
  * @throws Error when the file is missing or incomplete.
  */
 export async function* readTarFile(archive: AsyncIterable<Buffer>, path: string): AsyncGenerator<Buffer> {

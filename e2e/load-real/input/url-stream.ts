@@ -20,8 +20,8 @@ interface WeightedSource {
   readonly name: string;
   readonly source: Source;
   /**
-   * The number of values taken from the source per cycle. Interleaving ensures that even a short run has URLs from
-   * every source.
+   * The number of values that each cycle takes from the source. Interleaving ensures that even a short run has URLs
+   * from every source.
    */
   readonly weight: number;
 }

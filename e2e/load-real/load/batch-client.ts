@@ -20,8 +20,8 @@ const timeoutMs = 60_000;
 
 /**
  * Creates a batch of links. If rows fail temporarily or the response is lost, the batch is retried with the same
- * idempotency key. Rows that were already created then return their original result.
- * @throws Error after the last attempt.
+ * idempotency key. If a row was already created, the retry returns its original result.
+ * @throws Error if the last attempt fails.
  */
 export async function createBatch(
   api: string,

@@ -6,10 +6,10 @@ import { createInterface } from 'node:readline';
 
 /** An acknowledged link. */
 export interface CreatedLink {
-  /** Index of the API through which it was created. */
+  /** The index of the API endpoint that created the link. */
   readonly api: number;
   readonly code: string;
-  /** The expected redirect location, normalized as a browser would. */
+  /** The expected redirect location, normalized as it would be by a browser. */
   readonly url: string;
 }
 

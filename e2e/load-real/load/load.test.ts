@@ -120,7 +120,7 @@ describe('loadLinks', () => {
 });
 
 describe('readBack', () => {
-  test('reads each link through its assigned listener, and retries temporary failures', async () => {
+  test('reads each link through its assigned listener, and retries after temporary failures', async () => {
     const links = Array.from({ length: 2000 }, (_, i) => ({
       api: i % 2,
       code: `c${i}`,

@@ -6,7 +6,7 @@ import { RedirectClient } from './redirect-client.ts';
 export interface ReadBackResult {
   readonly read: number;
   readonly seconds: number;
-  /** Descriptions of the first links with a wrong redirect. */
+  /** Descriptions of the first few links that redirected incorrectly. */
   readonly wrong: readonly string[];
   readonly wrongCount: number;
   /** The number of retries after 5xx responses and lost connections. */

@@ -17,7 +17,8 @@ const headMaxBytes = 64 * 1024;
 const timeoutMs = 30_000;
 
 /**
- * Sends GET requests on one connection without waiting for the responses, which arrive in order (HTTP/1.1 pipelining).
+ * Pipelines GET requests on one HTTP/1.1 connection. It does not wait for a response before it sends the next request,
+ * and the responses arrive in order.
  */
 export class RedirectClient {
   readonly #socket: Socket;

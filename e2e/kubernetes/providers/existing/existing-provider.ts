@@ -10,7 +10,7 @@ import { canConnect } from '../kubectl/node-ports.ts';
 const kubeletPort = 10_250;
 const untouched = 'tests do not modify the machines or the control plane of an existing Kubernetes cluster';
 
-/** Opens the existing Kubernetes cluster that KUBECONFIG names. */
+/** Opens the existing Kubernetes cluster that is selected by KUBECONFIG. */
 export function openExisting(installed: Installed): KubectlProvider {
   return new KubectlProvider(installed, (objects) => existingPlatform(installed, objects));
 }
@@ -57,8 +57,8 @@ function whyNot(
 }
 
 /**
- * Returns an address at which tests can reach a node port. The host is E2E_NODE_ADDRESS, or otherwise the first
- * reachable machine.
+ * Returns an address at which tests can reach a node port. The host is E2E_NODE_ADDRESS if that variable is set, and
+ * otherwise the first reachable machine.
  */
 async function routeTo(objects: Objects, nodePort: number): Promise<string | undefined> {
   const named = process.env['E2E_NODE_ADDRESS'];
@@ -70,7 +70,7 @@ async function routeTo(objects: Objects, nodePort: number): Promise<string | und
   return undefined;
 }
 
-/** Returns the S3 server that the E2E_S3_* variables describe, or undefined if they are not set. */
+/** Returns the S3 server that is configured by the E2E_S3_* variables, or undefined if they are not set. */
 export function objectStoreOfEnvironment(): Omit<ObjectStore, 'away' | 'back'> | undefined {
   const endpoint = process.env['E2E_S3_ENDPOINT'];
   if (endpoint === undefined) return undefined;

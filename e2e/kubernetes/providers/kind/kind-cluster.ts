@@ -12,14 +12,14 @@ const createLimitMs = 600_000;
 const zones = ['z1', 'z2', 'z3'] as const;
 
 /**
- * The topology of the three workers. `zones` puts each in its own zone. `plain` sets no zone labels, which is the
- * default of kubeadm, k3s and kind.
+ * The topology of the three workers. `zones` puts each worker in its own zone. `plain` sets no zone labels, as kubeadm,
+ * k3s and kind do by default.
  */
 export type Shape = 'zones' | 'plain';
 
 /**
  * Keeps the single control plane stable on a busy host. Leader election is off, because controllers exit if they cannot
- * renew their lease in time. etcd stores its data in /tmp, which is in memory, to avoid the disk that all machines
+ * renew their lease in time. etcd stores its data in the in-memory /tmp, so that it avoids the disk that all machines
  * share.
  */
 const controlPlanePatch = {

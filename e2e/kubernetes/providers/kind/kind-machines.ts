@@ -31,7 +31,7 @@ export function kindMachines(objects: Objects): Machines {
     disconnect: async (machine) => void (await docker('network', 'disconnect', network, machine)),
     reconnect: async (machine) => {
       await docker('network', 'connect', network, machine);
-      // Docker gives the machine its old address, unless another container has taken it meanwhile.
+      // Docker gives the machine its old address, unless another container has taken that address in the meantime.
       const [address, node] = [
         await inspect('container', machine, addressFormat),
         await objects.get(kinds.machines, { namespace: undefined, name: machine }),
@@ -43,7 +43,10 @@ export function kindMachines(objects: Objects): Machines {
   };
 }
 
-/** Controls the API server of a kind cluster. It is a static pod, so it stops when its manifest is moved away. */
+/**
+ * Controls the API server of a kind cluster. The API server is a static pod, so it stops when its manifest is moved
+ * away.
+ */
 export function kindApiServer(controlPlane: string, isUp: () => Promise<boolean>) {
   const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
   const aside = '/etc/kubernetes/kube-apiserver.yaml.aside';

@@ -49,9 +49,10 @@ async function isUp(kubeconfig: string): Promise<boolean> {
 }
 
 /**
- * Deletes the machine's connection tracking entries for a port. A connection attempt to a pod on a powered-off machine
- * leaves a NAT entry (SYN_SENT) for two minutes. If Docker's proxy reuses the source port of such an entry, the new
- * connection is sent to the pod's old address, and may be refused by another pod that now has that address.
+ * Deletes the machine's connection tracking entries for a port. If a pod's machine is powered off, an attempt to
+ * connect to that pod leaves a NAT entry (SYN_SENT) for two minutes. If Docker's proxy reuses the source port of such
+ * an entry, the new connection is sent to the pod's old address. Another pod may now have that address and refuse the
+ * connection.
  */
 async function forgetConnections(controlPlane: string, nodePort: number): Promise<void> {
   // conntrack fails when there is nothing to delete.
@@ -60,7 +61,7 @@ async function forgetConnections(controlPlane: string, nodePort: number): Promis
 
 /**
  * Returns the host address at which Docker publishes the node port. If the port is not published, returns the machine's
- * own address, which is reachable only on Linux.
+ * own address. That address is reachable only on Linux.
  */
 async function routeTo(controlPlane: string, nodePort: number): Promise<string | undefined> {
   try {

@@ -9,7 +9,7 @@ import { KindCluster } from './kind-cluster.ts';
 
 const buildLimitMs = 15 * 60_000;
 
-/** Builds the images of a release with its own Makefile, and loads them into a kind cluster. */
+/** Builds a release's images with that release's Makefile, and loads them into a kind cluster. */
 export async function loadRelease(clusterName: string, version: ReleasedVersion): Promise<ReleasedImages> {
   const tree = await releasedTree(commitOf(version));
   if ('missing' in tree) throw new Error(tree.missing);

@@ -66,8 +66,8 @@ async function imageWithBucket(): Promise<string> {
 }
 
 /**
- * Returns the Dockerfile lines that install the S3 server. The server comes from its published image or, if no registry
- * is reachable, is compiled with Go.
+ * Returns the Dockerfile lines that install the S3 server. The server normally comes from its published image. If no
+ * registry is reachable, the server is compiled with Go.
  */
 async function serverLines(directory: string): Promise<readonly string[]> {
   try {

@@ -25,7 +25,7 @@ export interface HelmOperatorOptions {
   readonly source?: string;
 }
 
-/** A release's checkout, and the tag under which its images are loaded on the machines. */
+/** A release's checkout, and the tag of that release's images on the machines. */
 export interface ReleasedImages {
   readonly path: string;
   readonly tag: string;

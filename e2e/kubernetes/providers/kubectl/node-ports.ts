@@ -11,7 +11,8 @@ import type { Objects } from '../../world/objects.ts';
 export const mappedPorts = [30_480, 30_481, 30_482, 30_483, 30_484, 30_485, 30_486, 30_487] as const;
 
 /**
- * The ports respond only once a pod is ready. This allows 180 s for a new cluster to start, plus 60 s for kube-proxy.
+ * The ports respond only after a pod is ready. This limit allows 180 s for a new cluster to start, plus 60 s for
+ * kube-proxy.
  */
 const reachLimitMs = 240_000;
 
@@ -20,7 +21,7 @@ export type Route = (nodePort: number) => Promise<string | undefined>;
 
 /**
  * Creates an additional NodePort Service for the tests. kube-proxy forwards connections to the ready pods, so the
- * Service keeps working without the API server. It needs only the machine that the test connects to.
+ * Service keeps working without the API server. The Service depends only on the machine to which the test connects.
  */
 export async function exposeNodePorts(
   objects: Objects,
@@ -85,7 +86,7 @@ export async function canConnect(host: string, port: number): Promise<boolean> {
       resolve(result);
     };
     socket.once('connect', () => end(true));
-    // A machine that refuses the connection is reachable.
+    // If the machine refuses the connection, it is reachable.
     socket.once('error', (error: NodeJS.ErrnoException) => end(error.code === 'ECONNREFUSED'));
     socket.once('timeout', () => end(false));
   });

@@ -7,8 +7,8 @@ import { replacePodNames } from './pod-network.ts';
 import type { PodNetwork } from './pod-network.ts';
 
 /**
- * Gives each pod a network namespace with one address, as Kubernetes does. Pods can therefore listen on the addresses
- * that the operator configures, and resolve each other by name. Must run inside `inOwnNetwork`.
+ * Gives each pod a network namespace with one address, as Kubernetes does. Pods can therefore resolve each other by
+ * name and listen on the addresses that the operator configures. This class must run inside `inOwnNetwork`.
  */
 export class NamespacedPods implements PodNetwork {
   readonly host: string;

@@ -24,7 +24,10 @@ export interface OperatorProcessOptions {
   readonly ended: () => void;
 }
 
-/** Runs the operator inside the test process, wired like the real program and with its own API server connection. */
+/**
+ * Runs the operator inside the test process. The operator is wired like the real program and has its own connection to
+ * the API server.
+ */
 export class OperatorInProcess {
   readonly gateway: Gateway;
   readonly #points = new CrashPoints();

@@ -87,7 +87,7 @@ export class OperatorsInProcess implements OperatorControl {
     this.#running.push(operator);
   }
 
-  /** Starts a new operator after a delay, as Kubernetes restarts a container that has exited. */
+  /** Starts a new operator after a delay, just as Kubernetes restarts a container that has exited. */
   async #replace(operator: OperatorInProcess): Promise<void> {
     operator.kill();
     await sleep(restartMs);

@@ -16,7 +16,7 @@ export interface PodNetwork {
    * `live` listener.
    */
   flags(pod: string, hasLive: boolean): readonly string[];
-  /** Makes the pod DNS names in `text` resolvable, or replaces them with IP addresses. */
+  /** Ensures that the pod DNS names in `text` can be resolved, or replaces them with IP addresses. */
   resolved(text: string): string;
 }
 

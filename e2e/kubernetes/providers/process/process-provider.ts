@@ -28,7 +28,7 @@ const images = {
   bad: 'shortlink/node:does-not-exist',
 } as const;
 
-/** Runs the Kubernetes test double from the operator's tests in real time, with real processes as nodes. */
+/** Runs the operator's Kubernetes test double in real time. The nodes are real processes. */
 export class ProcessProvider implements Provider {
   readonly name = 'process';
   readonly images = images;
@@ -177,8 +177,8 @@ export class ProcessProvider implements Provider {
         setMachine(machine, 'off');
       },
       on: async (machine) => setMachine(machine, 'up'),
-      // Freezing the processes simulates a partition, because a frozen node and a partitioned node look the same to
-      // other nodes.
+      // Freezing the processes simulates a partition, because other nodes cannot distinguish a frozen node from a
+      // partitioned node.
       disconnect: async (machine) => {
         this.#runtime.freeze(machine, true);
         setMachine(machine, 'cut-off');

@@ -24,8 +24,8 @@ interface Running {
 }
 
 /**
- * Runs node pods as real processes. Each gets an address, directories for its volumes, and the arguments and
- * environment variables from its spec.
+ * Runs node pods as real processes. Each process gets an address and directories for its volumes. Its arguments and
+ * environment variables come from the pod's spec.
  */
 export class ProcessRuntime implements PodRuntime {
   readonly badImages = new Set<string>();
@@ -144,7 +144,7 @@ export class ProcessRuntime implements PodRuntime {
     return undefined;
   }
 
-  /** Starts a container's process, appending `flags` to the arguments from its spec. */
+  /** Starts a container's process. `flags` are appended to the arguments in the container's spec. */
   #run(
     pod: Pod,
     container: Container | undefined,
@@ -199,7 +199,9 @@ interface Mount {
   readonly volume: { readonly name: string };
 }
 
-/** Returns the mounts whose files come from Kubernetes objects, that is, all except the data volume and /tmp. */
+/**
+ * Returns the mounts whose files come from Kubernetes objects. These are all mounts except the data volume and /tmp.
+ */
 function mountsOf({ spec }: Pod): readonly Mount[] {
   const [container] = spec.containers as readonly {
     readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];

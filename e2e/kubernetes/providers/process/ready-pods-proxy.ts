@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
-/** Stands in for kube-proxy: forwards each new connection for a Service to a ready pod. */
+/** Stands in for kube-proxy. Each new connection to a Service is forwarded to a ready pod. */
 export class ReadyPodsProxy implements AsyncDisposable {
   readonly port: number;
   readonly #server: Server;

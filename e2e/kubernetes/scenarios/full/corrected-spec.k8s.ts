@@ -7,7 +7,7 @@ const statusTimeoutMs = 120_000;
 const convergenceTimeoutMs = 240_000;
 
 scenario(
-  'a cluster with a nonexistent image or more nodes than machines recovers once its spec is corrected',
+  'if a spec requests a nonexistent image or too many nodes, the cluster recovers once the spec is corrected',
   { limitMs: 900_000, needs: ['rules'] },
   async (world) => {
     const { images } = world.provider;

@@ -5,7 +5,7 @@ import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a new cluster restores all links from the object store after the old one lost all its volumes',
+  'if a cluster loses all its volumes, a new cluster restores all links from the object store',
   { limitMs: 600_000, needs: ['objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();

@@ -13,7 +13,7 @@ const convergenceTimeoutMs = 240_000;
 const url = 'https://example.com/kept';
 
 scenario(
-  'a cluster installed with Helm passes helm test, and keeps its links across an upgrade and a reinstallation',
+  'a Helm-installed cluster passes helm test, and keeps its links across an upgrade and a reinstallation',
   { limitMs: 900_000, needs: ['helm'] },
   async (world) => {
     const { provider, namespace } = world;

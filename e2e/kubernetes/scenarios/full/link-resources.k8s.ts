@@ -43,7 +43,7 @@ scenario(
 
     await converge(world, cluster, target);
 
-    // A namespace whose ShortLink has a finalizer can still be deleted after the cluster has been deleted.
+    // Once the cluster is deleted, a ShortLink's finalizer must not block the deletion of its namespace.
     await cluster.delete();
     const key = { namespace: undefined, name: web.namespace };
     await web.objects.delete(kinds.namespaces, key);
@@ -52,7 +52,7 @@ scenario(
   },
 );
 
-/** Checks the rules of the CRD and the aggregated roles, which only a real API server enforces. */
+/** Checks the CRD's validation rules and the aggregated roles. Only a real API server enforces them. */
 async function checkAdmission(web: World, spec: { readonly clusterRef: object; readonly url: string }): Promise<void> {
   for (const change of [{ code: 'other' }, { domain: 'example.org' }, { clusterRef: { name: 'other' } }])
     await expect(applyShortLink(web, 'docs', { ...spec, ...change })).rejects.toThrow('is immutable');
@@ -72,8 +72,8 @@ async function converge(world: World, cluster: TestedCluster, target: LinksTarge
     return count - links.filter((link) => reasonOf(link) === 'Synced').length;
   };
   world.measure('operator memory before', await operatorMemoryMib(world), 'MiB');
-  // Stop the operator while creating the ShortLinks and requesting a rolling restart, so that it finds both tasks
-  // pending when it starts.
+  // Keep the operator stopped while the test creates the ShortLinks and requests a rolling restart. The operator then
+  // finds both tasks pending when it starts.
   const uids = new Set((await cluster.podUids()).values());
   await world.provider.operator.stop();
   try {

@@ -5,7 +5,7 @@ import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a namespace with a cluster can be deleted, and the operator recreates nothing in it',
+  'a namespace that contains a cluster can be deleted, and the operator recreates no objects',
   { limitMs: 420_000, needs: ['namespaces'] },
   async (world) => {
     await world.cluster();

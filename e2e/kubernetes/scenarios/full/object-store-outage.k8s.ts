@@ -19,7 +19,7 @@ scenario(
     try {
       await cluster.requestUpload();
       await cluster.until(
-        'the status to show that shards wait for the object store',
+        'the status to show that shards are waiting for the object store',
         ({ status }) => (status?.upload?.pendingShards ?? 0) > 0,
         120_000,
       );

@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
 scenario(
-  'pods that violate the OpenShift user ID range are reported in the status, and start once spec.userIDs is set',
+  'the status reports a violation of the OpenShift user ID range, and the pods start once spec.userIDs is set',
   { limitMs: 600_000, needs: ['rules'] },
   async (world) => {
     const rule = openShiftRule(world.namespace);
@@ -17,7 +17,7 @@ scenario(
         (seen) => condition(seen, 'Degraded')?.message?.includes('must be in the ranges') === true,
         120_000,
       );
-      // OpenShift assigns these IDs to pods that specify none. The process runs in the root group.
+      // If a pod specifies no IDs, OpenShift assigns these values. The process runs in the root group.
       const securityContext = { runAsUser: firstId, runAsGroup: 0, fsGroup: firstId };
       await cluster.apply({ userIDs: 'Namespace', podTemplate: { spec: { securityContext } } });
       await world.timed('start with ids of the namespace', async () => cluster.untilConverged(300_000));

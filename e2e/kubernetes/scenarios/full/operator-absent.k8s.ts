@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a cluster serves and recovers a pod while the operator is down, and spec changes are applied after it restarts',
+  'while the operator is down, a cluster keeps serving and recovers a pod, but spec changes are deferred',
   { limitMs: 600_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -22,7 +22,8 @@ scenario(
       await killAfterEachStep(world, cluster, { change, killedAfter });
     await load.waitForProgress();
     world.measure('killed after', [...killedAfter].join(', '));
-    // Scale-downs and upgrades always need these steps. Faster steps may finish before the test observes them.
+    // Scale-downs and upgrades always need these steps. Other steps may finish so quickly that the test does not
+    // observe them.
     expect([...killedAfter]).toEqual(expect.arrayContaining(['SetReplicas', 'DeletePod', 'RemoveNode']));
     expect(await cluster.nodeIds()).toEqual(ids);
     expect(await load.verdict()).toEqual([]);
@@ -33,13 +34,13 @@ scenario(
 
 interface KillOptions {
   readonly change: Fields;
-  /** The event reasons of the steps after which the operator has already been killed. */
+  /** The steps that have already triggered a kill of the operator, identified by their event reasons. */
   readonly killedAfter: Set<string>;
 }
 
 /**
- * Applies a change and waits until the cluster matches its spec. Meanwhile, kills the operator the first time that it
- * completes each kind of step.
+ * Applies a change and waits until the cluster matches its spec. Meanwhile, whenever the operator completes a new kind
+ * of step, this function kills the operator.
  */
 async function killAfterEachStep(
   world: World,
@@ -57,8 +58,8 @@ async function killAfterEachStep(
       const step = events.find(({ name, reason }) => !known.has(name) && !killedAfter.has(reason));
       if (step === undefined) return false;
       killedAfter.add(step.reason);
-      // Mark only the events from before the kill as known. If another step completes while the operator is being
-      // killed, that step then triggers its own kill.
+      // Mark an event as known only if it was read before the kill. If another step completes during the kill, that
+      // step then triggers its own kill.
       known = new Set(events.map(({ name }) => name));
       await world.provider.operator.kill();
       return false;

@@ -71,8 +71,8 @@ scenario(
 );
 
 /**
- * Returns the nodes that have a replica of both the meta group and the single data shard. At least two of the four
- * nodes qualify.
+ * Returns the nodes that host replicas of both the meta group and the single data shard. At least two of the four nodes
+ * qualify.
  */
 function votersOfAll(ring: unknown): readonly string[] {
   const { nodes } = ring as { readonly nodes: readonly { readonly name: string; readonly replicas: number }[] };
@@ -103,7 +103,7 @@ async function untilState(cluster: TestedCluster, pod: string, wanted: string | 
   );
 }
 
-/** Returns the number of files in the report and the paths of any files that contain a secret. */
+/** Returns the number of files in the report. Also returns the paths of any files that contain a secret. */
 async function reportWith(plugin: (...args: readonly string[]) => Promise<string>, secrets: readonly string[]) {
   const parent = mkdtempSync(join(tmpdir(), 'plugin-'));
   try {

@@ -4,7 +4,7 @@ import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a pod that lost its volume joins as a new node, which replaces the old one',
+  'if a pod loses its volume, it joins as a new node and replaces the old node',
   { limitMs: 600_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -30,7 +30,7 @@ interface Regions {
 }
 
 /**
- * Returns a pod's fully qualified host name. It differs from the default peer host, as it would if the regions were in
+ * Returns a pod's fully qualified host name. This name differs from the default peer host, which simulates regions in
  * different Kubernetes clusters.
  */
 const hostOf = (world: World, cluster: string, pod: string): string =>
@@ -68,7 +68,8 @@ async function deleteWithVolumes({ provider, namespace }: World, cluster: Tested
 
 /**
  * Tries to add a region whose node names are already used by the first region. The first attempt uses a wrong port, the
- * second a wrong CA, and the third the correct settings. Afterwards, deletes the region's ShortLinkCluster.
+ * second uses a wrong CA, and the third uses the correct settings. Afterwards, this function deletes the region's
+ * ShortLinkCluster.
  */
 async function misconfigure({ first, other, authority, spec }: Regions): Promise<void> {
   const host = hostOf(first, 'links', 'links-0');
@@ -123,7 +124,7 @@ async function drop({ other, eu }: Regions, us: TestedCluster): Promise<void> {
   await eu.until('one region', (seen) => isConverged(seen) && seen.status?.regions?.length === 1, limitMs);
 }
 
-/** Adds the region again, at first with a peer host that has no DNS records. */
+/** Adds the region again. Initially, its peer host has no DNS records. */
 async function rejoin(regions: Regions): Promise<TestedCluster> {
   const { other } = regions;
   const us = await requestSecond(regions, { replicas: 2, redirect: { serveWithoutQuorum: true } }, 'typo');
@@ -157,7 +158,7 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 }
 
 scenario(
-  'a second region can join, become a home region, leave, rejoin, and salvage the cluster if the first is lost',
+  'a second region can join, become a home region, leave, rejoin, and recover from the loss of the first region',
   { limitMs: 3_000_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
     const other = await world.sibling('us');

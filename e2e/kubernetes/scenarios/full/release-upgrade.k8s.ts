@@ -13,7 +13,7 @@ const watchedMs = 20_000;
 const stepMs = 300_000;
 
 scenario(
-  'a cluster that runs the latest release upgrades under load, without a failed request or a lost link',
+  'a cluster can be upgraded from the latest release under load, without a failed request or a lost link',
   { limitMs: 1_800_000, needs: ['release', 'objectStore'] },
   async (world) => {
     await using operator = await world.provider.installRelease(release);

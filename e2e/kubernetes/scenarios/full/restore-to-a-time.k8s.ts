@@ -13,7 +13,7 @@ import type { World } from '../../world/world.ts';
 const url = 'https://example.com/';
 
 scenario(
-  'the documented steps back up a cluster and restore a copy to an earlier time, while the source keeps uploading',
+  'the documented backup and point-in-time restore steps work while the source cluster keeps uploading',
   { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
   async (world) => {
     const { store, spec } = await world.objectStoreSpec();

@@ -15,7 +15,7 @@ scenario(
     const machine = (await cluster.pod(2))?.spec.nodeName ?? '';
     await world.provider.machines.off(machine);
     try {
-      await world.timed('from the loss to two copies on other nodes', async () =>
+      await world.timed('until every chunk has two copies on other nodes', async () =>
         cluster.until(
           'the node to be OUT and every chunk to have two copies on other nodes',
           ({ status }) => {

@@ -15,7 +15,7 @@ const recreation = 'Re-create a ShortLinkCluster';
 const limitMs = 240_000;
 
 scenario(
-  'the documented steps salvage a cluster from one surviving pod, with or without a bucket and Helm',
+  'the documented steps salvage a cluster from one surviving pod, first with kubectl and then with Helm',
   { limitMs: 1_500_000, needs: ['helm', 'kubectl', 'objectStore'] },
   async (world) => {
     const { namespace, provider, objects } = world;
@@ -52,7 +52,7 @@ scenario(
       await untilDegraded(cluster, 'The cluster was salvaged');
       expect(printed).toContain(usesHelm ? 'helm upgrade links' : 'kubectl apply');
       spec = { ...spec, ...(parse(/in spec:\n(.*?)\n\n/s.exec(printed)?.[1] ?? '') as Fields) };
-      // The manifest produced by the first salvage must work unchanged for the second.
+      // The first salvage produces a manifest. The second salvage must be able to use that manifest unchanged.
       expect(spec['bootstrap']).toEqual({ fromObjectStore: {} });
       const head = { apiVersion: 'shortlink.dev/v1alpha1', kind: 'ShortLinkCluster', metadata: { name: 'links' } };
       manual.save('links.yaml', { ...head, spec });

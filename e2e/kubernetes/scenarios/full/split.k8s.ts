@@ -24,8 +24,7 @@ scenario(
     await cluster.untilUploaded(limitMs);
     await load.waitForProgress();
 
-    // Split at `d` so that both shards receive load: the clients create codes that begin with `c`, and contend for
-    // codes that begin with `h`.
+    // Split at `d` so that both shards receive load. New codes begin with `c`, and the contended codes begin with `h`.
     await world.timed('split', async () => shard('split', '1', '--at', 'd', '--wait', '--timeout', '4m'));
     await untilRanges('[min, "d")', '["d", max)');
     await load.waitForProgress();

@@ -13,7 +13,7 @@ const hosts = ['localhost', 'go.example.com', 'brand.example'];
 const url = 'https://example.com/sale';
 
 scenario(
-  'the HTTPRoutes and Ingresses in the manual serve links, the API and watches behind Traefik',
+  'Traefik serves links, the API and watches through the documented HTTPRoutes and Ingresses',
   { limitMs: 1_200_000, needs: ['helm', 'ingress'] },
   async (world) => {
     const { provider, namespace } = world;
@@ -50,7 +50,7 @@ scenario(
     const sale = async (proxy: typeof gateway) => visitThrough(proxy, 'https://brand.example/sale');
     await expect.poll(async () => sale(gateway), { timeout: stepMs }).toEqual({ status: 302, location: url });
 
-    // Delete the Gateway, because Traefik would otherwise serve its certificates for the Ingresses.
+    // Delete the Gateway, because Traefik would otherwise serve the Gateway's certificates for the Ingresses.
     await provider.kubectl('delete', '-n', namespace, 'gateway', 'public');
     const controller = await serveWith('ingress', ingress, traefik.ports.ingress);
     expect(await sale(controller)).toEqual({ status: 302, location: url });

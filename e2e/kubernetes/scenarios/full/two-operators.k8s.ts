@@ -4,7 +4,7 @@ import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'only one of two operators acts, even after their lease is deleted and after both are killed',
+  'only one of two operators is active, even if their lease is deleted or both operators are killed',
   { limitMs: 600_000, needs: ['twoOperators'] },
   async (world) => {
     const { operator } = world.provider;

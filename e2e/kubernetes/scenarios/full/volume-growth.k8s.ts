@@ -19,7 +19,7 @@ const storageClasses: ResourceOf<StorageClass> = {
 };
 
 scenario(
-  'increasing the storage size expands the volumes without a restart, or reports that expansion is not allowed',
+  'if the storage size is increased, the volumes grow online or the status reports that they cannot grow',
   { limitMs: 420_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -5,7 +5,7 @@ import { isReady } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
-/** Long enough to notice an operator that wrongly updates a second pod. */
+/** Long enough to notice if the operator wrongly updates a second pod. */
 const watchedMs = 20_000;
 
 scenario(
@@ -39,7 +39,7 @@ scenario(
       await cluster.apply({ image: undefined });
       await cluster.untilConverged(180_000);
     });
-    // The rollback did not restart the two pods that were never updated.
+    // Two pods were never updated, so the rollback did not restart them.
     const now = await cluster.podUids();
     expect([...now].filter(([name, uid]) => uids.get(name) === uid)).toHaveLength(2);
     expect(await load.verdict()).toEqual([]);

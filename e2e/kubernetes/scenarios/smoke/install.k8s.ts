@@ -17,7 +17,7 @@ scenario(
       await world.timed('installation by Helm', async () => provider.operator.reinstall());
     const startMs = performance.now();
     const cluster = await world.request();
-    // Expose the Service while the pods start, so that creating the Service does not add to the measured time.
+    // Expose the Service while the pods are starting, so that its creation does not add to the measured time.
     const [exposed] = await Promise.all([
       world.expose(cluster),
       cluster.until('the first ready pod', ({ status }) => (status?.readyReplicas ?? 0) > 0, startLimitMs),

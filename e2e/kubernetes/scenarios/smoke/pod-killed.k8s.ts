@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a pod that is killed under load returns as the same node, and no link is lost',
+  'if a pod is killed under load, it returns as the same node and no link is lost',
   { limitMs: 240_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
 scenario(
-  'a suspended cluster has no pods and keeps its volumes, and resumes with all its links',
+  'a suspended cluster keeps its volumes but has no pods, and all links still exist after it resumes',
   { limitMs: 420_000 },
   async (world) => {
     const cluster = await world.cluster();

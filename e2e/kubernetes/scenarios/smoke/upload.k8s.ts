@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a requested upload moves all rows from the hot tier into chunks, each with copies on two nodes',
+  'a requested upload moves all hot rows into chunks, and each chunk has copies on two nodes',
   { limitMs: 420_000, needs: ['objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();

@@ -13,7 +13,7 @@ const outageMs = 30_000;
 
 type Event = (world: World, cluster: TestedCluster) => Promise<void>;
 
-/** The lifecycle events that the test applies to the cluster, one at a time and in random order. */
+/** The lifecycle events. The test applies them to the cluster one at a time, in random order. */
 const events: Readonly<Record<string, Event>> = {
   'a pod is killed': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3), 0),
   'a pod shuts down gracefully': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3)),
@@ -46,7 +46,7 @@ scenario(
       await event?.(world, cluster);
       await cluster.untilConverged(convergenceTimeoutMs);
       await load.waitForProgress();
-      // Killing a pod is the only event that may cause in-flight requests to fail.
+      // In-flight requests may fail only when a pod is killed.
       if (name !== 'a pod is killed')
         expect({ name, failures: load.failures.slice(failures) }).toEqual({ name, failures: [] });
       happened++;

@@ -6,7 +6,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 const stepMs = 300_000;
 
 scenario(
-  'with five pods on three machines and no zones, every shard keeps its quorum if a machine with two pods fails',
+  'if five pods share three machines without zones, every shard survives the loss of a machine with two pods',
   { limitMs: 1_200_000, needs: ['power'] },
   async (world) => {
     const cluster = await world.cluster({ shards: { initial: 4 }, scheduling: { zoneLabel: 'example.com/no-zone' } });

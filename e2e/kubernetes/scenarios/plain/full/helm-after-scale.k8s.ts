@@ -7,7 +7,7 @@ import { clusterName } from '../../../world/world.ts';
 const convergenceTimeoutMs = 240_000;
 
 scenario(
-  'after kubectl scale, helm upgrade with unchanged values reports a conflict, and --force-conflicts resolves it',
+  'if kubectl has scaled a cluster, a Helm upgrade reports a conflict unless --force-conflicts is set',
   { limitMs: 900_000, needs: ['helm', 'kubectl'] },
   async (world) => {
     const { namespace, provider } = world;

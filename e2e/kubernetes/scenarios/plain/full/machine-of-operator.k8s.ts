@@ -11,7 +11,7 @@ const returnMs = 300_000;
 const convergenceTimeoutMs = 300_000;
 
 scenario(
-  'if the machine that runs the operator fails, links are still served and the status warns of the missing operator',
+  'if the operator loses its machine, links are still served and the status warns that the operator is missing',
   { limitMs: 1_200_000, needs: ['kubectl', 'power'] },
   async (world) => {
     const { namespace, provider } = world;

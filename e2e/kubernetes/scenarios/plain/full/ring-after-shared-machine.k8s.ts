@@ -7,7 +7,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 const stepMs = 300_000;
 
 scenario(
-  'if a machine that runs two of five pods fails, both nodes are reported as lost and the ring is repaired',
+  'if a machine failure stops two of five pods, both nodes are reported as lost and the ring is repaired',
   { limitMs: 1_500_000, needs: ['kubectl', 'power', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;

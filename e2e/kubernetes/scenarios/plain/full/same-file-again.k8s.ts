@@ -10,7 +10,7 @@ const goneMs = 120_000;
 const advice = /delete the ShortLinkCluster and re-create it with bootstrap\.fromObjectStore: \{\} in its spec/;
 
 scenario(
-  'if a cluster is recreated without its volumes, following the advice in its status restores the links',
+  'if a cluster is recreated without its volumes, its status gives working instructions to restore the links',
   { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;

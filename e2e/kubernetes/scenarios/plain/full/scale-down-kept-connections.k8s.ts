@@ -6,8 +6,8 @@ import { scenario } from '../../../world/scenario.ts';
 
 const stepMs = 300_000;
 /**
- * The Service picks pods at random. With this many clients, the probability that no client connects to the removed pod
- * is 0.01%.
+ * The Service picks pods at random. With this many clients, there is only a 0.01% chance that the removed pod has no
+ * client.
  */
 const clientsPerPort = 32;
 
