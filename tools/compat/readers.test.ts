@@ -153,7 +153,7 @@ test('detects changes to the names, spec and status of the custom resource', () 
   ]);
 });
 
-test('detects a validation rule that rejects a resource if an earlier release accepted that resource', async () => {
+test('detects when a stricter validation rule rejects a previously valid resource', async () => {
   const schema = altered(readCrd(root), ["duration(self) <= duration('10m')", "duration(self) <= duration('5m')"]);
   expect(await rejectedResources(schema, join(root, 'compat/0.1'))).toEqual([
     'ring: {"spec":{"ring":{"suspectAfter":"10m","downAfter":"11m","outAfter":"12m"}}} > is rejected: must be between 100ms and 10m',
