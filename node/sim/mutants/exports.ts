@@ -54,7 +54,10 @@ function lost(result: CommandResult): CommandResult {
   return result.kind === 'lifecycle' && result.verdict === 'late' ? { ...result, verdict: 'otherObject' } : result;
 }
 
-/** Skips the read-back: reports the digest of the uploaded bytes instead of the digest of the stored object. */
+/**
+ * Ignores the result of the read-back. Reports the digest of the uploaded bytes instead of the digest of the stored
+ * object.
+ */
 function trustsThePut(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
   const digests = new Map<string, string>();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of chunk reads and of the removal of uploaded rows.
+// Mutants of the code that reads chunks and removes uploaded rows.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { decodeChunkRecord, encodeChunkRecord } from '../../src/core/lifecycle/records-codec.ts';
 import type { ChunkRecord } from '../../src/core/lifecycle/types.ts';
@@ -13,7 +13,7 @@ import { changedReader } from './changed-store.ts';
 const waitLimitMs = 300;
 
 /**
- * Treats cold tier errors and timeouts as misses. This applies only to queries whose needs are all of the kind
+ * Treats cold tier errors and timeouts as misses. This applies to a query only if all of its needs have the kind
  * `needKind`.
  */
 function failuresAreMisses(needKind: ColdNeed['kind']): NonNullable<Mutation['coldTier']> {
@@ -43,7 +43,7 @@ function nothing({ kind }: ColdNeed): ColdFound {
   }
 }
 
-/** Returns a reader that applies `change` to the chunk records that each scan of the chunk set returns. */
+/** Wraps a reader so that `change` is applied to the chunk records whenever the chunk set is scanned. */
 function changedChunks(
   reader: KvReader,
   change: (chunks: readonly ChunkRecord[], rows: readonly Row[]) => ChunkRecord[],
@@ -67,7 +67,7 @@ function changedChunks(
 
 const mirror = 1_000_000;
 
-/** Makes the oldest chunk win when several contain the same key. */
+/** Makes the oldest chunk win if several chunks contain the same key. */
 function oldestFirst(reader: KvReader): KvReader {
   return changedChunks(reader, (chunks) =>
     chunks.map(({ firstGeneration, lastGeneration, ...chunk }) => ({

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each break one rule of readers, the non-voting replicas in other regions (docs/spec/regions.md).
+// Mutants that each break one rule of readers (docs/spec/regions.md). Readers are the non-voting replicas in other
+// regions.
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 import { popularLinks } from './base/profiles.ts';
@@ -48,8 +49,8 @@ export const regionMutants: readonly Mutant[] = [
     knownFrom: 'invariant RG-I3: a read under the lease of another node performs the same checks as a local read',
     breaks: 'linearizability',
     source: [{ file: 'engine/host/leased-read.ts', from: ' && !leases.isChanging(operation.code)', to: '' }],
-    // Returning the new destination is a violation only while an isolated replica still serves the old destination
-    // under its lease.
+    // A read that returns the new destination causes a violation only if an isolated replica still serves the old
+    // destination under its lease.
     mutation: { profile: popularLinks({ ...withReaders, ...oftenEdited, faults: ['disconnect'] }) },
   },
 ];

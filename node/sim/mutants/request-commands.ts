@@ -11,7 +11,7 @@ export function commandsOf({ kind, shard, payload }: ClientRequest): readonly Co
   return kind === 'write' && shard !== metaShardId ? decodeList(payload, decodeCommand) : [];
 }
 
-/** Returns the same request with other commands. */
+/** Returns a copy of the request that contains `commands` instead of the original commands. */
 export function withCommands(request: ClientRequest, commands: readonly Command[]): ClientRequest {
   return { ...request, payload: encodeList(commands, encodeCommand) };
 }

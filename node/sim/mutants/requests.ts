@@ -37,7 +37,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     name: 'state hashes from different log indexes are compared',
-    knownFrom: 'invariant H-I8: only a replica whose state differs from its leader’s is taken out of service',
+    knownFrom: 'invariant H-I8: a replica is taken out of service only if its state differs from its leader’s',
     breaks: 'state hash',
     source: [
       {

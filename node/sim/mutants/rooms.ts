@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of rooms that make a subscriber miss messages without being notified of an interruption.
+// Mutants of rooms. Each makes a subscriber miss messages without receiving an `interrupted` event.
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of the salvage of data from a surviving node.
+// Mutants of the code that salvages data from a surviving node.
 import type { Mutant, Mutation } from '../run/mutant.ts';
 import { quietChunks } from './base/profiles.ts';
 
@@ -21,7 +21,7 @@ export const salvageMutants: readonly Mutant[] = [
   },
   {
     name: 'a rebuild compares salvaged logs by index alone',
-    knownFrom: 'invariant SV-I2: a rebuild takes the copy with the highest term, and then index',
+    knownFrom: 'invariant SV-I2: a rebuild takes the copy with the highest term, and uses the index to break ties',
     breaks: 'durability',
     source: [
       {

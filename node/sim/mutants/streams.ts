@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of streams, which the simulated writers and readers must detect.
+// Mutants of streams. The simulated writers and readers must detect each of these bugs.
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 import { busyShard, quietChunks } from './base/profiles.ts';
@@ -37,7 +37,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'a repeated batch is treated as new',
-    knownFrom: 'Redpanda #3039: a batch whose response was lost with the leader was written twice',
+    knownFrom: 'Redpanda #3039: a batch was written twice because a leader failure lost its response',
     breaks: 'messages once',
     source: [{ file: conditions, from: 'if (sequence === last + 1)', to: 'if (sequence <= last + 1)' }],
     mutation: { profile: busyShard(['crash', 'isolate'], onlyStreams) },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of a node's turn, such as responding before the fsync or without a quorum.
+// Mutants of a node's turn. For example, they respond before the fsync or without a quorum.
 import type { Entry } from '../../src/core/raft/model/types.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
 import { decodeEntry } from '../../src/core/statemachine/entry-codec.ts';
@@ -10,7 +10,7 @@ import type { Turn } from '../../src/engine/host/turn.ts';
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 
-/** Sends votes and acknowledgements before the state that they confirm is durable, which violates H-I1. */
+/** Sends votes and acknowledgements before the underlying state is durable. This violates H-I1. */
 const respondBeforePersist: Turn = async (phases) => {
   const { work } = phases.step();
   void phases.sendEarly(work);
@@ -55,7 +55,7 @@ const respondBeforeCommit: Turn = async (phases) => {
   });
 };
 
-/** Returns the results of an entry if they can be predicted without applying it. */
+/** Returns an entry's results if they can be predicted before the entry is applied. */
 function likelyResults(entry: Entry): CommandResult[] | undefined {
   if (entry.type !== 'normal' || entry.data.length === 0) return undefined;
   const results = decodeEntry(entry.data).commands.map(likelyResult);

@@ -18,7 +18,10 @@ function withRead(shards: Shards, read: Read): Shards {
   };
 }
 
-/** Reads the list of changes before the rows, and so misses changes made in between. */
+/**
+ * Reads the list of changes before it reads the rows. It therefore misses any change that is made between the two
+ * reads.
+ */
 function changesFirst(shards: Shards): Shards {
   return withRead(shards, async (shard, operations, options) => {
     const last = operations.at(-1);
@@ -28,7 +31,7 @@ function changesFirst(shards: Shards): Shards {
   });
 }
 
-/** Omits one entry from each list of changed links and keys that has several entries. */
+/** If a list of changed links and keys has several entries, omits one of those entries. */
 function forgetsOne(shards: Shards): Shards {
   const shortened = (result: ReadResult): ReadResult =>
     result.kind === 'changes' && (result.points?.length ?? 0) > 1
@@ -48,7 +51,8 @@ export const watchMutants: readonly Mutant[] = [
   },
   {
     name: 'a change is reported before its rows are in the store',
-    knownFrom: 'invariant W-I1: rows are never older than the change notification that made a watch read them',
+    knownFrom:
+      'invariant W-I1: after a change notification, a watch reads rows that are at least as recent as the notification',
     breaks: 'watches',
     source: [
       {

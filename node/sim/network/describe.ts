@@ -2,7 +2,10 @@
 import type { Message } from '../../src/core/raft/model/types.ts';
 import type { PeerFrame } from '../../src/ports/peers.ts';
 
-/** Describes a frame between two nodes on one line, for the trace hash and for `--verbose`. */
+/**
+ * Returns a one-line description of a frame that one node sends to another. The trace hash and `--verbose` use this
+ * description.
+ */
 export function describeFrame(frame: PeerFrame): string {
   let text = '';
   for (const { shard, message } of frame.raft) text += `${shard}:${describeMessage(message)} `;

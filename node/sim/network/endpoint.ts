@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Declares the simulated network's view of a process, and its delay and fault settings.
+// Declares the interface of a process on the simulated network, and the network's delay and fault settings.
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { PeerFrame, PeerHandler } from '../../src/ports/peers.ts';
 import type { Owner } from '../world/event-queue.ts';
@@ -18,7 +18,7 @@ export interface NetworkOptions {
   readonly delayUs: { readonly least: number; readonly most: number };
   /** True if Raft messages may arrive late, after their stream broke. */
   readonly lateFrames: boolean;
-  /** The probability that a snapshot stream breaks at each part, until the network is healed. */
+  /** The probability, per part, that a snapshot stream breaks. It applies only until the network is healed. */
   readonly snapshotCutChance: number;
   /** Called for each frame that a node sends, before the network delays or drops it. */
   readonly onSend?: ((from: Endpoint, frame: PeerFrame) => void) | undefined;

@@ -10,8 +10,8 @@ export interface NetworkCall {
 }
 
 /**
- * Simulates a call by address, which cluster formation uses to reach unknown nodes. Rejects if no response arrives in
- * time.
+ * Simulates a call to an address. Cluster formation uses such calls to reach unknown nodes. Rejects if no response
+ * arrives in time.
  */
 export async function callOverNetwork(
   network: Network,

@@ -9,16 +9,16 @@ interface InFlight {
 }
 
 /**
- * The maximum number of frames in flight on one stream, which accumulate if the link is slow or blocked. Further frames
- * are dropped, as in a transport with a bounded queue.
+ * The maximum number of frames in flight on one stream. Frames accumulate if the link is slow or blocked. Further
+ * frames are dropped, as in a transport with a bounded queue.
  */
 const maxInFlight = 4_000;
-/** The delay of late frames after their stream broke. */
+/** The time from the break of a stream until its late frames arrive. */
 const lateUs = { least: 20_000, most: 3_000_000 };
 
 /**
- * Simulates the connection from one process to another, which delivers frames in order and with a delay. When it
- * breaks, all frames in flight are lost.
+ * Simulates the connection from one process to another. The connection delivers frames in order and with a delay. When
+ * it breaks, all frames in flight are lost.
  */
 export class NetworkStream {
   readonly from: Endpoint;
@@ -106,8 +106,8 @@ export class NetworkStream {
   }
 
   /**
-   * Delivers a frame's Raft messages late, because Raft tolerates stale and duplicate messages. The frame's requests
-   * and responses are dropped, because they rely on the stream's in-order delivery.
+   * Delivers a frame's Raft messages late, which is safe because Raft tolerates stale and duplicate messages. The
+   * frame's requests and responses are dropped, because they rely on the stream's in-order delivery.
    */
   #deliverLate(frame: PeerFrame): void {
     const { world, random } = this.#network;

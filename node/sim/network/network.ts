@@ -25,7 +25,7 @@ export class Network implements StreamNetwork {
   /** The directions that are blocked. */
   readonly #blocked = new Set<string>();
   readonly #slowUs = new Map<string, number>();
-  /** The constant delay between regions, which healing does not remove. */
+  /** The constant delay between regions. Healing does not remove this delay. */
   readonly #distancesUs = new Map<string, number>();
   /** The probability that a packet is lost, by direction. */
   readonly #losses = new Map<string, number>();

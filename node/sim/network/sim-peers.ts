@@ -39,8 +39,8 @@ export class SimPeers implements Peers {
   }
 
   /**
-   * Sometimes lets other events run in the middle of a turn, after the node has sent its early messages and before its
-   * fsync.
+   * Sometimes lets other events run in the middle of a turn. They run after the node has sent its early messages and
+   * before its fsync.
    */
   flush(): Promise<void> | undefined {
     const { random, world } = this.#network;
@@ -89,7 +89,7 @@ export class SimPeers implements Peers {
     return stream?.isOpen === true && stream.to.nodeId === to ? stream : undefined;
   }
 
-  /** Keeps reconnecting to the node for as long as it is a peer. */
+  /** Keeps trying to reconnect to `node` for as long as that node is a peer. */
   #connectLater(node: NodeId, delayUs: number): void {
     if (this.#connecting.has(node)) return;
     this.#connecting.add(node);

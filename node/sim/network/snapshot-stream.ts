@@ -16,7 +16,7 @@ const chunkUs = { least: 500, most: 60_000 };
 
 /**
  * Simulates the transfer of a Raft snapshot between two nodes, part by part. The transfer may break between any two
- * parts, or before its end is confirmed.
+ * parts, or before its completion is confirmed.
  */
 export class SnapshotStream {
   readonly #network: Network;
@@ -62,7 +62,8 @@ export class SnapshotStream {
     this.#attempt(() => this.#sink?.end());
     if (this.#over) return;
     this.#over = true;
-    // The receiver has all parts, but the confirmation may be lost, so the sender may still see the transfer fail.
+    // The receiver has all parts. However, its confirmation may be lost, in which case the sender sees a failed
+    // transfer.
     const isConfirmed = !this.#isCut() && !this.#network.random.chance(0.1);
     this.#network.world.after(1_000, () => source.close(isConfirmed ? 'finished' : 'failed'), from);
   }
@@ -77,7 +78,10 @@ export class SnapshotStream {
     world.after(1_000, () => this.#sink?.abort(), to);
   }
 
-  /** Calls the receiver. An exception fails the transfer, and is rethrown if the receiver's process crashed. */
+  /**
+   * Calls the receiver. If the call throws, the transfer fails. The exception is rethrown only if the receiver's
+   * process has crashed.
+   */
   #attempt(take: () => void): void {
     if (this.#over) return;
     try {

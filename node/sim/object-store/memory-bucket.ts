@@ -31,8 +31,8 @@ const historyMaxChanges = 64;
 const abortMaxUploads = 1000;
 
 /**
- * Keeps the objects and unfinished uploads of a simulated object store, which all processes share. Each operation is
- * atomic and takes no time.
+ * Keeps the objects and unfinished uploads of a simulated object store. All processes share this store. Each operation
+ * is atomic and takes no time.
  */
 export class MemoryBucket {
   readonly #objects = new Map<string, StoredObject>();
@@ -151,8 +151,8 @@ export class MemoryBucket {
   }
 
   /**
-   * Rejects a name if it is a path prefix of an existing name, or vice versa. Some real stores reject such names or
-   * hide one of the two objects.
+   * Rejects a name if it is a path prefix of an existing name, or vice versa. Some real stores either reject such names
+   * or hide one of the two objects.
    */
   #rejectNesting(name: string): void {
     const parents = name.split('/').map((_, i, segments) => segments.slice(0, i).join('/'));

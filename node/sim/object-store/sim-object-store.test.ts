@@ -22,7 +22,10 @@ describeObjectStoreContract('SimObjectStore', async () => {
 
 const owner = { isAlive: true, pausedUntilUs: 0, failed: (error: unknown) => expect(error).toBeUndefined() };
 
-/** Creates a store in virtual time whose first calls have the given faults and delays; later calls have none. */
+/**
+ * Creates a store that runs in virtual time. Its first calls have the given faults and delays, and later calls have
+ * neither.
+ */
 function faulty(...outcomes: readonly Partial<CallOutcome>[]) {
   const world = new World({ seed: 1 });
   const timers = new SimTimers(world, owner);
@@ -74,7 +77,7 @@ describe('faults of the simulated object store', () => {
     expect(bucket.get('a')).toEqual(body);
   });
 
-  it('flippedByte corrupts one byte of the data that a get returns, and leaves the stored object intact', async () => {
+  it('flippedByte corrupts one byte in the result of a get, and leaves the stored object intact', async () => {
     const { store, bucket } = faulty({}, { fault: 'flippedByte' });
     await store.put('a', body, call);
     const read = await store.get('a', { ...call, maxBytes: 10 });
@@ -91,7 +94,7 @@ describe('faults of the simulated object store', () => {
     expect(page.objects.map((object) => object.name)).toEqual(['a', 'b']);
   });
 
-  it('a call that is delayed past its timeout fails, but the store still executes it', async () => {
+  it('if a call is delayed past its timeout, the call fails but the store still executes it', async () => {
     const { store, bucket, outcome } = faulty({ delayMs: 5000 });
     expect(await outcome(store.put('a', body, call))).toEqual(['timeout', 1000]);
     expect(bucket.get('a')).toEqual(body);

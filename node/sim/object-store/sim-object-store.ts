@@ -35,7 +35,7 @@ export interface SimObjectStoreOptions {
   readonly clock: Clock;
   /** The timers of the calling process. */
   readonly timers: Timers;
-  /** Timers for in-flight requests, which arrive even if their sender has crashed. Defaults to `timers`. */
+  /** The timers for in-flight requests. Such requests arrive even if their sender has crashed. Defaults to `timers`. */
   readonly wire?: Timers | undefined;
   readonly faults?: ObjectFaults | undefined;
   readonly minPartBytes?: number | undefined;
@@ -175,8 +175,8 @@ export class SimObjectStore implements ObjectStore {
   }
 
   /**
-   * Simulates a call with a timeout. The request arrives after a delay, and its fault decides whether it is executed
-   * and whether it gets a response.
+   * Simulates a call with a timeout. The request arrives after a delay. The call's fault determines whether the request
+   * is executed and whether it gets a response.
    */
   async #call<T>(call: Call, run: (fault: ObjectFault | undefined) => T): Promise<T> {
     const { timers, wire } = this.#options;

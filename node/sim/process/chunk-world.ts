@@ -23,7 +23,7 @@ export interface ChunkWorld {
   /**
    * Hooks for checkers and mutants:
    * - `objectStore` wraps the object store below the retry layer.
-   * - `coldReader` wraps the RocksDB reader from which cold reads load the chunk set.
+   * - `coldReader` wraps the RocksDB reader that loads the chunk set for cold reads.
    * - `alterPorts` wraps a process's `ChunkWorkPorts`.
    */
   readonly objectStore: (store: ObjectStore) => ObjectStore;

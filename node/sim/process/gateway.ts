@@ -47,7 +47,7 @@ import { connectThreads, soonOf } from './threads.ts';
 const linearizable = 'linearizable';
 /** The time that a request takes to reach the serving thread. */
 const arrivalUs = 100;
-/** Number of recently used links to resolve again with each redirect. */
+/** The number of recently used links that are resolved again with each redirect. */
 const recentCodes = 12;
 
 export interface GatewayOptions {
@@ -56,13 +56,13 @@ export interface GatewayOptions {
   readonly timeoutMs: number;
   /** True if every process's serving threads read RocksDB directly and can cache all links. */
   readonly hasLargeCaches: boolean;
-  /** Wraps the shard client that watches read from. */
+  /** Wraps the shard client that is used by watches. */
   readonly watchedShards: (shards: Shards) => Shards;
 }
 
 /**
- * Serves the simulated clients of a node. It runs the production services for links, keys and streams, which talk to the engine
- * as if from another thread.
+ * Serves the simulated clients of a node. It runs the production services for links, keys and streams. These services
+ * call the engine as if they ran on another thread.
  */
 export class Gateway {
   readonly timeoutMs: number;
@@ -106,8 +106,8 @@ export class Gateway {
     const ends = { near: this.#thread, far: process };
     const [near, far] = connectThreads<ToEngine, FromEngine>(world, ends);
     serveEngine(engine, far, soonOf(world, process, random.split('answers')));
-    // In half of the processes, serving threads read RocksDB directly; in the others, they send each read to the
-    // engine.
+    // In half of the processes, the serving threads read RocksDB directly. In the other half, they send each read to
+    // the engine.
     const reader = random.chance(0.5) || hasLargeCaches ? store : undefined;
     // Some caches are so small that links are evicted all the time.
     const cacheBytes = random.pick([1_000, 3_000, 1_000_000]);
@@ -168,7 +168,7 @@ export class Gateway {
     this.#thread.pause(durationUs);
   }
 
-  /** Resolves when a request sent now reaches the serving thread. */
+  /** Resolves after the time that a request needs to reach the serving thread. */
   async arrival(): Promise<void> {
     return new Promise((resolve) => {
       this.#world.after(arrivalUs, resolve, this.#thread);
@@ -200,7 +200,8 @@ export class Gateway {
   async destinationOf(code: string): Promise<string> {
     if (this.#reads++ % 2 === 0)
       return (await this.links.get(code, { timeoutMs: this.timeoutMs, consistency: linearizable })).url;
-    // Also resolves recently used links, as other visitors would, so that those links are cached when they change.
+    // Also resolve recently used links, as other visitors would. Those links are then already in the cache when they
+    // change.
     const recent = this.#recentCodes.slice(-recentCodes);
     this.#recentCodes = [...recent, code];
     const [resolution] = await Promise.all((await this.#redirects.resolve([code, ...recent])).map(async (one) => one));
@@ -232,8 +233,8 @@ export class Gateway {
   }
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
-    // Some links get optional attributes, so that snapshots, chunks and backups contain rows with and without
-    // attributes, and caches contain both plain and conditional resolutions.
+    // Some links get optional attributes. Snapshots, chunks and backups then contain rows both with and without
+    // attributes. Caches also contain both plain and conditional resolutions.
     const title = url.endsWith('/titled') ? url : undefined;
     const forwardQuery = title === undefined ? undefined : true;
     await this.links.update(code, { url, title, forwardQuery }, { timeoutMs: this.timeoutMs, idempotencyKey });
@@ -271,12 +272,12 @@ export class Gateway {
     });
   }
 
-  /** Returns the revision of a key on the replica of one node, without confirming that it is current. */
+  /** Returns a key's revision as stored on one node's replica. Does not confirm that the replica is up to date. */
   async staleRevisionOf(key: Uint8Array, node: NodeId): Promise<number> {
     return (await this.#kv.get(key, { timeoutMs: this.timeoutMs, consistency: 'stale', node })).row?.revision ?? 0;
   }
 
-  /** Writes and deletes keys in one request, with a separate result for each. */
+  /** Writes and deletes keys in one request. Each key gets a separate result. */
   async writeKeys(
     requests: readonly KvWriteRequest[],
     settle: (index: number, response: KvWriteResult) => void,

@@ -18,7 +18,7 @@ export interface ObjectsUser {
   readonly random: SimRandom;
 }
 
-/** Returns one client's view of the object store, with the run's faults and production retry logic. */
+/** Returns one client's view of the object store. The view adds the run's faults and the production retry logic. */
 export function simulatedObjects(
   world: World,
   { bucket, faults, objectStore }: Pick<ChunkWorld, 'bucket' | 'faults' | 'objectStore'>,

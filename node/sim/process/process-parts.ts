@@ -7,7 +7,7 @@ import type { SimTimers } from '../world/sim-clock.ts';
 import type { SimRandom } from '../world/sim-random.ts';
 import type { SimThread } from './sim-thread.ts';
 
-/** The parts of a simulated process that its threads and mutants use, such as its engine, clock and RocksDB. */
+/** The parts of a simulated process, such as its engine, clock and RocksDB. Threads and mutants use these parts. */
 export interface ProcessParts extends Owner {
   readonly name: string;
   readonly engine: Engine;

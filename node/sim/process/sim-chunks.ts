@@ -40,7 +40,7 @@ const diskCacheSizes = [0, 200_000, 10_000_000];
 /** The delay between two steps of chunk work. Other events, such as a crash, can happen in between. */
 const stepDelayMs = 3;
 
-/** A notification about a local chunk copy, sent between the worker thread and the reader thread. */
+/** A notification about a local chunk copy. It is sent between the worker thread and the reader thread. */
 interface CopyNotice {
   readonly type: 'copied' | 'dropped' | 'corrupt';
   readonly name: string;
@@ -196,9 +196,7 @@ export class SimChunks {
     });
   }
 
-  /**
-   * Returns timers whose callbacks each count as a step of chunk work, so that the process can crash at any callback.
-   */
+  /** Returns timers that count each callback as a step of chunk work. The process can then crash at any callback. */
   #workTimers(): Timers {
     const { timers } = this.#worker;
     return {

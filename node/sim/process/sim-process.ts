@@ -35,7 +35,7 @@ import type { ProcessParts } from './process-parts.ts';
 import { SimChunks } from './sim-chunks.ts';
 import { SimThread } from './sim-thread.ts';
 
-/** Hooks by which the simulation, its checkers and mutants control a process. */
+/** Hooks that let the simulation, the checkers and the mutants control a process. */
 export interface ProcessHooks {
   /** The length of a tick. */
   readonly tickMs: number;
@@ -53,7 +53,7 @@ export interface ProcessHooks {
   readonly chunks?: ChunkWorld | undefined;
   /** Called for each line that the engine logs. */
   readonly onLog?: ((message: string) => void) | undefined;
-  /** Called if the engine exits for a reason that the simulation did not inject. */
+  /** Called if the engine exits, unless the simulation injected the cause. */
   readonly onDefect: (process: SimProcess, error: unknown) => void;
   readonly onStarted: (process: SimProcess) => void;
 }
@@ -84,7 +84,10 @@ interface CrashPlan {
   readonly sync: boolean;
 }
 
-/** Runs the production engine in a simulated process, and can kill it at any moment, also in the middle of a turn. */
+/**
+ * Runs the production engine in a simulated process. The process can be killed at any moment, even in the middle of a
+ * turn.
+ */
 export class SimProcess implements Endpoint, ProcessParts {
   readonly name: string;
   readonly address: string;
@@ -96,7 +99,7 @@ export class SimProcess implements Endpoint, ProcessParts {
   readonly linkVersions = new LinkVersions();
   readonly pulse = new ShardSignal();
   readonly leaseBoard = new LeaseBoard();
-  /** Resolves when the process crashes or exits, which breaks its clients' connections. */
+  /** Resolves when the process crashes or exits. Either event breaks the connections of its clients. */
   readonly death: Promise<void>;
   pausedUntilUs = 0;
   /** Set if the process has a cache thread. */

@@ -4,8 +4,8 @@ import { SimTimers } from '../world/sim-clock.ts';
 import type { World } from '../world/world.ts';
 
 /**
- * Runs the events of one thread of a simulated process. It can pause while other threads continue, as during garbage
- * collection.
+ * Runs the events of one thread of a simulated process. The thread can pause while other threads continue, as it would
+ * during garbage collection.
  */
 export class SimThread implements Owner {
   readonly timers: SimTimers;

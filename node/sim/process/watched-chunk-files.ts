@@ -2,7 +2,7 @@
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
 
-/** Notifies the checkers of each chunk copy that a simulated node completes. */
+/** Notifies the checkers whenever a simulated node completes a chunk copy. */
 export class WatchedChunkFiles implements ChunkFiles {
   readonly #files: ChunkFiles;
   readonly #onComplete: (name: string, bytes: Uint8Array) => void;

@@ -31,8 +31,8 @@ const steps: readonly Step[] = [
 ];
 
 /**
- * Checks that every node of a healed cluster soon accepts every kind of request for every shard. Without this, a
- * cluster that kept its data but rejected writes forever would pass.
+ * Checks that a healed cluster soon accepts every kind of request, on every node and for every shard. Without this
+ * check, a cluster could pass by keeping its data while rejecting writes forever.
  */
 export async function acceptEverything(cluster: Cluster, violations: Violations): Promise<void> {
   const { world } = cluster;

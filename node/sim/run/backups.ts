@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes backups of a healed cluster, for the rebuild at the end of a run.
+// Makes backups of a healed cluster. The rebuild at the end of a run uses these backups.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { BackupRequest } from '../../src/ports/backups.ts';
@@ -11,7 +11,7 @@ const attemptsMax = 5;
 const call = { timeoutMs: 10_000 };
 
 /**
- * Makes two backups with writes between them, deletes the first backup, and verifies the second.
+ * Makes two backups and writes data between them. Then deletes the first backup and verifies the second.
  * @returns the name of the second backup.
  * @throws Error if a backup job fails on every attempt.
  */
@@ -24,8 +24,8 @@ export async function makeBackups(cluster: Cluster, write: () => Promise<void>):
 }
 
 /**
- * Runs a backup job, with retries. Retries are needed because a backup fails if the cluster deletes an object before
- * the job has copied it, and the simulated cluster deletes objects within seconds.
+ * Runs a backup job, with retries. A backup fails if the cluster deletes an object before the job has copied it. This
+ * can happen here, because the simulated cluster deletes objects within seconds.
  */
 async function run(cluster: Cluster, request: BackupRequest): Promise<string> {
   const { world, live } = cluster;

@@ -3,9 +3,9 @@ import type { Link } from '../../src/core/statemachine/rows/link.ts';
 import type { NewLink } from '../../src/services/links/link-fields.ts';
 import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 
-/** Holds links that a client creates in one request, and checks that retries did not create duplicates. */
+/** Holds the links that a client creates in one request, and checks that retries created no duplicates. */
 export class Batch {
-  /** Unique to each batch, so that its links can be listed even if the request got no response. */
+  /** This ID is unique to the batch, so the batch's links can be listed even if the request got no response. */
   readonly creatorId: string;
   /** Every second batch has an idempotency key. */
   readonly idempotencyKey: string | undefined;
@@ -25,7 +25,10 @@ export class Batch {
     for (const outcome of outcomes) if (outcome.ok) this.#codeByUrl.set(outcome.link.url, outcome.link.code);
   }
 
-  /** Describes any mismatch between the stored links and the responses, including a link that a retry created twice. */
+  /**
+   * Describes any mismatch between the stored links and the responses. A duplicate link from a retry also counts as a
+   * mismatch.
+   */
   faultOf(found: readonly Link[]): string | undefined {
     const codes = new Map(found.map(({ url, code }) => [url, code]));
     if (codes.size < found.length) return `${this.creatorId} has duplicate links: ${describe(found)}`;

@@ -19,7 +19,10 @@ export interface CacheUsersOptions extends Connections {
 
 interface Write {
   readonly calledUs: number;
-  /** Infinity while the outcome is unknown, because such a write may take effect at any later time. */
+  /**
+   * The time of the acknowledgement. It is Infinity while the outcome is unknown, because such a write may take effect
+   * at any later time.
+   */
   ackedUs: number;
 }
 
@@ -32,7 +35,7 @@ const ttlMaxUs = ttlMs * 1020;
 
 /**
  * Simulates a cache client at each node. The clients overwrite and delete one key, let a second key expire, and
- * increment counters. A cache may lose any key, but must never serve an outdated value or apply an increment twice.
+ * increment counters. A cache may lose any key, but it must never serve an outdated value or apply an increment twice.
  */
 export class CacheUsers {
   readonly #options: CacheUsersOptions;

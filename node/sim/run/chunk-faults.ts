@@ -33,7 +33,7 @@ const toxics: readonly ObjectFault[] = [
   'flippedByte',
   'staleList',
 ];
-/** The background fault rates of a flaky object store, which apply throughout the run. */
+/** The background fault rates of a flaky object store. These rates apply throughout the run. */
 const flaky: FaultRates = { probability: 0.03, faults: toxics, maxDelayMs: 30 };
 const none: FaultRates = { probability: 0, faults: [], maxDelayMs: 0 };
 
@@ -41,7 +41,8 @@ const none: FaultRates = { probability: 0, faults: [], maxDelayMs: 0 };
 export type RepairLater = (delayUs: number, repair: () => void) => void;
 
 /**
- * Injects faults into the object store and into the chunk copies on disks, such as outages, lost copies and full disks.
+ * Injects faults into the object store and into the chunk copies on disks. The faults include outages, lost copies and
+ * full disks.
  */
 export class ChunkFaults implements ObjectFaults {
   readonly #random: SimRandom;
@@ -113,7 +114,7 @@ export class ChunkFaults implements ObjectFaults {
     return true;
   }
 
-  /** Silently corrupts a copy with a bit flip, a truncation or bytes from another file. */
+  /** Silently corrupts a copy by flipping a bit, truncating the copy or substituting bytes from another file. */
   #damage({ copies }: SimNode): boolean {
     const names = [...copies.files.keys()];
     if (names.length === 0) return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses a simulation's random chunk settings, such as when rows are uploaded and how many copies are kept.
+// Chooses a simulation's random chunk settings, such as the timing of uploads and the number of copies.
 import type { RetentionWindow } from '../../src/core/backup/retention-window.ts';
 import { defaultChunkFormat } from '../../src/core/lifecycle/default-format.ts';
 import type { ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';
@@ -51,7 +51,7 @@ export function chunkProfileOf(random: SimRandom): ChunkProfile {
   };
 }
 
-/** Picks a retention window short enough for objects to age out during a run. */
+/** Picks a retention window that is short enough for objects to age out during a run. */
 function windowOf(random: SimRandom): RetentionWindow | undefined {
   if (!random.chance(0.3)) return undefined;
   return { lengthMs: random.pick([5_000, 15_000]), graceMs: gcMinAgeMs, sweepEveryMs: 5_000 };

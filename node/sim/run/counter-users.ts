@@ -28,7 +28,9 @@ const fromMs = Date.UTC(2020, 0, 1, 23, 58);
 const toMs = fromMs + 4 * bucketMs.minute;
 const readAttemptsMax = 10;
 
-/** Simulates clients that add to series and read them through any node, including nodes without a quorum. */
+/**
+ * Simulates clients that add to series and read those series. The clients use any node, even a node without a quorum.
+ */
 export class CounterUsers {
   readonly #options: CounterUsersOptions;
   readonly #ledgers = new Map<string, CountLedger>();
@@ -62,8 +64,8 @@ export class CounterUsers {
   }
 
   /**
-   * Checks, after healing, that reads through `node` count each addition exactly once, for all additions made by
-   * processes that have not crashed.
+   * Checks that reads through `node` count each addition exactly once. Additions from crashed processes may be missing.
+   * Call this after healing.
    */
   async readThrough(node: SimNode): Promise<void> {
     const members = this.#members();

@@ -35,8 +35,8 @@ interface Step {
 }
 
 /**
- * Simulates clients that change their own links, and a consumer of the audit log. Each change is retried until its
- * outcome is known, so the events that the log must contain are known exactly.
+ * Simulates a consumer of the audit log, and clients that change their own links. Each change is retried until its
+ * outcome is known. The simulator therefore knows exactly which events the log must contain.
  */
 export class EventUsers {
   readonly #options: EventUsersOptions;
@@ -66,7 +66,7 @@ export class EventUsers {
     this.#isStopped = true;
   }
 
-  /** Checks after healing that both the consumer and a new reader get exactly one event for each change. */
+  /** Checks that both the consumer and a new reader get exactly one event for each change. Call this after healing. */
   async readThrough(node: SimNode): Promise<void> {
     if (!this.#options.isWanted || this.#ledger.isEmpty) return;
     const query = { creatorId: batchCreator, limit: limits.listMaxLinks };
@@ -113,7 +113,7 @@ export class EventUsers {
     for (let number = 0; number < stepsPerLink && !this.#isStopped; number++) {
       const step = { code, number, ifRevision };
       let outcome: number | string | undefined;
-      // Some changes are sent again after they have returned, as if the response had been lost.
+      // Some requests are sent again after their response has arrived, as if that response had been lost.
       while (outcome === undefined || random.chance(0.2)) {
         await world.sleep(random.int(thinkMaxUs));
         const attempt = async (gateway: Gateway) => change(gateway, type, step).catch(rejectionText);
@@ -163,7 +163,7 @@ function stepOf(url: string | undefined): number | undefined {
   return number === undefined ? undefined : Number(number);
 }
 
-/** Makes the change that must yield an event of this type, and returns its revision. */
+/** Makes a change that must yield an event of the given type, and returns the revision of the change. */
 async function change(gateway: Gateway, type: EventType, { code, number, ifRevision }: Step): Promise<number> {
   const { links, changes, timeoutMs } = gateway;
   const options = { timeoutMs, idempotencyKey: `${code} ${number}` };

@@ -39,7 +39,8 @@ function isChunkFault(name: FaultName): name is ChunkFaultName {
 }
 
 /**
- * Injects faults such as crashes, partitions and wrong clocks, often several at a time, and repairs them after a while.
+ * Injects faults such as crashes, partitions and wrong clocks, and repairs them after a while. Several faults are often
+ * active at the same time.
  */
 export class Faults {
   readonly counts = new Map<FaultName, number>();
@@ -167,8 +168,8 @@ export class Faults {
   }
 
   /**
-   * Returns true if losing another node would probably break the quorum. A cluster without a quorum makes no progress,
-   * so the run would test nothing.
+   * Returns true if the loss of another node would probably break the quorum. A cluster without a quorum makes no
+   * progress, so the run would test nothing.
    */
   #isStrained(): boolean {
     const started = this.#cluster.nodes.filter(
@@ -189,8 +190,8 @@ export class Faults {
       case 'isolate':
         return this.#block(between([node], others));
       case 'disconnect':
-        // Break the connections immediately, so that a new leader is elected while the old leader has not noticed the
-        // partition and still holds its lease.
+        // Break the connections immediately, so that a new leader is elected quickly. At that point, the old leader has
+        // not yet noticed the partition and still holds its lease.
         for (const { address } of others) network.breakPair(node.address, address);
         return this.#block(between([node], others), random.between(2 * second, 6 * second));
       case 'cut regions':
@@ -262,7 +263,7 @@ export class Faults {
     return true;
   }
 
-  /** Makes each of the node's processes fail at its first write, until disk space is available again at `untilUs`. */
+  /** Simulates a full disk until `untilUs`. Until then, each process of the node fails at its first write. */
   #fillDisk(node: SimNode, untilUs: number): boolean {
     const { world } = this.#cluster;
     node.process?.failNextWrite();
@@ -298,8 +299,8 @@ export class Faults {
   }
 
   /**
-   * Crashes and restarts a node several times in quick succession, so that its peers are still handling requests from
-   * the previous process.
+   * Crashes and restarts a node several times in quick succession. Each new process starts while the node's peers are
+   * still handling requests from the previous process.
    */
   async #restartQuickly(node: SimNode): Promise<void> {
     for (let left = 4; left > 0 && node.process !== undefined && !this.#isStopped; left--) {

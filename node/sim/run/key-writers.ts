@@ -27,7 +27,8 @@ const requestsPerKeySet = 4;
 
 /**
  * Simulates clients that write several keys in one request. The writes to one shard share a log command, and the node
- * generates its idempotency key. A client therefore cannot retry to learn the outcome of a write that got no response.
+ * generates that command's idempotency key. If a write gets no response, the client therefore cannot learn its outcome
+ * by retrying.
  */
 export class KeyWriters {
   readonly #options: KeyWritersOptions;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Simulates an administrator who transfers and blocks links, one change at a time, while each owner watches their links.
+// Simulates an administrator who transfers and blocks links, one change at a time. Meanwhile, each owner has a watch on
+// their own links.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../src/core/cluster/cluster-map.ts';
@@ -30,7 +31,9 @@ const maxTries = 4;
 
 export class LinkOwners {
   readonly #options: LinkOwnersOptions;
-  /** The acknowledged state of each link. A link is no longer tracked if the outcome of a change is unknown. */
+  /**
+   * The acknowledged state of each link. If a change to a link has an unknown outcome, that link is no longer tracked.
+   */
   readonly #links = new Map<string, LinkState>();
   /** The codes that each owner's watch has reported. */
   readonly #watched = new Map<string, Set<string>>(owners.map((owner) => [owner, new Set()]));
@@ -92,7 +95,7 @@ export class LinkOwners {
       );
       let state: LinkState | undefined = created === undefined ? undefined : { owner, isBlocked: false };
       for (let step = 0; state !== undefined && step < stepsPerLink && !this.#isStopped; step++) {
-        // These visits also fill the caches that the next change must invalidate.
+        // These visits also fill the caches, which the next change must then invalidate.
         await this.#visit(code, state);
         await world.sleep(random.int(300_000));
         await this.#visit(code, state);

@@ -14,9 +14,9 @@ import type { Invariant } from '../checkers/invariants.ts';
 import type { ProcessParts } from '../process/process-parts.ts';
 import type { Profile } from './profile.ts';
 
-/** A deliberate fault, which replaces or wraps parts of a process. */
+/** A deliberate fault that replaces or wraps parts of a process. */
 export interface Mutation {
-  /** Adjusts the run's profile, for a bug that random settings would rarely expose. */
+  /** Adjusts the run's profile. Use this if random settings would rarely expose the bug. */
   readonly profile?: ((profile: Profile) => Profile) | undefined;
   readonly turn?: Turn | undefined;
   readonly honoursSync?: boolean | undefined;
@@ -30,13 +30,13 @@ export interface Mutation {
   readonly chunkSettings?: ((settings: ChunkWorkSettings) => ChunkWorkSettings) | undefined;
   /** Wraps the ports of the chunk work in a process. */
   readonly chunkPorts?: ((ports: ChunkWorkPorts, process: ProcessParts) => ChunkWorkPorts) | undefined;
-  /** Wraps the object store below the retry layer, so that it affects individual attempts. */
+  /** Wraps the object store below the retry layer, so that the wrapper affects individual attempts. */
   readonly objectStore?: ((store: ObjectStore) => ObjectStore) | undefined;
   /** Wraps the cold tier for the engine and the serving threads. */
   readonly coldTier?: ((tier: ColdTier, process: ProcessParts) => ColdTier) | undefined;
-  /** Wraps the shard client that watches read from. */
+  /** Wraps the shard client that is used by watches. */
   readonly watchedShards?: ((shards: Shards) => Shards) | undefined;
-  /** Wraps the reader from which cold reads load the chunk set. */
+  /** Wraps the RocksDB reader that loads the chunk set for cold reads. */
   readonly coldReader?: ((reader: KvReader) => KvReader) | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface SourceChange {
   readonly to: string;
 }
 
-/** Describes a mutant, a known bug that is reproduced on purpose to prove that the checkers detect it. */
+/** Describes a mutant: a known bug that is reproduced on purpose. Mutants prove that the checkers detect such bugs. */
 export interface Mutant {
   /** Describes the bug. */
   readonly name: string;

@@ -42,7 +42,7 @@ it.each([
   { offsetsMs: [60_000, 0, 0], isAllowed: true },
   { offsetsMs: [60_000, 60_000, 60_000, 0, 0], isAllowed: false },
 ])(
-  'runs that check expiry allow clock offsets $offsetsMs only if a majority of clocks is correct',
+  'if a run checks expiry, it allows the clock offsets $offsetsMs only if most clocks are correct',
   ({ offsetsMs, isAllowed }) => {
     const timeless = {
       ...productionProfileOf(new SimRandom(1)),

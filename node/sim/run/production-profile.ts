@@ -10,8 +10,8 @@ import { profileOf } from './profile.ts';
 const maxNodes = 7;
 
 /**
- * Chooses settings for hours of simulated time: production ticks and timeouts, about 100 client operations per minute,
- * and faults far enough apart for leases to expire and failure detection to complete.
+ * Chooses settings for hours of simulated time. Ticks and timeouts match production, and clients perform about 100
+ * operations per minute. Faults are far enough apart that leases expire and failure detection completes between them.
  */
 export function productionProfileOf(random: SimRandom): Profile {
   const drawn = profileOf(random.split('as for dense runs'));
