@@ -44,7 +44,7 @@ export function readCrd(root: string): DescribedSchema {
       metadata: {
         type: 'object',
         description:
-          'Name, namespace, labels and annotations. The name begins the names of all that belongs to the cluster.',
+          'Name, namespace, labels and annotations. The name is the prefix of all objects that belong to the cluster.',
         required: ['name'],
         properties: { name: { type: 'string', description: 'Name of the cluster.', minLength: 1 } },
         'x-kubernetes-preserve-unknown-fields': true,

@@ -57,7 +57,7 @@ export async function postgresSizes(
   }
   const user = findUser();
   if (user === undefined) {
-    note('PostgreSQL cannot run as root, and the user postgres does not exist: its sizes are not shown');
+    note('skipping PostgreSQL: it cannot run as root, and the user postgres does not exist');
     return undefined;
   }
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-bench-postgres-'));

@@ -22,7 +22,7 @@ export function checkLinearizability(operations: readonly RecordedOperation[], v
     const lines = ofKey.map(describe).join('\n  ');
     violations.add(
       verdict === 'undecided' ? 'linearizability undecided' : 'linearizability',
-      `the operations on ${key} are not linearizable:\n  ${lines}`,
+      `the operations on ${key} ${verdict === 'undecided' ? 'exceed the search limit' : 'are not linearizable'}:\n  ${lines}`,
     );
   }
 }

@@ -37,7 +37,7 @@ interface Visit {
 /** A link is replaced after this many changes, so that its history stays short enough to check. */
 const changesPerLink = 60;
 /** The fraction of changes that the editor undoes. */
-const invalidInputChance = 0.2;
+const undoChance = 0.2;
 
 /**
  * Simulates popular links. Each link has an editor that updates it constantly. A visitor on each node requests the
@@ -84,9 +84,9 @@ export class Visitors {
         // between.
         const suffix = hasHistory() && changes % 3 === 1 ? '/titled' : '';
         const update = { f: 'update', key, value: `https://example.com/${key}/${changes}${suffix}` } as const;
-        if (hasHistory() && random.chance(invalidInputChance)) {
-          const invalidInput = random.pick<OperationInput>([update, { f: 'delete', key }]);
-          isKnown = (await edit(invalidInput)) && (await edit({ f: 'restore', key, value }));
+        if (hasHistory() && random.chance(undoChance)) {
+          const temporaryChange = random.pick<OperationInput>([update, { f: 'delete', key }]);
+          isKnown = (await edit(temporaryChange)) && (await edit({ f: 'restore', key, value }));
         } else {
           isKnown = await edit(update);
           value = update.value;

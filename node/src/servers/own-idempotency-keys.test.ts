@@ -10,7 +10,7 @@ import { adminToken, apiToken, forApp, pageToken, startApi } from './testing/api
 
 const url = 'https://example.com/';
 const headers = { 'idempotency-key': 'order-1' };
-/** One key in each of the two shards. */
+/** One key-value pair in each of the two shards. */
 const keysOfApp = ['billing', 'shop'];
 
 async function start() {
@@ -32,7 +32,7 @@ test.each([
   [204, 'DELETE', 'links/hello'],
   [200, 'POST', 'changes', [{ deleteKey: { key: 'colour/red' } }]],
 ])(
-  'a token with grants does not share idempotency keys with scoped tokens (status %d for %s %s)',
+  'a token with limited grants does not share idempotency keys with api or admin tokens (status %d for %s %s)',
   async (status, method, path, body?: unknown) => {
     const { request, put } = await start();
     await request('POST', '/api/v1/links', { body: { url, code: 'hello' } });

@@ -47,7 +47,7 @@ test('requests without a response time out on one shared timer', () => {
   expect([responses, due]).toEqual([['failed', false, 'timeout'], []]);
 });
 
-test('a stall of the calling thread counts as only one timer interval, so requests do not time out', () => {
+test('requests do not time out because of a stall in the calling thread', () => {
   const { responses, due, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(1);

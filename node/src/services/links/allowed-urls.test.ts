@@ -66,7 +66,7 @@ const file = join(
 );
 
 describe.skipIf(!existsSync(file))(
-  `cases of the web platform (skipped where ${'urls/wpt-urltestdata.json'} is missing)`,
+  `Web Platform Tests (skipped where ${'urls/wpt-urltestdata.json'} is missing)`,
   () => {
     const cases = existsSync(file)
       ? (JSON.parse(readFileSync(file, 'utf8')) as (UrlCase | string)[]).filter((entry) => typeof entry !== 'string')

@@ -99,7 +99,7 @@ export const arbitraryMessage: fc.Arbitrary<Message> = fc
       message.logTerm = Math.min(message.logTerm, message.term);
       message.entries = message.entries.map((e, i) => ({ ...e, index: start + 1 + i, term: message.term }));
     }
-    // Plain heartbeats, as the core creates them, use the compact form.
+    // The heartbeats that the Raft core creates have no extra fields, and use the compact form.
     if (plain && (message.type === 'MsgHeartbeat' || message.type === 'MsgHeartbeatResp')) {
       const { type, to, from, term, commit, context } = message;
       return Object.assign(newMessage(type, to), { from, term, commit, context });

@@ -46,7 +46,7 @@ it('the target of a leadership transfer serves no read before its first commit (
   expect(network.get(3).readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it('if a read request is repeated, earlier heartbeats do not confirm the repeat (raft#397, etcd#20418)', () => {
+it('a duplicate read request is not confirmed by heartbeats that were sent before it arrived (raft#397, etcd#20418)', () => {
   const network = new Network([1, 2, 3]);
   const leader = network.elect(1);
   leader.node.readIndex(bytes('first'));
@@ -104,7 +104,7 @@ it('the leader of a single-member group serves no read before the first commit o
   expect(after.readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it("if the group's only voter is another replica, a removed leader does not confirm reads on its own", () => {
+it('a leader that was removed from the group does not confirm reads, even if only one voter remains', () => {
   const network = new Network([1, 2]);
   const old = network.elect(1);
   old.node.proposeConfChange(confChangeV2([{ type: 'removeNode', nodeId: 1 }]));
