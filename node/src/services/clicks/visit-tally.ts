@@ -32,8 +32,8 @@ type Dimension = Exclude<keyof typeof sumPrefixes, 'hour'>;
 
 /** Each pending link allows this much delay, so with the default `flushMs`, up to 400 links cause none. */
 const delayPerLinkMs = 5;
-/** A full tally takes about a quarter of the buffer, which may still hold the previous one. */
-const bufferBytesPerLink = 6 * 1024;
+/** The links of a full tally take about half of the buffer, which may still hold part of the previous tally. */
+const bufferBytesPerLink = 3 * 1024;
 /** These bound the memory, because visitors choose the rate and the referrers. */
 const visitsMax = 250_000;
 const namesMax = 8192;
