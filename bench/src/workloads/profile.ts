@@ -39,7 +39,7 @@ const seed = 5_000_000;
 const stopTimeoutMs = 30_000;
 const shownFunctions = 40;
 const shownFiles = 20;
-/** Threads with a smaller share of the time are not shown. */
+/** The report omits threads that are busy for less than this fraction of the time. */
 const minBusy = 0.02;
 
 /**

@@ -22,8 +22,8 @@ import type { BenchPlan } from './plan.ts';
 
 const seed = 4_000_000;
 /**
- * The target throughput relative to the bare server, with click counting off. It applies to both persistent and new
- * connections.
+ * The throughput target with click counting off, as a fraction of the bare server's throughput. The target applies to
+ * both persistent and new connections.
  */
 const bareTargetRatio = 0.9;
 const startTimeoutMs = 10_000;

@@ -91,8 +91,8 @@ async function prepare(cluster: TestCluster): Promise<ReadonlyMap<string, Operat
 }
 
 /**
- * Returns three nodes: a voter in the home region, a reader in the other region, and a second node in the other region.
- * The last node has no replica.
+ * Returns three nodes: a voter in the home region, a reader in the other region, and a node without a replica in the
+ * reader's region.
  */
 async function placesOf(cluster: TestCluster): Promise<readonly TestNode[]> {
   const { nodes, shards } = await clientOf(cluster.node(0)).api.getCluster();

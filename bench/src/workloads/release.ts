@@ -24,16 +24,16 @@ import type { BenchPlan } from './plan.ts';
 const release = '0.3.0';
 const seed = 38;
 /**
- * Because so few links are visited, both versions commit their clicks every two seconds. The `clicks` workload measures
- * traffic that is spread over many links.
+ * With so few links, both versions commit their clicks every two seconds. The `clicks` workload measures traffic that
+ * is spread over many links.
  */
 const visitedLinks = 100;
 /** No workload should be more than 5% slower. */
 const targetRatio = 0.95;
 
 /**
- * Rounds are short, so the two rounds of a pair run close together. Changes in the machine's speed therefore cancel out
- * in the ratio. The warm-up opens the connections.
+ * Rounds are short, so the two versions are measured at nearly the same time. Changes in the machine's speed therefore
+ * cancel out in the ratio. The warm-up opens the connections.
  */
 const shortRound = { warmUpMs: 200, measureMs: 300 };
 
@@ -56,7 +56,7 @@ const workloads: readonly Workload[] = [
   { workload: 'redirect', clients: 64, targetOf: redirectTarget, countsClicks: true },
   { workload: 'create, HTTP with key', clients: 1, targetOf: keyedTarget },
   { workload: 'create, HTTP', clients: 1, targetOf: httpTarget },
-  // Bulk loads come last, because they leave background work.
+  // Workloads with many clients run last, because they cause background work that continues after they finish.
   { workload: 'create, HTTP with key', clients: 256, targetOf: keyedTarget },
   { workload: 'create, HTTP', clients: 256, targetOf: httpTarget },
   { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget },
@@ -92,7 +92,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     const { warmUpMs, measureMs } = countsClicks ? plan : shortRound;
     const rounds = await interleave(
       runs.map((run) => async () => run(warmUpMs, measureMs)),
-      // Choose the number of short rounds so that the total measurement time of both clusters equals `plan.rounds *
+      // Choose the number of short rounds so that the measurement times of the two clusters add up to `plan.rounds *
       // plan.measureMs`.
       countsClicks ? plan.rounds : Math.ceil((plan.rounds * plan.measureMs) / (2 * measureMs)),
     );
