@@ -85,7 +85,7 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     await expect(connect({ nodes: [`${url}/wrong`], token }).keys.get(name)).rejects.toThrow(`${url}/wrong`);
   });
 
-  it('the proxy forwards large uploads and long watch URLs, and Location headers contain the public URL', async () => {
+  it('the proxy forwards large uploads and long watch URLs', async () => {
     const { client, url, accessLog } = through(prefix);
     const address = `${url}/streams/${randomUUID()}`;
     const created = await fetch(address, { method: 'PUT', headers, body: new Uint8Array(3_000_000) });
@@ -102,7 +102,7 @@ describe.skipIf(isSkipped).each(prefixes)('behind nginx at "%s/"', (prefix) => {
     expect(accessLog()).not.toContain(token);
   });
 
-  it('the proxy routes console requests to the API port, and routes the short-link host to the redirect port', async () => {
+  it('the proxy routes console requests to the API port and short-link requests to the redirect port', async () => {
     const { client, url } = through(prefix);
     // Each node embeds its own redirect address in the page.
     const pages = await Promise.all(cluster.nodes.map(async ({ api }) => (await fetch(`${api}/console/`)).text()));
@@ -198,8 +198,8 @@ it.skipIf(isSkipped)(
         watch: sent.length,
         browserWatch: sent.length,
       };
-      // A buffering proxy would flush its data after 60 s, when the node closes the response. This timeout is shorter,
-      // so a buffering proxy fails the test.
+      // A buffering proxy would deliver the data only when the node closes the response, after 60 s. This timeout is
+      // shorter than 60 s, so such a proxy fails the test.
       for (const received of consumers)
         await expect.poll(received, { timeout: 40_000 }).toEqual({ ...all, errors: [] });
     };

@@ -8,11 +8,11 @@ import { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 import { createBatch } from '../load-real/load/batch-client.ts';
 
-// These values yield about 400 chunks. At that count, the 5% tolerance below is four standard deviations of the new
-// node's share of the chunk copies.
+// These values yield about 400 chunks. The new node's share of the chunk copies varies randomly. With 400 chunks, the
+// 5% tolerance below equals four standard deviations.
 const shards = 128;
 const rounds = 3;
-/** Generous, because the machine may be busy. */
+/** The timeouts are long because the machine may be busy. */
 const limit = { timeout: 900_000 };
 const patienceMs = 300_000;
 const alphabet = '0123456789abcdefghijklmnopqrstuvwxyz';
@@ -53,11 +53,11 @@ async function settled(cluster: TestCluster, nodes: number): Promise<Settled> {
     },
     patienceMs,
   );
-  return found ?? expect.fail('there is no status of the ring');
+  return found ?? expect.fail('the ring status is unavailable');
 }
 
 it(
-  'moves at most 30% of the chunk copies to a new fourth node, and moves them back when that node is lost',
+  'at most 30% of the chunk copies move to a new fourth node, and they move back when the node is lost',
   limit,
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards });
@@ -84,7 +84,7 @@ it(
     await eventually('the failure to be detected', isMissed, patienceMs);
     expect(await hasten(cluster, fourth)).toMatchObject({ exitCode: 0 });
     const shrunk = await settled(cluster, 3);
-    // Placement depends only on the members, so the same members hold the same chunks again.
+    // Placement depends only on the ring's members, so the three old nodes hold their original chunks again.
     expect(shrunk.held).toEqual(before.held);
   },
 );

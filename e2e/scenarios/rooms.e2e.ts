@@ -46,7 +46,7 @@ function follow(events: (signal: AbortSignal) => AsyncIterable<RoomEvent<number>
   return seen;
 }
 
-it('the chat example delivers messages between two nodes, and a node without subscribers receives nothing', async () => {
+it('the chat example delivers messages between two nodes, but not to a node that has no subscribers', async () => {
   const chat = (node: number, member: string) =>
     start(join(root, 'tools/bin/node24'), [join(root, 'docs/guides/chat.js'), 'lobby', member], {
       SHORTLINK_NODES: cluster.node(node).api,
@@ -63,7 +63,7 @@ it('the chat example delivers messages between two nodes, and a node without sub
   expect([await arrived(2, 'received'), await arrived(2, 'unwanted')]).toEqual([0, 0]);
 });
 
-it('the CLI publishes to a room, follows it and lists its members', { tags: ['smoke'] }, async () => {
+it('the CLI can publish to a room, follow the room and list its members', { tags: ['smoke'] }, async () => {
   const env = { SHORTLINK_API: cluster.node(0).api };
   const { lines } = start(
     shortlink,
@@ -78,7 +78,7 @@ it('the CLI publishes to a room, follows it and lists its members', { tags: ['sm
   expect(rejected).toMatchObject({ exitCode: 2, err: expect.stringContaining('1 to 512 bytes') as string });
 });
 
-it('rooms work without a quorum, and notify subscribers when nodes crash or return', async () => {
+it('rooms work without a quorum, and subscribers are notified when nodes crash or restart', async () => {
   const staying = follow((signal) => connect({ nodes: apisOf(2) }).subscribe({ patterns: ['r.*'], signal }));
   const moving = follow((signal) => roomVia('r.1', 0, 2).events({ signal }));
   await expect.poll(() => [staying, moving], patience).toEqual([['subscribed'], ['subscribed']]);

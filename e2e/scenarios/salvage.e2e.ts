@@ -36,12 +36,15 @@ async function startWithLinks(set: readonly string[]): Promise<TestCluster> {
       headers: { ...json, 'idempotency-key': `b${from}` },
       body: JSON.stringify({ links }),
     };
-    await eventually('a batch', async () => (await fetch(`${cluster.node(0).api}/api/v1/links:batch`, request)).ok);
+    await eventually(
+      'a batch of links to be created',
+      async () => (await fetch(`${cluster.node(0).api}/api/v1/links:batch`, request)).ok,
+    );
   }
   await cluster.node(2).kill();
   const last = { url: urlOf(-1), code: 'last' };
   await eventually(
-    'the last link',
+    'the last link to be created',
     async () => (await createLink(cluster.node(1), last, { 'idempotency-key': 'l' })).ok,
   );
   return cluster;
@@ -106,12 +109,18 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
       async () => (await follow(survivor, 'last').catch(() => {}))?.isStale === true,
     );
     expect(await salvage('node1', 'node2')).toEqual(first);
-    // With a bucket, returning nodes detect the salvage even if the survivor is down.
+    // If the cluster has a bucket, the lost nodes detect the salvage when they restart, even if the surviving node is
+    // down.
     if (title === 'with a bucket') await survivor.kill();
     for (const node of lost) node.start();
     for (const node of lost) {
-      await eventually('the notice', async () => (await waitingFor(node)).includes('salvaged without this node'));
-      await eventually('a rejection', async () => (await follow(node, 'last').catch(() => {}))?.status === 503);
+      await eventually('the node to report the salvage', async () =>
+        (await waitingFor(node)).includes('salvaged without this node'),
+      );
+      await eventually(
+        'the node to reject redirect requests',
+        async () => (await follow(node, 'last').catch(() => {}))?.status === 503,
+      );
       expect(await (await createLink(node, { url: urlOf(-3) })).text()).toContain('salvaged without this node');
     }
   });
@@ -137,11 +146,14 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
     await expect(forbidden).rejects.toMatchObject({ kind: 'forbidden' });
     await eventually('a backup', async () => (await apiOf(rebuilt).getBackupStatus()).last !== undefined, 60_000);
     const inCache = ['--cache', 'sessions', '--token', token];
-    await eventually('the cache', async () => (await cli(rebuilt, 'set', 'a', 'b', ...inCache)).exitCode === 0);
+    await eventually(
+      'the cache to accept a write',
+      async () => (await cli(rebuilt, 'set', 'a', 'b', ...inCache)).exitCode === 0,
+    );
   });
 
   it.skipIf(whyNoS3Servers() !== undefined)(
-    'writes to the bucket that --to names, and rewinds a stream consumer if messages that it read were lost',
+    'with --to, writes to the given bucket; a stream consumer that has read lost messages is rewound',
     async () => {
       const server = await startS3Server('versitygw');
       await using cleanup = new AsyncDisposableStack();
@@ -159,7 +171,9 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
       const { position } = await messages(old.node(0));
       for (const node of [old.node(0), old.node(1)]) await node.kill();
       old.node(2).start();
-      await eventually('the survivor', async () => (await waitingFor(old.node(2))).includes('leader'));
+      await eventually('the surviving node to report that it has no leader', async () =>
+        (await waitingFor(old.node(2))).includes('leader'),
+      );
 
       const { bucket, prefix, endpoint } = server.place('salvaged');
       const salvage = async (secret: string) => {
