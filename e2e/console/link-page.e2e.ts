@@ -45,7 +45,7 @@ test('asks for confirmation before restoring a version that has no password', as
   await expect.poll(async () => site.visit('versions')).toBe(url);
 });
 
-test('previewing a link does not count toward its visit limit, and the page shows the number of used visits', async () => {
+test('previewing a link does not count toward its visit limit, and the page shows how many visits have been used', async () => {
   await create('twice', { maxVisits: 2 });
   const page = await site.open('/links/twice');
   await expectText(page, '0 of 2 visits');
@@ -78,7 +78,7 @@ test('an expired link keeps its statistics, and can be restored with a new expir
 });
 
 test.each([1280, 390])(
-  'the Edit action focuses the destination field and makes it visible when the viewport is %i pixels wide',
+  'in a viewport that is %i pixels wide, the Edit action focuses the destination field and keeps it in view',
   async (width) => {
     const code = `edit${width}`;
     await create(code);
@@ -92,7 +92,7 @@ test.each([1280, 390])(
   },
 );
 
-test('edits the UTM parameters of a destination, and rejects a second URL', async () => {
+test('edits the UTM parameters of a destination, and rejects a destination that contains two URLs', async () => {
   await create('utm', { url: `${url}?a=%2c&utm_source=old&utm_term=x#top` });
   const page = await site.open('/links/utm?tab=settings');
   expect(await field(page, 'Source').inputValue()).toBe('old');

@@ -40,7 +40,7 @@ test('creates a link with options, and keeps rejected input for correction', asy
   expect(await field(page, 'Expires at').inputValue()).toBe('12:00');
 });
 
-test('a link can be created, found, deleted and restored with the keyboard, even without the Clipboard API', async () => {
+test('a keyboard user can create, find, delete and restore a link, even if the Clipboard API is unavailable', async () => {
   const page = await site.open();
   await field(page, 'Long URL').waitFor();
   await page.evaluate(`navigator.clipboard.writeText('${url}pasted').then(() => delete Navigator.prototype.clipboard)`);
@@ -82,7 +82,7 @@ test('pages through a long list', async () => {
   await expectText(page, '1–50 of 51');
 });
 
-test('tags, disables and deletes in bulk, and restores from the trash', async () => {
+test('selected links can be tagged, disabled and deleted in bulk, and a deleted link can be restored', async () => {
   for (const code of ['b1', 'b2']) await create(code, { tags: ['bulk'] });
   const page = await site.open('/?tag=bulk');
   await field(page, 'Select all').check();
@@ -160,7 +160,7 @@ test('restores a version from the history', async () => {
   expect(await site.visit('versions')).toBe(url);
 });
 
-test('shows markup as text, and fits long values on a small phone', async () => {
+test("HTML in a link's fields is shown as plain text, and long values fit on a small phone screen", async () => {
   const markup = '"><img src=x onerror=alert(1)>';
   const code = 'w'.repeat(255);
   await create(code, {

@@ -6,7 +6,7 @@ import { expectAccessible, expectText, field, navigate, press, shorten } from '.
 const site = useSite({ authentication: false });
 const url = 'https://example.com/';
 
-test('creates a link for each pasted URL, and leaves rejected URLs in the input field', async () => {
+test('creates a link for each pasted URL, and keeps the rejected URLs in the input field', async () => {
   const page = await site.open();
   await field(page, 'Long URL').fill(`${url}c\r\nftp://example.com/\n\nexample.com/d?utm_source=old&id=1\n`);
   await press(page, 'UTM');
@@ -51,7 +51,7 @@ test('the form suggests tags and expiry dates, and keeps its draft when the user
   await field(page, 'Destination').waitFor();
 });
 
-test('reveals and focuses a collapsed field to show its validation error', async () => {
+test('if a field in a collapsed section is invalid, the form expands the section and focuses the field', async () => {
   const page = await site.open();
   await field(page, 'Long URL').fill(url);
   await press(page, 'Options');
@@ -69,7 +69,7 @@ test('reveals and focuses a collapsed field to show its validation error', async
   expect(await page.getByRole('alert').count()).toBe(0);
 });
 
-test('warns about a short URL with a loopback address wherever the URL can be copied or downloaded', async () => {
+test('if a short URL has a loopback address, a warning appears wherever the URL can be copied or downloaded', async () => {
   const page = await site.open();
   const warning = 'This address works only on the server itself';
   await field(page, 'Custom code').fill('local');

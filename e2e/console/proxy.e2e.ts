@@ -8,7 +8,7 @@ import { expectCodes, expectText, field, openTab, press, shorten, signIn } from 
 const program = await findNginx();
 const site = useSite({ authentication: true, nodes: 3, set: ['links.publicUrl=https://go.example.com'] });
 
-test('the console works behind the documented nginx configuration with a path prefix, even after a node crashes', async ({
+test('the console works behind nginx with the documented configuration and a path prefix, even after a node crashes', async ({
   skip,
 }) => {
   if ('why' in program) return skip(program.why);

@@ -13,15 +13,18 @@ interface Scan {
   readonly text: string;
   readonly pixels: number;
   readonly correction: string;
-  /** The colors at a corner of the finder pattern, in the margin and in the center. */
+  /**
+   * The colors of three sample pixels. `color` is from a corner of the finder pattern, `background` is from the margin,
+   * and `center` is from the center of the image.
+   */
   readonly color: string;
   readonly background: string;
   readonly center: string;
 }
 
 /**
- * A script that runs in a page and decodes the QR code. It reads the error correction level from the first two format
- * bits, which are in row 8 and must be unmasked (ISO/IEC 18004).
+ * This script runs in a page and decodes the QR code. It reads the error correction level from the first two format
+ * bits. These bits are in row 8, and their mask must be removed first (ISO/IEC 18004).
  */
 const scanScript = `{
   const image = document.images[0];

@@ -5,7 +5,7 @@ import { expectAccessible, expectText } from './testing/steps.ts';
 
 const site = useSite({ authentication: false, nodes: 3, set: ['node.region=eu'] });
 
-test("the cluster screen shows the regions and reports a reader's replication lag while its node is down", async () => {
+test('the cluster screen lists the regions, and reports replication lag while a node in a read-only region is down', async () => {
   const far = await site.cluster.addNode();
   for (const node of [far, await site.cluster.addNode()]) node.start({ SHORTLINK_NODE_REGION: 'us' });
   await site.cluster.ready();
