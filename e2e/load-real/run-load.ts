@@ -17,7 +17,7 @@ import type { LoadFlags } from './options.ts';
 import type { LoadReport, NodeUse } from './report/load-report.ts';
 
 const sampleLinks = 1000;
-/** The total number of URLs, including both the packages' URLs and the generated URLs. */
+/** The total number of URLs, including those read from packages and those that are generated. */
 const allLinks = 1_815_900;
 
 /** Loads the links, reads them back, and measures time, disk and memory. */
@@ -80,7 +80,7 @@ function useOf(node: TestNode): NodeUse {
   return { name: node.name, disk: diskUseOf(node), memory: memoryUseOf(node) };
 }
 
-/** Restarts the first node twice: after SIGTERM and after SIGKILL. */
+/** Restarts the first node twice, stopping it first with SIGTERM and then with SIGKILL. */
 async function restartsOf(
   cluster: TestCluster,
   linkFile: string,

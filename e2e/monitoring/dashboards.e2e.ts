@@ -17,9 +17,9 @@ import { eventually } from '../harness/wait.ts';
 
 /** Metrics that have no series in this test, with the reason for each. */
 const absent = new Map([
-  ['shortlink_node_tls_certificate_expiry_timestamp_seconds', 'the nodes of the test do not use TLS among themselves'],
+  ['shortlink_node_tls_certificate_expiry_timestamp_seconds', 'the test cluster does not use TLS between nodes'],
   ...['last_seconds', 'verified_seconds', 'bytes', 'problem', 'damaged_objects'].map(
-    (name) => [`shortlink_node_backup_${name}`, 'the cluster of the test has no backup bucket'] as const,
+    (name) => [`shortlink_node_backup_${name}`, 'the test cluster has no backup bucket'] as const,
   ),
 ]);
 
@@ -124,7 +124,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     await useStream(cluster);
     for (const command of [['ping'], ['shard', 'upload', '--all', '--wait'], ['chunk', 'scrub']]) {
       const { exitCode, err } = await cli(cluster, ...command);
-      if (exitCode !== 0) throw new Error(`${command.join(' ')} ended with ${exitCode}: ${err}`);
+      if (exitCode !== 0) throw new Error(`${command.join(' ')} exited with code ${exitCode}: ${err}`);
     }
     await use(
       cluster,
@@ -134,7 +134,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('count_over_time(up[20s]) > 5 and up == 1');
       return series === targets.length;
     });
-    // The scrapes above may all predate the scrub.
+    // The scrapes awaited above may all have happened before the scrub.
     await eventually('a scrape that shows the scrub', async () => {
       const { series } = await prometheus.query('shortlink_node_chunk_scrub_seconds > 0');
       return series > 0;
@@ -143,8 +143,8 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { series } = await prometheus.query('max(max_over_time(shortlink_node_chunks_under_replicated[10s])) == 0');
       return series > 0;
     });
-    // Keep visiting links, because ratio metrics have no series without recent visits. Stay below 100 visits in total.
-    // Above that threshold, slow redirects can raise alerts.
+    // Keep visiting links, because ratio metrics have no series without recent visits. Keep the total below 100 visits,
+    // above which slow redirects can trigger alerts.
     let count = 0;
     time = await prometheus.wellScrapedInstant(targets.length, async () => {
       await use(cluster, [`c${count++}`]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the health tiles in the first row of each dashboard with promtool. In every scenario, all series are healthy
-// for ten minutes, and then some of them change. The tiles are evaluated three minutes later, while range queries still
-// include the healthy samples.
+// Uses promtool to test the health tiles in the first row of each dashboard. In every scenario, all series are healthy
+// for ten minutes, and then some of them change. The tiles are evaluated three minutes later, when the healthy samples
+// are still within the window of range queries.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -104,7 +104,7 @@ const scenarios: readonly Scenario[] = [
   ],
   [
     'cluster',
-    'no replica of a shard reports',
+    'one shard has no metrics from any replica',
     [gone(/shard="2"/), set(/writable/, 0)],
     ['Shards without a leader', 'Unreachable voters', 'Oldest checkpoint'],
   ],
