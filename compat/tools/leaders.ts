@@ -39,7 +39,7 @@ export async function post({ api }: TestNode, path: string, body?: unknown): Pro
   if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
 }
 
-/** Makes a node the leader of the meta group and of these shards, and waits until it leads all of them. */
+/** Makes a node the leader of the meta group and of the given shards, and waits until it leads all of them. */
 export async function makeLeader(node: TestNode, shards: readonly number[]): Promise<void> {
   await eventually(`node${node.index} to lead the meta group and the shards ${shards.join(', ')}`, async () => {
     const view = await clusterOf(node);

@@ -7,7 +7,7 @@ import { clusterOf, post } from './leaders.ts';
 /** Raises the cluster to the newest feature level, and waits until every node reports it. */
 export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
   const [node] = nodes;
-  if (node === undefined) throw new Error('there is no node');
+  if (node === undefined) throw new Error('the list of nodes is empty');
   const raise = async (): Promise<boolean> => {
     const raised = post(node, 'level:raise', { level: newestLevel });
     return raised.then(
@@ -22,7 +22,7 @@ export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
 
 /** Waits until each node reports that the cluster is at the newest feature level. */
 export async function waitForNewestLevel(nodes: readonly TestNode[]): Promise<void> {
-  await eventually('the newest level', async () => {
+  await eventually('all nodes to report the newest feature level', async () => {
     const views = await Promise.all(nodes.map(clusterOf));
     return views.every(({ ring }) => ring?.level?.current === newestLevel);
   });

@@ -22,7 +22,7 @@ const excludedFiles = ['log', 'pid', 'cache', 'store/LOG*', 'store/OPTIONS-*', '
 
 const [version, out] = process.argv.slice(2);
 if (!isReleased(version) || out === undefined)
-  throw new Error('usage: make-data.ts VERSION DIRECTORY, with a version of compat/releases.json');
+  throw new Error('usage: make-data.ts VERSION DIRECTORY (VERSION must be listed in compat/releases.json)');
 const commit = commitOf(version);
 const tree = await releasedTree(commit);
 if ('missing' in tree) throw new Error(tree.missing);
@@ -63,7 +63,7 @@ async function untilCaught<T>(data: string, wanted: readonly string[], attempt: 
     const result = await attempt();
     const caught = new Set((await factsOf(data)).flat().flatMap(({ caughtIn }) => caughtIn));
     const missing = wanted.filter((state) => !caught.has(state));
-    console.log(`attempt ${i}: caught ${[...caught].join(', ')}; missing: ${missing.join(', ') || 'nothing'}`);
+    console.log(`attempt ${i}: states found: ${[...caught].join(', ')}; missing: ${missing.join(', ') || 'nothing'}`);
     if (missing.length === 0) return result;
     rmSync(data, { recursive: true });
   }

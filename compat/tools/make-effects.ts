@@ -23,7 +23,7 @@ interface Recording {
 
 const [version, file] = process.argv.slice(2);
 if (!isReleased(version) || file === undefined)
-  throw new Error('usage: make-effects.ts VERSION FILE, with a version of compat/releases.json');
+  throw new Error('usage: make-effects.ts VERSION FILE (VERSION must be listed in compat/releases.json)');
 const tree = await releasedTree(commitOf(version));
 if ('missing' in tree) throw new Error(tree.missing);
 const release = await loadRelease(tree.path);
@@ -38,8 +38,8 @@ for (const [i, steps] of release.sample(release.coldHistory, { numRuns: splitHis
 writeFileSync(file, gzipSync(JSON.stringify(recorded), { level: 9 }));
 
 /**
- * Runs the steps together with additional level 4 commands. Then copies the shard into a target shard, and runs the
- * steps again on the target.
+ * Runs the steps on a source shard, with additional commands from feature level 4. Then copies that shard into a target
+ * shard, and runs the steps again on the target.
  */
 async function recordSplit(steps: readonly Step[], history: number): Promise<object[]> {
   let n = history * 100;

@@ -24,7 +24,7 @@ export interface Visit {
   readonly form?: string;
 }
 
-/** A read, or a retry of an earlier write. Running a query does not change the recorded data. */
+/** A query is either a read or a retry of an earlier write, so it does not change the recorded data. */
 export type Query =
   | Visit
   | ApiRequest
@@ -101,7 +101,7 @@ async function idsOf({ api }: TestNode): Promise<unknown> {
   return { clusterId, nodeId: self.nodeId, name: self.name, shards: ranges };
 }
 
-/** Uses `node:http`, because `fetch` ignores a `Host` header. */
+/** Sends a request to the redirect listener. Uses `node:http`, because `fetch` ignores a `Host` header. */
 export async function visit({ redirect }: TestNode, { visit: path, headers, form }: Visit): Promise<unknown> {
   const formHeaders = form === undefined ? {} : { 'content-type': 'application/x-www-form-urlencoded' };
   const request = httpRequest(`${redirect}/${path}`, {

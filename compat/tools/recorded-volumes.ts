@@ -10,7 +10,7 @@ import type { ReleasedVersion } from './releases.ts';
 export interface RecordedVolumes extends RecordedResponses {
   /** A new temporary directory with the volumes and their object stores. */
   readonly data: string;
-  /** The environment that nodes need on these volumes. */
+  /** The environment variables that nodes need in order to run on these volumes. */
   readonly env: Readonly<Record<string, string>>;
 }
 

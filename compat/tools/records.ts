@@ -17,7 +17,7 @@ export class Records {
 
   constructor(nodes: readonly TestNode[]) {
     const [first] = nodes;
-    if (first === undefined) throw new Error('a cluster without nodes');
+    if (first === undefined) throw new Error('the cluster has no nodes');
     this.#nodes = nodes;
     this.#writer = new Writer(first, shortlink);
   }
