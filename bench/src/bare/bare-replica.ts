@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// A minimal replica that acknowledges a put once the put is on the disks of the leader and one follower. It measures
-// the baseline cost of a replicated write with Node.js, grpc-js and RocksDB: one thread, no Raft, no validation and no
-// state machine. Arguments: directory, address and, for the leader, the follower's address.
+// A minimal replica that acknowledges a put once both the leader and one follower have written it to disk. It measures
+// the baseline cost of a replicated write with Node.js, grpc-js and RocksDB. It runs on one thread, without Raft,
+// validation or a state machine.
+//
+// The arguments are the data directory, the listen address and, for the leader, the follower's address.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js';
@@ -20,7 +22,10 @@ const replicate = followerAddress === undefined ? undefined : connect(followerAd
 const arrived: { readonly call: Call; readonly request: MutateRequest }[] = [];
 let entries = 0;
 
-/** Returns a function that sends an entry, and resolves when the follower has it on disk. */
+/**
+ * Returns a function that sends an entry to the follower. The function's promise resolves when the entry is on the
+ * follower's disk.
+ */
 function connect(follower: string): (key: Uint8Array, value: Uint8Array) => Promise<void> {
   const stream = serviceClient(KvService, new Client(follower, credentials.createInsecure())).mutate();
   const waiting: (() => void)[] = [];

@@ -87,7 +87,7 @@ export function buildChunk(links: readonly Link[], path: string): BuiltChunk {
   return { summary, build: watch.speed() };
 }
 
-/** Measures the total time of selected parts of the work. */
+/** Adds up the wall-clock time and the CPU time between each call to `start` and the next call to `stop`. */
 class Stopwatch {
   #count = 0;
   #wallMs = 0;

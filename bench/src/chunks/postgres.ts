@@ -42,8 +42,8 @@ interface Binaries {
 }
 
 /**
- * Measures the size of the links in PostgreSQL. Prints a note and returns undefined if PostgreSQL is not installed or
- * if no non-root user is available to run it.
+ * Measures the size of the links in PostgreSQL. If PostgreSQL is not installed, or if there is no non-root user to run
+ * it, prints a note and returns undefined.
  */
 export async function postgresSizes(
   links: readonly Link[],
@@ -197,7 +197,10 @@ function findBinaries(): Binaries | undefined {
 }
 
 interface User {
-  /** Undefined if the current user is not root and can run PostgreSQL directly. */
+  /**
+   * The user to run PostgreSQL as. Undefined if the current user is not root, and can therefore run PostgreSQL
+   * directly.
+   */
   readonly name: string | undefined;
   readonly uid: number;
   readonly gid: number;

@@ -12,8 +12,8 @@ const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const codeLength = 8;
 
 /**
- * Returns the distinct repository URLs that the npm package contains. If there are more than `count`, returns an evenly
- * spaced sample.
+ * Returns the distinct repository URLs from the npm package `packageFiles.repositories`. If there are more than
+ * `count`, returns an evenly spaced sample.
  */
 export async function realUrls(directory: string, count: number): Promise<readonly string[]> {
   const spec = packageFiles.repositories;
@@ -26,7 +26,7 @@ export async function realUrls(directory: string, count: number): Promise<readon
 
 /**
  * Returns one link per URL, to model a year-old shard. The links have random codes, 10,000 creators and random creation
- * times. The result is deterministic, and it is sorted by both creation time and revision.
+ * times. The result is deterministic. It is sorted by creation time, which is also the order of the revisions.
  */
 export function linksOf(urls: readonly string[]): Link[] {
   const random = seededRandom(seed);

@@ -13,7 +13,7 @@ const seen = [
   { method: 'HEAD', path: '/b/three', rangeBytes: undefined },
 ];
 
-it('parses requests split at any byte, and skips their bodies', () => {
+it('parses requests that are split at any byte boundary, and skips their bodies', () => {
   for (let size = 1; size <= requests.length; size++) {
     const log = new RequestLog();
     for (let i = 0; i < requests.length; i += size) {
