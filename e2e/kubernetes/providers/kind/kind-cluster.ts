@@ -19,7 +19,7 @@ export type Shape = 'zones' | 'plain';
 
 /**
  * Keeps the single control plane stable on a busy host. Leader election is off, because controllers exit if they cannot
- * renew their lease in time. etcd stores its data in the in-memory /tmp, so that it avoids the disk that all machines
+ * renew their lease in time. etcd stores its data in /tmp, which is in memory, to avoid the disk that all machines
  * share.
  */
 const controlPlanePatch = {
@@ -80,7 +80,7 @@ export class KindCluster {
     return (await run('kind', ['get', 'nodes', '--name', this.name])).trim().split('\n');
   }
 
-  /** Removes the kubeconfig of the tests and leaves the cluster running. */
+  /** Deletes the temporary kubeconfig. The cluster keeps running. */
   forget(): void {
     rmSync(this.#directory, { recursive: true, force: true });
   }

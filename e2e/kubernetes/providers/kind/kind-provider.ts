@@ -49,10 +49,9 @@ async function isUp(kubeconfig: string): Promise<boolean> {
 }
 
 /**
- * Deletes the machine's connection tracking entries for a port. If a pod's machine is powered off, an attempt to
- * connect to that pod leaves a NAT entry (SYN_SENT) for two minutes. If Docker's proxy reuses the source port of such
- * an entry, the new connection is sent to the pod's old address. Another pod may now have that address and refuse the
- * connection.
+ * Deletes the control plane's connection tracking entries for a node port. An attempt to connect to a pod on a
+ * powered-off machine leaves a NAT entry (SYN_SENT) for two minutes. If Docker's proxy reuses that entry's source port,
+ * the new connection is sent to the pod's old address. Another pod may now have that address and refuse the connection.
  */
 async function forgetConnections(controlPlane: string, nodePort: number): Promise<void> {
   // conntrack fails when there is nothing to delete.
@@ -60,8 +59,8 @@ async function forgetConnections(controlPlane: string, nodePort: number): Promis
 }
 
 /**
- * Returns the host address at which Docker publishes the node port. If the port is not published, returns the machine's
- * own address. That address is reachable only on Linux.
+ * Returns the host address at which Docker publishes the node port. If the port is not published, returns the address
+ * of the control plane's container, which is reachable only on Linux.
  */
 async function routeTo(controlPlane: string, nodePort: number): Promise<string | undefined> {
   try {

@@ -15,7 +15,7 @@ export interface HelmOperatorOptions {
   readonly kubeconfig: string;
   /** Tag of the images shortlink/operator and shortlink/node. */
   readonly tag: string;
-  /** Another tag of the same images. */
+  /** A second tag for the same images, used to test upgrades. */
   readonly nextTag: string;
   /** The only namespace that the operator watches; undefined for all namespaces. */
   readonly watchNamespace?: string | undefined;
@@ -25,7 +25,7 @@ export interface HelmOperatorOptions {
   readonly source?: string;
 }
 
-/** A release's checkout, and the tag of that release's images on the machines. */
+/** The location of a release's checkout and the tag of its images. */
 export interface ReleasedImages {
   readonly path: string;
   readonly tag: string;
@@ -117,7 +117,11 @@ export class HelmOperator implements OperatorControl {
   async scale(count: number): Promise<void> {
     await this.#kubectl('-n', namespace, 'scale', 'deployment', '-l', selector, `--replicas=${count}`);
     await this.#kubectl('-n', namespace, 'rollout', 'status', 'deployment', '-l', selector, '--timeout=180s');
-    await eventually(`${count} operators`, async () => (await this.#podNames()).length === count, limitMs);
+    await eventually(
+      `the number of operator pods to be ${count}`,
+      async () => (await this.#podNames()).length === count,
+      limitMs,
+    );
   }
 
   async log(): Promise<string> {

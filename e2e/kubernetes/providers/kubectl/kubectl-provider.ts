@@ -26,7 +26,7 @@ import { exposeNodePorts } from './node-ports.ts';
 import type { Route } from './node-ports.ts';
 import { run } from './run.ts';
 
-/** This limit exceeds the longest time that `kubectl shortlink upload --wait` may take. */
+/** Longer than the maximum duration of `kubectl shortlink upload --wait`. */
 const kubectlLimitMs = 300_000;
 
 /** The operations that differ between a kind cluster and an existing Kubernetes cluster. */

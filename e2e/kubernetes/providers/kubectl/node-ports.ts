@@ -11,7 +11,7 @@ import type { Objects } from '../../world/objects.ts';
 export const mappedPorts = [30_480, 30_481, 30_482, 30_483, 30_484, 30_485, 30_486, 30_487] as const;
 
 /**
- * The ports respond only after a pod is ready. This limit allows 180 s for a new cluster to start, plus 60 s for
+ * The node ports respond only after a pod is ready. This timeout allows 180 s for a new cluster to start, plus 60 s for
  * kube-proxy.
  */
 const reachLimitMs = 240_000;
@@ -21,7 +21,8 @@ export type Route = (nodePort: number) => Promise<string | undefined>;
 
 /**
  * Creates an additional NodePort Service for the tests. kube-proxy forwards connections to the ready pods, so the
- * Service keeps working without the API server. The Service depends only on the machine to which the test connects.
+ * Service keeps working while the API server is down. Of the machines, only the one to which the test connects must
+ * stay up.
  */
 export async function exposeNodePorts(
   objects: Objects,
@@ -86,7 +87,7 @@ export async function canConnect(host: string, port: number): Promise<boolean> {
       resolve(result);
     };
     socket.once('connect', () => end(true));
-    // If the machine refuses the connection, it is reachable.
+    // A refused connection still proves that the machine is reachable.
     socket.once('error', (error: NodeJS.ErrnoException) => end(error.code === 'ECONNREFUSED'));
     socket.once('timeout', () => end(false));
   });
