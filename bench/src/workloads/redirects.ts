@@ -152,7 +152,7 @@ async function startOurs(plan: BenchPlan, processes: Processes, isCounting: bool
   const links = await seedLinks(await putLeaderFirst(cluster), plan.codes, seed);
   const listenerOf = async (node: TestNode): Promise<Listener> => {
     await checkRedirects(node.redirect, links);
-    const clients = `linearizable; server cores count ${isCounting ? 'all three nodes' : "one node's redirect threads"}; ${wrkNote}`;
+    const clients = `linearizable; server CPU use is measured on ${isCounting ? 'all three nodes' : "one node's redirect threads"}; ${wrkNote}`;
     const measured = isCounting
       ? { name: 'shortlink', pids: cluster.pids }
       : { name: 'shortlink, counting off', pids: () => [node.pid()], thread: 'redirect' };

@@ -103,7 +103,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     }));
     comparisons.push({ workload, clients, ours: defined(ours, 'a result'), peer, aim: targetRatio });
   }
-  if (comparisons.length === 0) plan.note('--rows selects no row of release; try redirect, HTTP or gRPC');
+  if (comparisons.length === 0) plan.note('--rows matches no row of the release workload; try redirect, HTTP or gRPC');
   return comparisons;
 }
 

@@ -20,7 +20,7 @@ import { gauge, storeBytes, uploadOnce, Uploads } from '../shortlink/uploads.ts'
 import type { BenchPlan } from './plan.ts';
 
 export interface SealPlan extends BenchPlan {
-  /** Node options as `option=value`: the object store and any other non-default settings. */
+  /** Node options in the form `option=value`. They select the object store and override any other defaults. */
   readonly settings: readonly string[];
 }
 
@@ -64,11 +64,11 @@ export interface SealReport {
   readonly text: string;
 }
 
-/** The target: while generations are uploaded, the p99 of creates at most doubles. */
+/** The target is that uploading generations at most doubles the p99 latency of creates. */
 const aimRatio = 2;
 const shareOfMax = 1 / 4;
 const seed = 7_000_000;
-/** Keep the Raft log short, so that the table size reflects only the rows. */
+/** Keep the Raft log short, so that the size of RocksDB's table files reflects only the rows. */
 const shortLog = 'raft.compactEntries=1000';
 /** Threads that used less than this fraction of a core are omitted from the report. */
 const minCores = 0.005;
@@ -81,7 +81,8 @@ interface Bench {
 }
 
 /**
- * Measures creates at a quarter of the maximum rate, first alone and then while generations are continuously uploaded.
+ * Measures creates at a quarter of the maximum rate, first without uploads and then while generations are continuously
+ * uploaded.
  */
 export async function benchSeal(plan: SealPlan, processes: Processes): Promise<SealReport> {
   const machine = describeMachine(plan.directory);

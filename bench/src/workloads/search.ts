@@ -68,8 +68,8 @@ export async function benchSearch(plan: SearchPlan, processes: Processes): Promi
     settings,
   });
   const node = cluster.node(0);
-  // A restart discards the garbage that earlier load left on the heap. It also disables indexing until the node
-  // receives its next search request.
+  // A restart discards the garbage that earlier requests left on the heap. After a restart, the node does not index
+  // links until it receives a search request.
   const restart = async (): Promise<void> => {
     await node.terminate();
     await node.startUntilReady();

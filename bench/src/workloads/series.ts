@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the writes that result from adding to many distinct series. Three instances of the production `CountBuffer`
-// flush to one shard for the length of one checkpoint interval. Time is simulated, so the result does not depend on the
-// machine.
+// Counts the writes caused by additions to many distinct series. Three instances of the production `CountBuffer` flush
+// to one shard during one checkpoint interval. Time is simulated, so the result does not depend on the machine.
 import { randomBytes, randomInt } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { newestLevel } from '@shortlink/common/levels.ts';

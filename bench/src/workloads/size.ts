@@ -53,7 +53,10 @@ const partLinks = 100_000;
 const creates = 64;
 const snapshotLimitMs = 600_000;
 const pollMs = 250;
-/** Longer than the pause between two merges. */
+/**
+ * Merging is considered finished when the node has been idle for this long. The value exceeds the pause between two
+ * merges.
+ */
 const mergesQuietMs = 10_000;
 
 /** Measures one node twice: with `plan.links` links, and with a tenth of that number. */

@@ -22,7 +22,7 @@ export interface SoakPlan extends BenchPlan {
   readonly perSecond: number;
 }
 
-/** Totals of all nodes. */
+/** Memory use, summed over all nodes. */
 interface MemorySample extends LiveBytes {
   readonly minute: number;
   /** Resident memory, excluding the page cache. */
@@ -44,7 +44,7 @@ export interface SoakReport {
 const links = 2000;
 const seed = 9_000_000;
 const sampleCount = 18;
-/** Minimal caches, which fill during the warm-up. A cache that was still filling would look like a leak. */
+/** The caches are small enough to fill during the warm-up. A cache that was still filling would look like a leak. */
 const smallCaches = [
   'rocksdb.cacheBytes=1048576',
   'rocksdb.memtableBytes=1048576',
@@ -53,7 +53,10 @@ const smallCaches = [
   'chunks.blockCacheBytes=1048576',
 ];
 
-/** Runs a fixed-rate mixed load against three nodes, and pauses it periodically to measure their live allocations. */
+/**
+ * Runs a mixed load at a fixed rate against three nodes. Periodically pauses the load to measure the nodes' live memory
+ * allocations.
+ */
 export async function benchSoak(plan: SoakPlan, processes: Processes): Promise<SoakReport> {
   const { minutes, perSecond } = plan;
   const machine = describeMachine(plan.directory);
