@@ -10,7 +10,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
 const settings = [
-  // Counted visits would add rows to the chunks that these tests inspect.
+  // Click counting would add rows to the chunks that these tests inspect.
   'clicks.enabled=false',
   'chunks.sealAfterBytes=30000',
   'chunks.gcMinAgeMs=3600000',

@@ -9,7 +9,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 
-// The tests run in order on one cluster. Nodes 0 and 1 keep an index, and node 2 forwards to them.
+// The tests run in order on one cluster. Nodes 0 and 1 each keep a search index, and node 2 forwards searches to them.
 let cluster: TestCluster;
 const existing = new Set<string>();
 const coldLinks = 2400;
@@ -20,7 +20,7 @@ const indexFile = (node: TestNode): string => join(node.folder, 'search', 'index
 beforeAll(async () => {
   const set = ['search.nodes=node0,node1', 'shutdown.lameDuckMs=0', 'links.publicUrl=https://go.example.com'];
   cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
-  // This also waits for the new cluster to reach the feature level that link attributes require.
+  // Creating this link also waits until the new cluster reaches the feature level that link attributes require.
   await create(cluster.node(0), 'Café 東京タワー');
 });
 afterAll(async () => cluster[Symbol.asyncDispose]());
@@ -83,7 +83,7 @@ test('the first search builds the index from cold and hot links', async () => {
     { tag: 'hot', count: 1 },
   ]);
   const indexed = async (): Promise<number> => metric(cluster.node(0), 'shortlink_node_search_index_links');
-  await eventually('the metric to count all links', async () => (await indexed()) === existing.size);
+  await eventually('the index metric to equal the number of links', async () => (await indexed()) === existing.size);
 });
 
 test('as soon as a new link is acknowledged, a search through another node finds it', async () => {
@@ -104,7 +104,7 @@ test('the CLI searches links and counts tags', async () => {
   expect((await cli(cluster, 'link', 'tags')).out).toMatch(/^hot +1$/m);
 });
 
-test('after kill -9, searches fail over, and the restarted node catches up', async () => {
+test("if a node is killed, searches fail over, and the node's index catches up after a restart", async () => {
   const [node, forwarder] = [cluster.node(0), cluster.node(2)];
   const before = await create(node, 'uncommitted');
   expect(await find(node, 'uncommitted')).toEqual([before]);
@@ -159,7 +159,7 @@ test('a node’s index includes shards that have no replica on that node', async
   }
 });
 
-test('finds a link by its short URL', async () => {
+test('a search for a short URL finds the link', async () => {
   const code = await create(cluster.node(0), 'Printed');
   await expect
     .poll(async () => find(cluster.node(0), `https://go.example.com/${code}`), { timeout: 30_000 })

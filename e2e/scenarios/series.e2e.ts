@@ -14,7 +14,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 
-/** One series in each of two shards. */
+/** The two series are stored in different shards. */
 const names = ['Apples', 'zebras'];
 const apiOf = ({ api }: TestNode) => connect({ nodes: [api], timeoutMs: 30_000 }).api;
 
@@ -52,7 +52,7 @@ it('both sides of a network partition accept additions to a series, and the tota
   await addToAll(alone, { n: 1 }, true);
   await expectEventually(cluster.targets, { n: 1 });
 
-  // The proxies hold back the batches and their retries, and deliver both once the partition heals.
+  // The proxies delay the batches and their retries, and deliver all of them when the partition heals.
   const ways = cluster.proxiesOf([leader]);
   for (const way of ways) way.hold();
   expect(await addToAll(alone, { n: 10 }, true)).toEqual(['buffered', 'buffered']);
@@ -85,7 +85,7 @@ it('series survive an upload to chunks, a Raft snapshot, a graceful shutdown and
   await api.configureSeries({ series: 'past', body: { keepSeconds: 2e9 } });
   await run(lost, 'shard', 'upload', '--all', '--wait');
 
-  // A crash loses the buffer, and a graceful shutdown flushes it.
+  // Buffered additions are lost in a crash, but are flushed during a graceful shutdown.
   await addToAll(lost.node(2), { lost: 1 });
   await lost.node(2).kill();
   for (const idempotencyKey of ['one', 'two']) await api.addToSeries({ ...past, idempotencyKey });

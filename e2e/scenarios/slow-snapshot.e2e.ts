@@ -15,7 +15,7 @@ it('while a restarted node is still receiving a snapshot, it already serves redi
   const links = Array.from({ length: 30 }, () => ({ url: `https://example.com/${randomBytes(900).toString('hex')}` }));
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ links }) };
   for (let i = 0; i < 200; i++) {
-    await eventually(`batch ${i}`, async () => {
+    await eventually(`batch ${i} to be created`, async () => {
       const response = await fetch(`${leader.api}/api/v1/links:batch`, post);
       await response.arrayBuffer();
       return response.ok;
@@ -23,7 +23,7 @@ it('while a restarted node is still receiving a snapshot, it already serves redi
   }
   const url = 'https://example.com/new';
   await eventually(
-    'the link',
+    'the new link to be created',
     async () => (await createLink(leader, { url, code: 'new' }, { 'idempotency-key': 'new' })).ok,
   );
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Exports generated links with a small heap limit, and prints the duration and the peak memory. A static site with a
-// million links needs 8 GB of disk space, so that size is tested only if it is set in SITE_LINKS.
+// million links needs 8 GB of disk space, so the default is smaller. Set SITE_LINKS to test a larger site.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -43,7 +43,7 @@ async function serveLinks(count: number): Promise<string> {
 test.each([
   ['nginx', 1_000_000],
   ['site', Number(process.env['SITE_LINKS'] ?? 100_000)],
-])('the %s format exports %d links within a 64 MiB heap', { timeout: 3_600_000 }, async (format, count) => {
+])('exporting in %s format handles %d links within a 64 MiB heap', { timeout: 3_600_000 }, async (format, count) => {
   const folder = mkdtempSync(join(tmpdir(), 'shortlink-static-'));
   onTestFinished(() => rmSync(folder, { recursive: true }), 3_600_000);
   const out = join(folder, format);

@@ -52,7 +52,7 @@ async function fill(cluster: TestCluster): Promise<ReadonlyMap<string, string | 
     { code: 'deleted', url: secret },
   ];
   for (const body of bodies) expect((await createLink(node, body)).status, body.code).toBe(201);
-  await eventually('the expiry', async () => (await visit(node, 'expired')).location !== secret);
+  await eventually('the link to expire', async () => (await visit(node, 'expired')).location !== secret);
   await run(cluster, 'link', 'delete', 'deleted');
   for (const code of ['blocked', 'blocked-expired']) await run(cluster, 'link', 'block', code);
   const destinations = new Map<string, string | null>();

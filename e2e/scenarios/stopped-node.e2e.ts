@@ -11,8 +11,7 @@ it('the cluster replaces a hung leader, and stays linearizable when that node re
   leader.signal('SIGSTOP');
   const others = cluster.nodes.filter((node) => node !== leader);
   await cluster.ready(others);
-  // This number of writes exceeds the number of retained log entries, so the old leader needs a snapshot when it
-  // resumes.
+  // The log retains fewer entries than these writes add, so the old leader needs a snapshot when it resumes.
   await workload.awaitWrites(500);
   leader.signal('SIGCONT');
   await cluster.ready();
