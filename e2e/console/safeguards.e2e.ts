@@ -59,7 +59,7 @@ test('a comparison still shows the remaining links after one of its links is del
   await page.waitForURL(/\?compare=kept$/);
 });
 
-test('during an import, the console asks for confirmation before signing out and reports an expired session', async () => {
+test('during an import, signing out requires confirmation, and the console reports an expired session', async () => {
   const page = await open('/transfer');
   const buffer = Buffer.from(`code,url\nimported,${url}`);
   await page.locator('input[type=file]').setInputFiles({ name: 'links.csv', mimeType: 'text/csv', buffer });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks every screen at two widths in both themes, and saves screenshots to .reports/console. The tests share one demo
-// cluster (`dev --demo`), so their order matters. The first test takes the manual's screenshots while the sample data
-// is unchanged, and the last test stops the nodes.
+// cluster (`dev --demo`), so their order matters. The first test takes the screenshots for the manual before any test
+// changes the sample data. The last test stops the nodes.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -102,7 +102,7 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await capture(page, 'qr-code', 'Error correction');
 });
 
-test("the screens of a member's first visit pass the accessibility checks", { timeout }, async () => {
+test('the screens that a member sees on their first visit pass the accessibility checks', { timeout }, async () => {
   await capture(await site.open(), 'sign-in', 'Use a key instead');
   await site.api.setTeam({ name: 'growth', body: { groups: ['growth'] } });
   const page = await openAs('ann');

@@ -6,7 +6,7 @@ import { expectAccessible, expectText } from './testing/steps.ts';
 
 const site = useSite({ authentication: false });
 
-test('the cluster screen shows ranges, hot keys and the progress of a split', async () => {
+test('the cluster screen shows shard ranges, hot keys and the progress of a shard split', async () => {
   for (let i = 0; i < 20; i++) await site.api.putKey({ key: '<b>visits', body: { value: String(i) } });
   const page = await site.open('/cluster');
   await page.locator('summary').click();

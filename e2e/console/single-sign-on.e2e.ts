@@ -59,7 +59,7 @@ async function openProvider(browser: Browser, url: string): Promise<Page> {
   return page;
 }
 
-/** Submits the form for a new key, and returns the token and the command that the console shows. */
+/** Submits the "New key" form. Returns the token and the shell command, both of which the console then displays. */
 async function createKey(page: Page): Promise<readonly string[]> {
   await press(page, 'Create key');
   await expectText(page, 'Copy your new key');
@@ -67,7 +67,7 @@ async function createKey(page: Page): Promise<readonly string[]> {
 }
 
 test(
-  'a sign-in behind nginx survives the shutdown of the node that began it, and a disabled user loses all access',
+  'behind nginx, a sign-in succeeds even if its initial node shuts down, and a disabled user loses all access',
   { timeout },
   async ({ skip }) => {
     if ('why' in nginxProgram) return skip(nginxProgram.why);
@@ -76,7 +76,8 @@ test(
     const [data, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-sso-')), await freeBasePort(3)];
     makePair(data, 'shortlink');
     await using nginx = await startNginx(nginxProgram.path, { folder: data, basePort, prefix: '/apps/links' });
-    // The provider uses HTTP and nginx uses HTTPS, so the browser treats them as different sites.
+    // The browser treats the provider and nginx as different sites, because the provider uses HTTP and nginx uses
+    // HTTPS.
     await using provider = await startOidcProvider({ redirectUri: `${nginx.url}/api/v1/session:callback`, accounts });
     await using cluster = await startCluster(
       { publicUrl: nginx.url, issuer: provider.issuer },
@@ -131,7 +132,7 @@ test(
 );
 
 test(
-  'users sign in through a second provider implementation, and the documented CLI commands work',
+  'users can sign in through a different OIDC provider, and the documented CLI commands work',
   { timeout },
   async ({ skip }) => {
     if (mockProblem !== undefined) return skip(mockProblem);
@@ -173,7 +174,9 @@ test(
     // Restart the node, so that users and their keys must be read from disk.
     await cluster.node(0).kill();
     await cluster.node(0).startUntilReady();
-    await eventually('the users', async () => (await shell('user list').catch(() => '')).includes('disabled'));
+    await eventually('the user list to show the disabled user', async () =>
+      (await shell('user list').catch(() => '')).includes('disabled'),
+    );
     await shell(`api-key revoke ${token} --personal`);
     await expect(shell('whoami')).rejects.toThrow('revoked');
   },
