@@ -5,13 +5,13 @@ import type { Mutant } from '../run/mutant.ts';
 import { simulate } from '../run/simulation.ts';
 import { simulatorWith } from './base/changed-source.ts';
 
-/** The simulated time with faults in each run. */
+/** How long each run injects faults, in simulated time. */
 const faultyUs = 40_000_000;
 const checkEveryUs = 5_000_000;
 
 /**
- * The invariants whose violations appear only, or mostly, in the final phase of a run. That phase starts when the
- * faults are healed. For example, no object is old enough to be deleted in an earlier phase.
+ * The invariants that are violated only, or mostly, in the final phase of a run, after the faults are healed. For
+ * example, objects are not old enough to be deleted until that phase.
  */
 const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'liveness',

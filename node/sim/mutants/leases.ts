@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each break one rule of read leases (docs/spec/read-leases.md).
+// Each of these mutants breaks one rule of read leases (docs/spec/read-leases.md).
 import type { Mutant, SourceChange } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 import { busyShard, popularLinks } from './base/profiles.ts';
@@ -38,12 +38,12 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   broken({
     name: 'changes are not noted',
-    knownFrom: 'invariant L-I2: a replica records the changed links before it acknowledges an entry',
+    knownFrom: 'invariant L-I2: before a replica acknowledges an entry, it records which links the entry changes',
     source: [{ file: engine, from: 'if (codes.length === 0) continue;', to: 'if (codes.length >= 0) continue;' }],
   }),
   broken({
     name: 'responses do not wait for the release',
-    knownFrom: 'invariant L-I3: a response that reveals a change waits for its release',
+    knownFrom: 'invariant L-I3: no response reveals a change until every lease holder has acknowledged the change',
     source: [{ file: engine, from: 'else if (index <= this.#settled) waiting', to: 'else if (index >= 0) waiting' }],
   }),
   broken({
@@ -53,11 +53,11 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   broken({
     name: 'a lease is used before its holder has caught up',
-    knownFrom: 'invariant L-I5: a lease becomes usable once the last index of its grant is settled',
+    knownFrom: 'invariant L-I5: a replica uses a lease only after it has caught up with the log as of the grant',
     source: [
       { file: holder, from: 'if (grant.lastIndex > index) return true;', to: '' },
-      // Also removes the check that denies leases to lagging replicas, because that check would hide the bug. The check
-      // exists so that writes do not wait for those replicas.
+      // The mutant also removes the check that denies leases to lagging replicas, because that check would hide the
+      // bug. In production, the check keeps writes from waiting for lagging replicas.
       {
         file: engine,
         from: 'ask.ask !== 0 && this.#takesLeases() && this.#isUpToDate(ask.from, nowMs)',
@@ -68,7 +68,7 @@ export const leaseMutants: readonly Mutant[] = [
   }),
   broken({
     name: 'lease reads do not check for changes',
-    knownFrom: 'invariant L-I6: a lease read reflects every released change and no unreleased change',
+    knownFrom: 'invariant L-I6: a lease read checks whether a change to the link is in progress',
     source: [
       {
         file: 'engine/client/link-cache/leased-link-reader.ts',
@@ -116,7 +116,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'serving threads check expiry with their own clock',
-    knownFrom: 'invariant L-I9: links expire by the time that the engine trusts',
+    knownFrom: 'invariant L-I9: link expiry uses the trusted time of the engine',
     breaks: 'expiry',
     source: [
       {

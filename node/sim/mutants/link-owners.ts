@@ -30,7 +30,7 @@ export const linkOwnerMutants: readonly Mutant[] = [
   },
   {
     name: 'a blocked link accepts changes',
-    knownFrom: 'only an unblock may lift a block',
+    knownFrom: 'a blocked link must stay blocked until it is explicitly unblocked',
     breaks: 'blocked links',
     source: [
       { file: 'core/statemachine/commands/links/link-rows.ts', from: 'if (isBlocked(found))', to: 'if (false)' },

@@ -14,7 +14,7 @@ async function run(...args: string[]): Promise<{ readonly exitCode: number; read
 }
 
 describe('sim:mutants', { tags: ['slow'] }, () => {
-  it('reports how a mutant was caught (invariant, seed and simulated time) and which known bug it models', async () => {
+  it('reports the violated invariant, the seed, the simulated time and the known bug that a mutant models', async () => {
     const { exitCode, lines } = await run('exports lack rows');
     expect(lines[0]).toMatch(/^caught exports lack rows: rows survive, seed \d+ after \d+\.\d simulated s \(shard \d+/);
     expect(lines[1]).toContain('Quickwit #1987');

@@ -6,15 +6,15 @@ import { hunt } from './hunt.ts';
 import type { Outcome } from './hunt.ts';
 
 /**
- * Any change to production code changes what a seed does, so mutants have no fixed seeds. The mutant that is hardest to
- * detect is caught by about one seed in 20.
+ * Mutants have no fixed seeds, because any change to production code changes the run that a seed produces. About one
+ * seed in 20 catches the hardest mutant.
  */
 const lastSeed = 100;
 
 const usage = `npm run -s sim:mutants -- [PART] [--seeds A..B]
-  PART          only the mutants whose names contain this
-  --seeds A..B  runs each mutant with all these seeds, and counts those that catch it; by default, seeds 1 to ${lastSeed}
-                are tried until one catches it
+  PART          runs only the mutants whose names contain PART
+  --seeds A..B  runs each mutant with seeds A to B and counts the seeds that catch it; by default, seeds 1 to ${lastSeed}
+                are tried until the mutant is caught
 `;
 
 export interface Terminal {
@@ -55,12 +55,12 @@ async function catchOne(mutant: Mutant, { print, nowMs }: Terminal): Promise<boo
     if (!outcome.isCaught) continue;
     const took = ((nowMs() - startMs) / 1000).toFixed(1);
     print(
-      `caught ${name}: ${outcome.violation?.property}, ${describe(outcome)}, in ${took} s\n    known from ${knownFrom}\n`,
+      `caught ${name}: ${outcome.violation?.property}, ${describe(outcome)}, in ${took} s\n    based on: ${knownFrom}\n`,
     );
     return true;
   }
   print(
-    `MISSED ${name}: none of ${lastSeed} seeds reported ${breaks} as its first violation\n    known from ${knownFrom}\n`,
+    `MISSED ${name}: none of ${lastSeed} seeds reported ${breaks} as its first violation\n    based on: ${knownFrom}\n`,
   );
   return false;
 }

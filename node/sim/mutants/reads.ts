@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of the code that reads chunks and removes uploaded rows.
+// Mutants of the code that reads chunks and of the code that removes uploaded rows.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { decodeChunkRecord, encodeChunkRecord } from '../../src/core/lifecycle/records-codec.ts';
 import type { ChunkRecord } from '../../src/core/lifecycle/types.ts';
@@ -78,7 +78,7 @@ function oldestFirst(reader: KvReader): KvReader {
   );
 }
 
-/** Sweeps one generation too many after a retirement. */
+/** After a generation is retired, also deletes the rows of the oldest remaining generation. */
 function sweepsTooMuch(machine: ShardMachine, shard: ShardId): void {
   const take = machine.takeDroppedRanges.bind(machine);
   machine.takeDroppedRanges = () => {
@@ -97,20 +97,21 @@ function sweepsNothing(machine: ShardMachine): void {
 export const readMutants: readonly Mutant[] = [
   {
     name: 'an unavailable tier is treated as empty',
-    knownFrom: 'Bufstream 0.1.0 (Jepsen): storage failures read as empty; Neon #5635: an indexed layer was missing',
+    knownFrom:
+      'Bufstream 0.1.0 (Jepsen): storage failures were returned as empty results; Neon #5635: an indexed layer was missing',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches'],
     mutation: { coldTier: failuresAreMisses('row') },
   },
   {
     name: 'the oldest of overlapping chunks serves the read',
-    knownFrom: 'Redpanda #10688, #17839: overlapping segments, merges on stale manifests',
+    knownFrom: 'Redpanda #10688, #17839: segments overlapped, and merges used stale manifests',
     breaks: 'linearizability',
     mutation: { coldReader: oldestFirst },
   },
   {
     name: 'sweeps one generation too many',
-    knownFrom: 'Redpanda #9494: truncated too far; SlateDB #1028: new tables deleted',
+    knownFrom: 'Redpanda #9494: too much data was truncated; SlateDB #1028: new tables were deleted',
     // Replicas sweep at different times, so their states differ as well.
     breaks: 'equal states',
     alsoAccepts: ['durability', 'linearizability', 'unique codes', 'batches', 'rows survive'],
@@ -118,7 +119,7 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     name: 'sweeps nothing',
-    knownFrom: 'Kafka KIP-1266: metadata grow without bound; Neon #4326: leaked deletions',
+    knownFrom: 'Kafka KIP-1266: metadata grows without bound; Neon #4326: deletions were leaked',
     breaks: 'hot state is bounded',
     mutation: { alterMachine: sweepsNothing },
   },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each break one rule of readers (docs/spec/regions.md). Readers are the non-voting replicas in other
-// regions.
+// Readers are the non-voting replicas in other regions. Each of these mutants breaks one rule for readers
+// (docs/spec/regions.md).
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 import { popularLinks } from './base/profiles.ts';
@@ -33,7 +33,7 @@ export const regionMutants: readonly Mutant[] = [
   },
   {
     name: 'a reader confirms a lease round for the quorum',
-    knownFrom: 'invariant RG-I1: readers count toward no quorum',
+    knownFrom: 'invariant RG-I1: readers never count toward a quorum',
     breaks: 'linearizability',
     source: [
       {

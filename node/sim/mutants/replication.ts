@@ -6,7 +6,7 @@ import { busyShard } from './base/profiles.ts';
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'commits without a majority',
-    knownFrom: 'openraft #1802: the acknowledgements were sorted wrongly, so too few of them committed an entry',
+    knownFrom: 'openraft #1802: the acknowledgements were sorted wrongly, so an entry was committed without a majority',
     breaks: 'state machine safety',
     source: [
       {
@@ -19,7 +19,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'a deposed leader appends once more',
-    knownFrom: 'Zeebe, camunda #5360: an old leader wrote an entry under the term of the new one',
+    knownFrom: 'Zeebe, camunda #5360: an old leader wrote an entry with the term of the new leader',
     breaks: 'log matching',
     source: [
       {

@@ -37,7 +37,8 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     name: 'state hashes from different log indexes are compared',
-    knownFrom: 'invariant H-I8: a replica is taken out of service only if its state differs from its leader’s',
+    knownFrom:
+      'invariant H-I8: a replica is taken out of service only if its state differs from the state of the leader',
     breaks: 'state hash',
     source: [
       {
