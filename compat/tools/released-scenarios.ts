@@ -50,9 +50,9 @@ export async function runReleasedScenarios(run: ScenariosToRun): Promise<readonl
 }
 
 /**
- * Copies the released tests into a separate project, in which `node/bin/shortlink` is the launcher. The copy is needed
- * because the test harness locates the program by a relative path. The released tree must stay unchanged, so Vitest
- * gets a separate directory for its caches.
+ * Copies the released tests into a separate project, in which `node/bin/shortlink` is replaced by the
+ * `released-shortlink` script. The copy is needed because the test harness locates the program by a relative path. The
+ * released tree must stay unchanged, so Vitest gets a separate directory for its caches.
  */
 function layOut(tree: string, directory: string): void {
   for (const name of ['package.json', 'vitest.config.ts', 'e2e'])

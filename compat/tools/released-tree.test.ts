@@ -37,8 +37,8 @@ function release(version: string): string {
   return git('rev-parse', 'HEAD');
 }
 
-describe('a released tree', () => {
-  test('contains the files of its commit, not those of the current checkout', async () => {
+describe('releasedTree', () => {
+  test('returns the files of the given commit, not those of the current checkout', async () => {
     const first = release('1.0.0');
     release('2.0.0');
     const tree = await releasedTree(first.slice(0, 8), locations);
@@ -46,14 +46,14 @@ describe('a released tree', () => {
     expect(readFileSync(join(locations.cache, first, 'package.json'), 'utf8')).toContain('1.0.0');
   });
 
-  test('is installed once for two concurrent callers', async () => {
+  test('installs a single tree for two concurrent callers', async () => {
     const commit = release('1.0.0');
     const [one, other] = await Promise.all([releasedTree(commit, locations), releasedTree(commit, locations)]);
     expect(one).toEqual(other);
     expect(readdirSync(locations.cache)).toEqual([commit]);
   });
 
-  test('leaves nothing behind after a failed installation', async () => {
+  test('leaves no files in the cache after a failed installation', async () => {
     const commit = release('1.0.0');
     git('rm', '--quiet', 'package-lock.json');
     git('commit', '--quiet', '--message', 'without a lock file');
@@ -62,7 +62,7 @@ describe('a released tree', () => {
     expect(readdirSync(locations.cache)).toEqual([commit]);
   });
 
-  test('is reported as missing if the Git history lacks its commit (in CI, this is an error)', async () => {
+  test('if the commit is not in the Git history, reports it as missing, or throws an error in CI', async () => {
     release('1.0.0');
     vi.stubEnv('CI', undefined);
     expect(await releasedTree('27d88bf', locations)).toEqual({

@@ -20,14 +20,14 @@ export interface TreeLocations {
 
 /**
  * Returns a checkout of `commit` with its dependencies installed. The checkout is stored in
- * `$XDG_CACHE_HOME/shortlink/released/COMMIT`, or under `~/.cache` if that variable is unset. Its CLI is
+ * `$XDG_CACHE_HOME/shortlink/released/COMMIT`, or under `~/.cache` if that variable is unset. The checkout's CLI is
  * `node/bin/shortlink`.
  *
  * The first call takes about a minute and needs the package registry, so give tests a timeout of several minutes. Later
- * calls reuse the tree, so do not modify it.
+ * calls reuse the checkout, so do not modify it.
  *
  * If a shallow clone lacks the commit, `missing` contains a message for `context.skip(tree.missing)`.
- * @throws that message instead if the `CI` variable is `true`, so that CI never skips the check silently.
+ * @throws Error if the commit is missing and the `CI` variable is `true`, so that CI never skips the check silently.
  */
 export async function releasedTree(commit: string, locations: TreeLocations = {}): Promise<ReleasedTree> {
   const { repository = projectRoot, cache = defaultCache() } = locations;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Repeats `PROGRAM ring status --output json` until the reported chunk counts are consistent, and then prints the
-// output. The repetition is needed because the scenario of release 0.1 runs the command only once. After a timeout or a
+// output. This script is needed because the scenario of release 0.1 runs the command only once. After a timeout or a
 // failure, the script prints the last output, so that the scenario can check it.
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -79,7 +79,9 @@ async function writeHistory(node: TestNode, round: number): Promise<Query[]> {
   ];
 }
 
-/** Imports clicks for a link, and adds to a series. No query visits that link, so its counts stay constant. */
+/**
+ * Imports clicks for a link, and adds values to a series. No query visits the link, so its click counts stay constant.
+ */
 async function writeCounts(node: TestNode, round: number): Promise<Query[]> {
   const code = `v${round}-clicked`;
   const creatorId = `marketer-${round}`;
