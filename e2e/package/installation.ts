@@ -23,7 +23,7 @@ const systemPath = (process.env['PATH'] ?? '')
 
 export class Installation {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'shortlink-installation-'));
-  /** The major version of npm, or `system` for the installed version. */
+  /** The major version of npm to use, or `system` for the npm that is installed on the machine. */
   readonly npm: 'system' | 10 | 12;
   readonly #env: NodeJS.ProcessEnv;
   #dev: ChildProcess | undefined;
@@ -57,13 +57,13 @@ export class Installation {
     this.#env['SHORTLINK_API'] = `http://127.0.0.1:${basePort + 100}`;
     const args = ['shortlink', 'dev', '--nodes', '1', '--base-port', String(basePort)];
     this.#dev = spawn('npx', args, { cwd: this.folder, env: this.#env, stdio: ['ignore', 'pipe', 'inherit'] });
-    const out = defined(this.#dev.stdout, 'a pipe');
+    const out = defined(this.#dev.stdout, 'the stdout pipe of shortlink dev');
     for await (const line of createInterface({ input: out })) {
       if (line !== 'ready') continue;
       out.resume();
       return;
     }
-    throw new Error('shortlink dev ended before it was ready');
+    throw new Error('shortlink dev exited before it was ready');
   }
 
   async remove(): Promise<void> {

@@ -26,7 +26,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 test('arm64 and x64 read each other’s compressed databases', async () => {
   expect(await run(arm64.node, ['--print', 'process.arch'])).toBe('arm64\n');
-  const prebuilds = defined(globSync('opt/**/prebuilds', { cwd: image })[0], 'the image has a binding');
+  const prebuilds = defined(globSync('opt/**/prebuilds', { cwd: image })[0], 'the prebuilds directory in the image');
   await expect(exchangeDatabases([arm64.node, ...bindingFlags(join(image, prebuilds, '..'))])).resolves.toBeUndefined();
 });
 

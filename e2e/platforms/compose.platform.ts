@@ -125,7 +125,7 @@ test('Caddy issues certificates for a new domain and its alias, but not for unkn
   await expect(visitThrough(proxy, 'https://other.test/hello')).rejects.toThrow('tlsv1 alert internal error');
 });
 
-test('if a request arrives during a node restart, the proxy holds it until it can succeed', async () => {
+test('if a request arrives while the node is restarting, the proxy waits for the node instead of failing', async () => {
   await compose('stop', 'node');
   const node = await compose('ps', '--all', '--quiet', 'node');
   expect(await inspect('container', node, '{{.State.ExitCode}}')).toBe('0');

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs programs under QEMU's user-mode emulation. No binfmt handler is needed, so nothing on the machine changes.
+// Runs programs under QEMU's user-mode emulation. This needs no binfmt handler, so the machine's configuration is not
+// changed.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findOnPath, unpackPackage } from '../harness/debian-package.ts';
@@ -14,8 +15,8 @@ export async function findQemu(cpu: 'aarch64' | 'x86_64'): Promise<string> {
 }
 
 /**
- * Writes wrapper scripts to `bin`. They run the programs of an unpacked arm64 image on an emulated Cortex-A53, the
- * oldest supported CPU.
+ * Writes wrapper scripts to `bin`. The scripts run the programs of an unpacked arm64 image on an emulated Cortex-A53,
+ * which is the oldest supported CPU.
  */
 export async function emulateImage(image: string, bin: string): Promise<{ node: string; shortlink: string }> {
   const [node, shortlink, preload] = [join(bin, 'node'), join(bin, 'shortlink'), join(bin, 'exec-path.cjs')];

@@ -10,8 +10,8 @@ type Runtime = readonly [string, ...string[]];
 const script = 'node/src/adapters/rocksdb/testing/exchange-writer.ts';
 
 /**
- * Checks that `other` and this checkout can read each other's compressed databases.
- * @throws Error if either fails
+ * Checks that the `other` runtime and this checkout can read each other's compressed databases.
+ * @throws Error if either side fails to write or read a database.
  */
 export async function exchangeDatabases(other: Runtime): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-exchange-'));

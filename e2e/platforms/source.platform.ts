@@ -29,7 +29,10 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(checkout, { recursive: true }));
 
-/** Runs `make up` until the command has followed its example link. Then stops the command and returns its output. */
+/**
+ * Runs `make up` until its output reports that the example link was followed. Then stops the command and returns the
+ * output.
+ */
 async function makeUp(): Promise<string> {
   const args = ['-C', checkout, 'up', `BASE_PORT=${await freeBasePort(3)}`];
   const make = spawn('make', args, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -43,12 +46,12 @@ async function makeUp(): Promise<string> {
   return output;
 }
 
-test('make up compiles the binding and serves a link', () => {
+test('`make up` compiles the binding and serves a link', () => {
   expect(firstStart).toContain('Installed the RocksDB binding for linux-x64');
   expect(firstStart).toContain('followed  302');
 });
 
-test('a second make up does not recompile', async () => {
+test('running `make up` again does not recompile the binding', async () => {
   const output = await makeUp();
   expect(output).not.toContain('RocksDB');
   expect(output).toContain('followed  302');
@@ -62,8 +65,8 @@ test('the compiled binding runs without AVX and can exchange databases with the 
 test('an install from Git uses the compiled binding, and skips the install script of rocksdb', async () => {
   const installation = new Installation('system');
   onTestFinished(async () => installation.remove());
-  // With `npm_config_build_from_source`, rocksdb's install script calls node-gyp and fails. The same happens when there
-  // is no prebuilt binding.
+  // Setting `npm_config_build_from_source` makes rocksdb's install script call node-gyp and fail, just as the script
+  // does when there is no prebuilt binding.
   const env = ['BINDING_BUILD=always', 'npm_config_build_from_source=true'];
   const source = `git+${pathToFileURL(root).href}`;
   await installation.run('env', ...env, 'npm', 'install', '--no-audit', '--allow-git=root', source);
