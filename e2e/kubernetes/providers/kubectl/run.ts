@@ -13,7 +13,7 @@ export interface RunOptions {
 
 /**
  * Runs a program in the project root, and returns its output.
- * @throws with the program's error output if it fails
+ * @throws if the program fails. The error includes the program's stderr.
  */
 export async function run(program: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
   const { limitMs = defaultLimitMs, input, env = {} } = options;

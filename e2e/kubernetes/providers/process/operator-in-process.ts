@@ -25,8 +25,8 @@ export interface OperatorProcessOptions {
 }
 
 /**
- * Runs the operator inside the test process. The operator is wired like the real program and has its own connection to
- * the API server.
+ * Runs the operator inside the test process. The operator has the same components as in production, and its own
+ * connection to the API server.
  */
 export class OperatorInProcess {
   readonly gateway: Gateway;

@@ -22,7 +22,10 @@ export class OperatorsInProcess implements OperatorControl {
     this.#image = image;
   }
 
-  /** Disconnects all current and future operators from the API server until `reconnect` is called. */
+  /**
+   * Disconnects all operators from the API server until `reconnect` is called. Operators that start in the meantime are
+   * also disconnected.
+   */
   cutOff(): void {
     this.#isCutOff = true;
     for (const { gateway } of this.#running) gateway.interrupt('refuse');

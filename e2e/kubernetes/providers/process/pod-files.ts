@@ -44,7 +44,7 @@ function contentOf(object: KubeObject | undefined, encoding: BufferEncoding): Fi
   return new Map(Object.entries(data).map(([name, text]) => [name, Buffer.from(String(text), encoding)]));
 }
 
-/** Writes the files that have changed. Like the kubelet, it replaces each file atomically. */
+/** Writes the files that have changed. Each file is replaced atomically, as the kubelet does. */
 export function writeFiles(directory: string, files: Files, written: Map<string, string>): void {
   for (const [name, content] of files) {
     const path = join(directory, name);

@@ -7,8 +7,8 @@ import { shortlink } from '../../../harness/program.ts';
 const pollMs = 500;
 const probeTimeoutMs = 2000;
 /**
- * How long a pod stays ready while its readiness probe fails, for example during an election. This matches a kubelet
- * that probes every 5 s and tolerates one failure.
+ * How long a pod stays ready while its readiness probe fails, as it may during an election. This matches a kubelet that
+ * probes every 5 s and tolerates one failure.
  */
 const failingMs = 5000;
 
@@ -22,7 +22,7 @@ export interface PodProcessOptions {
   readonly readiness: string | undefined;
 }
 
-/** A container that runs as a process, with its readiness probe. */
+/** Runs a container as a local process, and polls its readiness probe. */
 export class PodProcess {
   readonly #child: ChildProcess;
   readonly #readiness: string | undefined;

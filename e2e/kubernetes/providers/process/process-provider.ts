@@ -28,7 +28,7 @@ const images = {
   bad: 'shortlink/node:does-not-exist',
 } as const;
 
-/** Runs the operator's Kubernetes test double in real time. The nodes are real processes. */
+/** A provider that runs the Kubernetes test double on the real clock, and runs the nodes as real processes. */
 export class ProcessProvider implements Provider {
   readonly name = 'process';
   readonly images = images;
