@@ -45,7 +45,7 @@ export class RequestLog {
     }
   }
 
-  /** Returns the requests since the last call. */
+  /** Returns the requests that were parsed since the previous call. */
   take(): readonly SeenRequest[] {
     const taken = this.#requests;
     this.#requests = [];

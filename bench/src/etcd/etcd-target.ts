@@ -7,12 +7,15 @@ import { Http2Connection } from '../wire/http2-connection.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import { decodePutRevision, encodePut, etcdPaths } from './etcd-wire.ts';
 
-/** All connections go to the leader, so that etcd need not forward requests. More connections reduced throughput. */
+/**
+ * The number of connections. A higher number reduced throughput. All connections go to the leader, so that etcd does
+ * not have to forward requests.
+ */
 const channels = 3;
 
-/** Puts new keys. Each value has the fields of a link: the URL and its creator. */
+/** Returns a target that puts new keys into etcd. Each value holds a link's URL and creator ID. */
 export function etcdPutTarget(cluster: EtcdCluster, version: string, seed: number): Target {
-  const leader = defined(cluster.addresses[0], 'the leader of etcd');
+  const leader = defined(cluster.addresses[0], 'the etcd leader');
   let runs = 0;
   return {
     name: `etcd ${version}`,

@@ -13,7 +13,7 @@ describe('etcd wire format', () => {
     expect(decodePutRevision(fromHex('0a12080510ffffffffffffffffff0118ac022002'))).toBe(300n);
   });
 
-  test('decodes the member ID and the leader ID of a status response, and returns 0 if the leader is unknown', () => {
+  test('decodes the member ID and the leader ID of a status response; an unknown leader has ID 0', () => {
     expect(decodeStatus(fromHex('0a04080510071206332e342e32331880102009'))).toEqual({
       memberId: 7n,
       leaderId: 9n,

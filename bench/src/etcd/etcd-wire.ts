@@ -2,7 +2,8 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 
-// The fields of etcdserverpb that the benchmark uses, with their numbers in etcd's api/etcdserverpb/rpc.proto.
+// This file implements the parts of etcdserverpb that the benchmark uses. The field numbers come from etcd's
+// api/etcdserverpb/rpc.proto.
 
 export const etcdPaths = { put: '/etcdserverpb.KV/Put', status: '/etcdserverpb.Maintenance/Status' } as const;
 
@@ -40,7 +41,7 @@ export function decodeStatus(response: Uint8Array): EtcdStatus {
   return { memberId: numberField(bytesField(response, 1), 2), leaderId: numberField(response, 4) };
 }
 
-/** proto3 omits fields that are 0. */
+/** Returns 0 for a missing field, because proto3 omits fields that are 0. */
 function numberField(message: Uint8Array, field: number): bigint {
   for (const found of fields(message)) if (found.field === field && found.type === varintType) return found.value;
   return 0n;
@@ -75,7 +76,7 @@ function* fields(message: Uint8Array): Generator<Field> {
     const tag = Number(varint());
     const [field, type] = [tag >>> 3, tag & 7];
     const value = varint();
-    assert(type === varintType || type === bytesType, `unexpected wire type ${type} in a response of etcd`);
+    assert(type === varintType || type === bytesType, `unexpected wire type ${type} in an etcd response`);
     if (type === varintType) {
       yield { field, type, value, bytes: none };
       continue;

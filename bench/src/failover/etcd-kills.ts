@@ -24,7 +24,7 @@ export async function killEtcdLeader(processes: Processes, plan: EtcdKillPlan, r
   const put = async (): Promise<boolean> =>
     decodePutRevision(await callUnary(connection, etcdPaths.put, encodePut('key', 'value'))) > 0n;
   await put();
-  process.kill(defined(pids[Number(leader.split(':')[1]) - plan.basePort], 'its process'), 'SIGKILL');
+  process.kill(defined(pids[Number(leader.split(':')[1]) - plan.basePort], 'the process ID of the leader'), 'SIGKILL');
   const tookMs = await firstSuccessMs(put);
   await connection.close();
   for (const pid of pids) if (isAlive(pid)) process.kill(pid, 'SIGKILL');

@@ -25,7 +25,7 @@ export interface LoadResult {
   readonly latency: LatencyHistogram;
   /** The number of failures during the whole run, for each error message. */
   readonly failures: ReadonlyMap<string, number>;
-  /** CPU cores used by the load generator, and therefore unavailable to the servers. */
+  /** The number of CPU cores that the load generator used. These cores were not available to the servers. */
   readonly clientCores: number;
 }
 
@@ -33,8 +33,8 @@ export interface LoadResult {
 const pauseAfterFailureMs = 10;
 
 /**
- * Runs `clients` loops, each of which waits for a response before sending its next request. Only responses within the
- * measurement window count, which excludes warm-up and shutdown effects.
+ * Runs `clients` loops, each of which waits for a response before sending its next request. To exclude the effects of
+ * warm-up and shutdown, only the responses within the measurement window are counted.
  */
 export async function runClosedLoop(operate: Operation, plan: LoadPlan): Promise<LoadResult> {
   const latency = new LatencyHistogram();

@@ -17,7 +17,7 @@ export function cpuSeconds(pids: readonly number[]): number | undefined {
   return pids.length === 0 ? undefined : ticks / ticksPerSecond;
 }
 
-/** Returns a process's CPU seconds, summed by thread name. The result is empty without /proc. */
+/** Returns a process's CPU seconds, summed by thread name. The result is empty if /proc is unavailable. */
 export function threadCpuSeconds(pid: number): ReadonlyMap<string, number> {
   const seconds = new Map<string, number>();
   try {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 
-/** Number of buckets for each power of two. A percentile is at most 1/64 too high. */
+/** The number of buckets for each power of two. A reported percentile exceeds the exact value by at most 1/64. */
 const subBuckets = 64;
 const subBucketBits = 6;
 /** 2^26 µs is 67 s, which exceeds every client timeout. */
