@@ -185,7 +185,7 @@ function render({ machine, rounds, maxPerSecond, perSecond, ratio }: Omit<SealRe
   ]);
   return [
     `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; data on ${machine.fileSystem}; initial load average ${machine.loadAverage.toFixed(1)}`,
-    `open loop of ${perSecond} creates/s, a quarter of ${Math.round(maxPerSecond)}; latencies are measured from the scheduled send time`,
+    `open loop of ${perSecond} creates/s, a quarter of the maximum rate (${Math.round(maxPerSecond)}/s); latencies are measured from the scheduled send time`,
     '',
     renderTable(['round', 'load', 'creates', 'p50 ms', 'p99 ms', 'p99.9 ms', 'max ms', 'failed'], rows),
     '',

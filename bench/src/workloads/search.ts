@@ -161,7 +161,7 @@ function trackMemory(pid: number): () => string {
   const timer = setInterval(() => (peak = Math.max(peak, added())), 100).unref();
   return () => {
     clearInterval(timer);
-    return `resident memory: ${megabytes(before)} before, ${megabytes(added())} more now, ${megabytes(peak)} more at the peak`;
+    return `resident memory: ${megabytes(before)} initially, final increase ${megabytes(added())}, peak increase ${megabytes(peak)}`;
   };
 }
 

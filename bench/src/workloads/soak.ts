@@ -106,11 +106,11 @@ function render(report: Omit<SoakReport, 'text'>): string {
   const failed = Object.entries(failures).map(([message, count]) => `${count} × ${message}`);
   const verdicts = Object.entries(growth).map(
     ([kind, { middleBytes, lastBytes, hasGrown }]) =>
-      `live ${kind}: ${mb(middleBytes)} MB in the middle third, ${mb(lastBytes)} MB in the last: ${hasGrown ? 'GROWING' : 'no growth'}`,
+      `live ${kind}: ${mb(middleBytes)} MB in the middle third of the run, ${mb(lastBytes)} MB in the last third: ${hasGrown ? 'GROWING' : 'no growth'}`,
   );
   return [
     `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; initial load average ${machine.loadAverage.toFixed(1)}`,
-    `${perSecond} requests/s for ${minutes} min: half redirects, the rest reads, creates, updates and deletes; ${completed} completed`,
+    `${perSecond} requests/s for ${minutes} min: 50% redirects and 50% API requests (read, create, update, delete); ${completed} completed`,
     failed.length === 0 ? 'none failed' : `failed: ${failed.join('; ')}`,
     '',
     renderTable(['minute', 'live heap MB', 'live malloc MB', 'private MB of all nodes'], samples.map(rowOf)),

@@ -95,7 +95,7 @@ async function split(plan: SplitPlan, cluster: TestCluster): Promise<void> {
   }
 }
 
-/** Sends the load, one second at a time, until `work` completes. Returns the cells of a table row. */
+/** Sends the load in one-second intervals until `work` completes. Returns the cells of a table row. */
 async function underLoad(cluster: TestCluster, operations: Operations, work: () => Promise<void>): Promise<string[]> {
   const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const [startMs, startCpu] = [performance.now(), cpu()];

@@ -37,7 +37,7 @@ const settleMs = 3000;
 
 /**
  * Suspends a follower with SIGSTOP, so that link updates must wait until the follower's read lease expires. Measures
- * the creates that run during this wait. Repeats the measurement on a cluster without read leases.
+ * the latency of creates during this wait. Repeats the measurement on a cluster without read leases.
  */
 export async function benchStoppedFollower(plan: BenchPlan, processes: Processes): Promise<StoppedFollowerReport> {
   const start = async (hasLeases: boolean): Promise<TestCluster> => {

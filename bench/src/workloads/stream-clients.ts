@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures two loads: many consumers that read many streams, and link creates that run while a large message is
-// uploaded.
+// Measures two workloads. In the first, many consumers read many streams. In the second, links are created while a
+// large message is uploaded.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
@@ -32,7 +32,7 @@ export async function benchStreamClients(
   const cluster = await startCluster(processes, { directory, nodes: 3, basePort: plan.basePort, settings: [] });
   await putLeaderFirst(cluster);
   await untilStreamsWork(appendTarget(cluster, 'first', value));
-  // Uploads come last, because RocksDB keeps compacting after them.
+  // The uploads run last, because RocksDB continues to compact after they finish.
   const consumers = await manyConsumers(plan, cluster);
   return { text: `${consumers}\n\n${await createsDuringUploads(plan, cluster)}` };
 }

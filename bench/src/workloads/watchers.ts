@@ -57,8 +57,8 @@ const fanOuts = 5;
 const settleMs = 2000;
 
 /**
- * Measures creates in alternating rounds with and without watchers. The watchers are many clients that watch an
- * unrelated key. Also measures how long a change takes to reach all watchers.
+ * Measures creates in alternating rounds with and without watchers. All watchers watch one key, which the creates do
+ * not affect. Also measures how long a change to that key takes to reach all watchers.
  */
 export async function benchWatchers(plan: WatchersPlan, processes: Processes): Promise<WatchersReport> {
   const { basePort, watchers, progress } = plan;
