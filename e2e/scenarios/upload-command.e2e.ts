@@ -16,7 +16,7 @@ async function create(cluster: TestCluster, ...codes: readonly string[]): Promis
   }
 }
 
-/** Counted visits would add hot rows between the uploads. */
+/** Click counting would add hot rows between the uploads. */
 const set = ['clicks.enabled=false'];
 const codesOf = (prefix: string): string[] => Array.from({ length: 30 }, (_, i) => `${prefix}${i}`);
 
@@ -39,7 +39,10 @@ it('shard upload --wait returns once all rows are cold, and the links still redi
   }));
   expect(JSON.parse(listed.out)).toMatchObject({ shards });
   for (const node of cluster.nodes) {
-    await eventually('no hot keys', async () => (await metric(node, 'shortlink_node_hot_keys')) === 0);
+    await eventually(
+      'the number of hot keys to reach 0',
+      async () => (await metric(node, 'shortlink_node_hot_keys')) === 0,
+    );
     for (const code of codes)
       expect(await visit(node, code)).toEqual({ status: 302, location: `https://example.com/${code}` });
   }
@@ -47,7 +50,7 @@ it('shard upload --wait returns once all rows are cold, and the links still redi
   expect(again).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^2 +in the object store$/m) });
 });
 
-it('shard upload reports an object store outage, and completes once the store is back', async () => {
+it('shard upload reports an object store outage, and completes once the store is available again', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set });
   await create(cluster, 'a');
   const directory = join(cluster.data, 'objects');

@@ -18,7 +18,7 @@ import { eventually } from '../harness/wait.ts';
 const adminToken = 'admin-test-token';
 
 it(
-  'users, their sessions and their keys survive an upload, a split and a restore',
+  'users, sessions and personal keys survive an upload, a shard split and a restore',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     const [folder, basePort] = [mkdtempSync(join(tmpdir(), 'shortlink-users-')), await freeBasePort(1)];

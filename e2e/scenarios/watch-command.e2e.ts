@@ -20,7 +20,7 @@ interface WatchLine {
 it('shortlink watch misses no change to links or keys when its node crashes', { timeout: 300_000 }, async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const [dying, ...others] = cluster.nodes;
-  if (dying === undefined) throw new Error('no node');
+  if (dying === undefined) throw new Error('the cluster has no nodes');
   const surviving = { nodes: others };
   expect(await cli(cluster, 'link', 'create', 'https://example.com/1', '--code', 'spring')).toMatchObject({
     exitCode: 0,
@@ -36,7 +36,7 @@ it('shortlink watch misses no change to links or keys when its node crashes', { 
   createInterface({ input: watch.stdout }).on('line', (line) => events.push(JSON.parse(line) as WatchLine));
   createInterface({ input: watch.stderr }).on('line', (line) => stderrLines.push(line));
   const lastOf = (id: string): WatchLine | undefined => events.findLast((one) => one.id === id);
-  await eventually('the first mark', () => events.at(-1)?.event === 'mark');
+  await eventually('the first bookmark', () => events.at(-1)?.event === 'mark');
   expect(lastOf('spring')?.value).toMatchObject({ url: 'https://example.com/1' });
   expect(lastOf('colour')?.value).toBe('blue');
 
@@ -64,7 +64,7 @@ it('shortlink watch misses no change to links or keys when its node crashes', { 
   await eventually('the last key to be reported', () => lastOf(written.at(-1) ?? '') !== undefined, 60_000);
   await eventually('the updated link', () => JSON.stringify(lastOf('spring')).includes('example.com/2'));
   await eventually('the deletion of the key', () => lastOf('colour')?.deleted === true);
-  await eventually('a mark', () => events.at(-1)?.event === 'mark');
+  await eventually('a bookmark', () => events.at(-1)?.event === 'mark');
   const ids = new Set(events.map(({ id }) => id));
   expect(written.filter((id) => !ids.has(id))).toEqual([]);
   expect(events.filter(({ event }) => event === 'reset')).toEqual([]);

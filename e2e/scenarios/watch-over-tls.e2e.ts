@@ -30,7 +30,7 @@ it.skipIf(!hasOpenssl())('the live.tlsAddress listener serves watches over TLS w
   expect([response.statusCode, response.headers['content-type']]).toEqual([200, 'text/event-stream']);
   let text = '';
   response.setEncoding('utf8').on('data', (part: string) => void (text += part));
-  await eventually('the first mark', () => text.includes('event: mark'));
+  await eventually('the first bookmark', () => text.includes('event: mark'));
 
   const put = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: '{"value":"blue"}' };
   expect((await fetch(`${cluster.node(0).api}/api/v1/keys/sky`, put)).ok).toBe(true);

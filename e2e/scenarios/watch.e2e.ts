@@ -8,7 +8,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 import { startWebSite } from '../harness/web-site.ts';
 
-it('an EventSource resumes on another node after its node shuts down, and misses no change', async ({ skip }) => {
+it('if its node shuts down, an EventSource resumes on another node and misses no change', async ({ skip }) => {
   await using browser = await startBrowser(skip);
   using site = await startWebSite();
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['shutdown.lameDuckMs=500'] });
@@ -34,7 +34,7 @@ it('an EventSource resumes on another node after its node shuts down, and misses
   await eventually('the first changes', () => watch.count('change') > 50);
   balancer.retarget(portOf(second?.live));
   await first?.terminate();
-  await eventually('the same client to be back', () => watch.count('open') === 2);
+  await eventually('the EventSource to reconnect', () => watch.count('open') === 2);
   const before = watch.count('change');
   await eventually('further changes', () => watch.count('change') > before + 50);
   isWriting = false;
@@ -42,7 +42,7 @@ it('an EventSource resumes on another node after its node shuts down, and misses
   const reportedIds = (): ReadonlySet<unknown> => new Set(watch.events.map(({ data }) => data?.['id']));
   await eventually('the last change', () => reportedIds().has(written.at(-1)));
   const last = watch.events.length;
-  await eventually('a mark', () => watch.events.slice(last).some(({ type }) => type === 'mark'));
+  await eventually('a bookmark', () => watch.events.slice(last).some(({ type }) => type === 'mark'));
   expect(written.filter((key) => !reportedIds().has(key))).toEqual([]);
   expect(watch.count('reset')).toBe(0);
 });

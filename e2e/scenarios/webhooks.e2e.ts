@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In this file, all webhook receivers and all checked destinations are loopback servers that the tests start.
+// These tests contact only loopback servers that they start themselves, both as webhook receivers and as destinations
+// for `link check`.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -50,8 +51,8 @@ test(
     for (const code of codes) await api.createLink({ body: { code, url: 'https://example.com/' } });
     await eventually('the first events', () => healthy.deliveries.length >= codes.length, patienceMs);
 
-    // Find the delivering node, which is the only node that reports lag. The test kills this node in the middle of a
-    // page of events, while the node is waiting for the receiver's response.
+    // Find the node that delivers the events. It is the only node that reports lag. The test kills it partway through a
+    // page of events, while it waits for the receiver's response.
     const lagging = async () =>
       (await Promise.all(cluster.nodes.map(async (node) => metric(node, lag)))).findIndex((seconds) => seconds > 0);
     await eventually('the lag metric', async () => (await lagging()) !== -1, patienceMs);
@@ -86,7 +87,7 @@ test(
 );
 
 test(
-  'an HTTPS webhook delivers events after an upload and a shard split, and is paused after a restore',
+  'an HTTPS webhook still delivers events after an upload and a shard split, but a restore pauses it',
   { timeout },
   async ({ skip }) => {
     if (!hasOpenssl()) return skip('openssl is required');
@@ -108,7 +109,11 @@ test(
     expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
     expect(await cli(cluster, 'shard', 'split', '1', '--at', 'm', '--force', '--wait')).toMatchObject({ exitCode: 0 });
     await api.updateWebhook({ id, body: { paused: false } });
-    await eventually('the uploaded events', async () => (await api.getWebhook({ id })).lagSeconds === 0, patienceMs);
+    await eventually(
+      'the uploaded events to be delivered',
+      async () => (await api.getWebhook({ id })).lagSeconds === 0,
+      patienceMs,
+    );
     await checkpointed(cluster, (await api.listShards()).shards.length);
     await cluster.kill();
 
@@ -121,7 +126,7 @@ test(
     await using copy = await TestCluster.start({ data, basePort, nodes: 1, env });
     await clientOf(copy).createLink({ body: { code: 'later', url: 'https://example.com/' } });
     expect(await clientOf(copy).getWebhook({ id })).toMatchObject({ status: 'paused', pauseReason: 'restored' });
-    await staysTrueFor(4000, 'the copy sends nothing', () => subjects() === 'a z');
+    await staysTrueFor(4000, 'the restored cluster delivers no events', () => subjects() === 'a z');
     await clientOf(copy).updateWebhook({ id, body: { paused: false } });
     await eventually('the new event', () => subjects() === 'a z later', patienceMs);
     expect([...untrusted.deliveries, ...untrusted.errors]).toEqual([]);
@@ -153,7 +158,7 @@ test('the documented examples of webhooks, destination lists and link blocking w
   expect((await cli(cluster, 'link', 'create', 'https://example.org/')).err).toContain('links.allowedDestinations');
 });
 
-test('a node without webhooks.allowedNetworks sends nothing to a loopback receiver', { timeout }, async () => {
+test('if webhooks.allowedNetworks is not set, a node sends nothing to a loopback receiver', { timeout }, async () => {
   await using cluster = await TestCluster.start({ nodes: 1, set: ['events.keepDays=1'] });
   const api = clientOf(cluster);
   using receiver = await startReceiver();

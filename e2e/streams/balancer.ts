@@ -45,10 +45,13 @@ export class Balancer implements AsyncDisposable {
     return new Balancer(server, nodes);
   }
 
-  /** Stops routing to a node until `resume` is called. Resolves once the node's requests in flight have completed. */
+  /**
+   * Stops routing requests to a node until `resume` is called. Resolves once the node's in-flight requests have
+   * completed.
+   */
   async drain(node: string): Promise<void> {
     this.#resting = node;
-    await eventually(`the responses of ${node}`, () => this.#nodes.get(node) === 0);
+    await eventually(`the in-flight requests to ${node} to complete`, () => this.#nodes.get(node) === 0);
   }
 
   resume(): void {
