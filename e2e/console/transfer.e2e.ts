@@ -11,7 +11,7 @@ async function choose(page: Page, name: string, text: string): Promise<void> {
   await page.locator('input[type=file]').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
 }
 
-test('a user drops a file, maps its columns, imports it and exports the links', async () => {
+test('a user imports a file by dropping it and mapping its columns, and then exports the links', async () => {
   const page = await site.open();
   await navigate(page, 'Import');
   const csv =
@@ -41,7 +41,7 @@ test('a user drops a file, maps its columns, imports it and exports the links', 
   expect(JSON.parse(readFileSync(await download.path(), 'utf8'))).toMatchObject({ code: 'tea', title: '<b>Tea</b>' });
 });
 
-test('the import screen reports ignored columns and omitted passwords, and imports a netlify.toml file', async () => {
+test('the import screen warns about ignored columns and missing passwords, and can import a netlify.toml file', async () => {
   const page = await site.open();
   await navigate(page, 'Import');
   await choose(
@@ -76,7 +76,7 @@ test('the import screen reports ignored columns and omitted passwords, and impor
   expect(await site.visit('jobs?ref=mail')).toBe('https://example.com/jobs?ref=mail');
 });
 
-test('rejected rows can be downloaded with their original cells, corrected and imported again', async () => {
+test('a user can download the rejected rows with their original values, correct them and import them again', async () => {
   const page = await site.open('/transfer');
   await choose(page, 'fair.csv', 'code;url;title\nok;https://example.com/;A\nstand;ftp://example.com/;"=B; ""C"""\n');
   const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download rejected rows')]);

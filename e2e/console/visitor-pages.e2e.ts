@@ -88,11 +88,14 @@ test('every visitor page is accessible and loads no additional resources', async
 
   const headers = { 'x-forwarded-for': '192.0.2.1' };
   await page.setExtraHTTPHeaders(headers);
-  await eventually('the miss limit', async () => (await fetch(`${redirect}/unknown`, { headers })).status === 429);
+  await eventually(
+    'the rate limit on unknown codes to be reached',
+    async () => (await fetch(`${redirect}/unknown`, { headers })).status === 429,
+  );
   await show('rate-limited', '/unknown', 429, 'Too many requests');
   await page.setExtraHTTPHeaders({});
   await cluster.node(1).kill();
-  await eventually('the loss of the quorum', async () => (await site.visit('used')) === 503);
+  await eventually('the cluster to lose its quorum', async () => (await site.visit('used')) === 503);
   await show('unavailable', '/used', 503, 'Temporarily unavailable');
   expect(problems).toEqual([]);
 });

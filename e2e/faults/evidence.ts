@@ -6,8 +6,8 @@ import type { FaultyCluster } from './cluster/faulty-cluster.ts';
 import type { Histories, Trial } from './trial.ts';
 
 /**
- * Saves the evidence of a violation: the node logs, and the histories in the format that `npm run -s
- * conformance:histories` reads.
+ * Saves the node logs and the operation histories as evidence of a violation. The histories can be read with `npm run
+ * -s conformance:histories`.
  */
 export function saveEvidence(directory: string, cluster: FaultyCluster, trial: Trial, histories: Histories): void {
   mkdirSync(directory, { recursive: true });

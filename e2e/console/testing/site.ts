@@ -19,7 +19,7 @@ export interface Site {
   readonly api: Shortlink['api'];
   /** Opens a route in a new browser profile. The test fails on a script error, a CSP violation or a request outside `baseURL`. */
   open(route?: string, options?: BrowserContextOptions): Promise<Page>;
-  /** Follows a short link and returns its destination, or the status if it does not redirect. */
+  /** Requests a short link and returns its destination, or the HTTP status if the response is not a redirect. */
   visit(code: string): Promise<string | number>;
 }
 

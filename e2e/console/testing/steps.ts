@@ -52,7 +52,7 @@ export async function expectCodes(page: Page, codes: readonly string[]): Promise
   await expect.poll(listed, { timeout: 30_000 }).toEqual(codes);
 }
 
-/** Runs axe-core with all of its default rules, and checks that the page does not scroll sideways. */
+/** Runs axe-core with all of its default rules, and checks that the page does not scroll horizontally. */
 export async function expectAccessible(page: Page): Promise<void> {
   if (await page.evaluate('window.axe === undefined')) await page.evaluate(axe.source);
   const { violations } = await page.evaluate<axe.AxeResults>(`axe.run({ resultTypes: ['violations'] })`);
@@ -73,8 +73,8 @@ export async function capture(page: Page, name: string, expectedText: string | R
   await page.mouse.move(0, 0);
   for (const [width, viewport] of Object.entries(viewports)) {
     await page.setViewportSize(viewport);
-    // Resize the viewport to fit the page, because a full-page screenshot would show fixed bars in the middle of the
-    // page.
+    // Resize the viewport to fit the whole page. A full-page screenshot would draw bars that have a fixed position in
+    // the middle of the image.
     await page.setViewportSize({ ...viewport, height: await page.evaluate<number>('document.body.scrollHeight') });
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });

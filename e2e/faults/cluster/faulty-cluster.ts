@@ -92,8 +92,9 @@ export class FaultyCluster implements AsyncDisposable {
 }
 
 /**
- * Starts a cluster and waits for the newest feature level. If a cluster is stopped before it raises its level, it might
- * not be recognized as new after the restart. It would then stay at the lower level and run without read leases.
+ * Starts a cluster and waits until it reaches the newest feature level. A cluster that is stopped earlier might not be
+ * recognized as a new cluster when it restarts. It would then stay at a lower feature level and run without read
+ * leases.
  */
 async function startAtNewestLevel(count: number): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: count, shards: 2, set: settings });
@@ -102,7 +103,7 @@ async function startAtNewestLevel(count: number): Promise<TestCluster> {
     return levels.every((level) => level === newestLevel);
   };
   try {
-    await eventually('the newest level on every node', isRaised, readyTimeoutMs);
+    await eventually('every node to reach the newest feature level', isRaised, readyTimeoutMs);
     return cluster;
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
@@ -115,6 +116,8 @@ async function openProxies({ control }: FaultyNode, { nodes }: TestCluster): Pro
   const proxies = await Promise.all(
     nodes.map(async ({ peerPort }) => TcpProxy.open({ host: '127.0.0.1', port: peerPort })),
   );
-  control.route(nodes.map(({ peerPort }, i) => ({ from: peerPort, to: defined(proxies[i], 'the way').port })));
+  control.route(
+    nodes.map(({ peerPort }, i) => ({ from: peerPort, to: defined(proxies[i], 'the proxy to the peer').port })),
+  );
   return proxies;
 }

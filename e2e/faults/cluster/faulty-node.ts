@@ -57,7 +57,7 @@ export class FaultyNode {
   }
 
   /**
-   * Limits a resource of the running process. The limit does not survive a restart.
+   * Sets a resource limit on the running process. The limit does not survive a restart.
    * @returns a function that restores the previous limit
    */
   limit(resource: keyof typeof limitNames, value: number): () => void {
@@ -65,7 +65,7 @@ export class FaultyNode {
     const line = readFileSync(`/proc/${pid}/limits`, 'utf8')
       .split('\n')
       .find((text) => text.startsWith(limitNames[resource]));
-    const before = defined(line?.slice(limitNames[resource].length).trim().split(/\s+/)[0], 'the limit of before');
+    const before = defined(line?.slice(limitNames[resource].length).trim().split(/\s+/)[0], 'the previous limit');
     // Set only the soft limit, which can be raised again without privileges.
     const set = (limit: string): string | undefined => {
       const { status, stderr } = spawnSync('prlimit', ['--pid', String(pid), `--${resource}=${limit}:`]);
