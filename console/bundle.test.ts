@@ -11,7 +11,7 @@ test('the compressed script is at most 150 KB', () => {
   expect(scripts.reduce((sum, [, code]) => sum + gzipSync(code).length, 0)).toBeLessThanOrEqual(150_000);
 });
 
-test('the page references only bundled files, and does so by relative URL', () => {
+test('the page references only bundled files and uses relative URLs', () => {
   const references = files['index.html']?.match(/(?<=(?:src|href)=")[^"]+/g) ?? [];
   expect(references).toContain('console.js');
   expect(references.filter((name) => !(name in files))).toEqual([]);

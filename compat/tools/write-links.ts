@@ -35,8 +35,8 @@ export class Writer {
   }
 
   /**
-   * Returns two kinds of queries. The first kind is a read whose response must not change. The second kind retries a
-   * write that has an idempotency key, and it must return the original response.
+   * Returns two kinds of queries: reads and retries. The response to a read must not change. A retry repeats a write
+   * that has an idempotency key, and must return the original response.
    */
   get questions(): readonly Query[] {
     const codes = [...this.#codes, 'never-given', 'docs/never/given'];
@@ -78,7 +78,10 @@ export class Writer {
     this.#repeated.push({ command: repeated });
   }
 
-  /** `bulkBytes` is the total size of the incompressible URLs. Each shard gets about half of it. */
+  /**
+   * Writes one round of links. Some links have incompressible URLs, whose total size is `bulkBytes`. Each shard
+   * receives about half of these bytes.
+   */
   async writeLinks(round: number, bulkBytes: number): Promise<void> {
     const url = (name: string): string => `https://example.com/${round}/${name}`;
     const writeFor = async (start: string): Promise<void> => {

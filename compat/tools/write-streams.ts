@@ -6,7 +6,10 @@ import type { ApiRequest, Query } from './questions.ts';
 /** Messages above 1 MiB are stored in parts. */
 const largeMessageChars = 1024 * 1024 + 1;
 
-/** Writes streams in every state, and returns the requests that read them. Rounds count from 1. Needs feature level 3. */
+/**
+ * Writes streams in every state, and returns the requests that read them. Rounds are numbered from 1. Requires feature
+ * level 3.
+ */
 export async function writeStreams(node: TestNode, round: number): Promise<Query[]> {
   const name = (kind: string): string => `${kind}.${round}`;
   const live = (kind: string): string => `/streams/${name(kind)}`;

@@ -57,7 +57,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     await expect(chart.render(values)).rejects.toThrow(where);
   });
 
-  it("if the cluster already exists, runs the test pod with that cluster's node image", async () => {
+  it("if the cluster already exists, uses the cluster's node image for the test pod", async () => {
     const status = { defaultImage: 'registry.example.com/shortlink/node:dev' };
     const server = await serveCluster('shortlink-system', 'links', status);
     const imageWith = async (values: Json) => {
@@ -73,7 +73,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     }
   });
 
-  it('if tls.api is Required, uses TLS in both the test pod and the notes, and mounts only the CA certificate', async () => {
+  it('if tls.api is Required, uses TLS in the test pod and in the Helm notes', async () => {
     const spec = { tls: { api: 'Required' } };
     const of = async (values: Json) => {
       const [pod] = (await chart.render(values)).filter(({ kind }) => kind === 'Pod');
@@ -105,7 +105,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     expect(await labels({ image: 'given' })).toEqual([expect.not.objectContaining(byOperator)]);
   });
 
-  it('if the node image has the pull policy Never, schedules the test pod on a host that runs a node pod', async () => {
+  it("if the node image's pull policy is Never, schedules the test pod on the same host as a node pod", async () => {
     const nodes = { 'shortlink.dev/cluster': 'links', 'app.kubernetes.io/component': 'node' };
     const tolerations = [{ key: 'storage', operator: 'Exists' }];
     const placed = async (values: Json) => {
@@ -126,7 +126,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     expect(await placed({ test: { image: 'shortlink/node:1' } })).toEqual({ ...pulled, policy: 'Never' });
   });
 
-  it('prints notes that explain how to create a link and that list the resources kept after an uninstall', async () => {
+  it('explains in the Helm notes how to create a link and which resources remain after an uninstall', async () => {
     expect(await chart.notes()).toMatch(
       /secret links-admin-token[\s\S]*links-redirect[\s\S]*\(data-links-0 …\)[^.]*are retained/,
     );

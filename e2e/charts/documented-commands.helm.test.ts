@@ -26,12 +26,16 @@ const commands = pages.flatMap((page) => {
 });
 
 describe.skipIf('missing' in helm)('documented helm commands', () => {
-  it.each(commands)('use only locally built images: $chart in $page', async ({ release, chart, flags }) => {
-    const manifests = await new Chart('path' in helm ? helm.path : '', chart, release).render({}, flags);
-    const isForOperator = ({ metadata }: Manifest): boolean => metadata.labels?.['shortlink.dev/cluster'] !== undefined;
-    const chosen = JSON.stringify(manifests.filter((one) => !isForOperator(one)));
-    const images = new Set(chosen.match(/shortlink\/(?:node|operator):[\w.-]+/g));
-    const expected = chart === 'shortlink-operator' ? ['shortlink/node:dev', 'shortlink/operator:dev'] : [];
-    expect([...images].toSorted()).toEqual(expected);
-  });
+  it.each(commands)(
+    'the command for $chart in $page uses only locally built images',
+    async ({ release, chart, flags }) => {
+      const manifests = await new Chart('path' in helm ? helm.path : '', chart, release).render({}, flags);
+      const isForOperator = ({ metadata }: Manifest): boolean =>
+        metadata.labels?.['shortlink.dev/cluster'] !== undefined;
+      const chosen = JSON.stringify(manifests.filter((one) => !isForOperator(one)));
+      const images = new Set(chosen.match(/shortlink\/(?:node|operator):[\w.-]+/g));
+      const expected = chart === 'shortlink-operator' ? ['shortlink/node:dev', 'shortlink/operator:dev'] : [];
+      expect([...images].toSorted()).toEqual(expected);
+    },
+  );
 });

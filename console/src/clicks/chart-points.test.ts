@@ -18,6 +18,6 @@ test('a long period is grouped into weeks, and the most recent week is always co
   expect([unit, points.length, points[0]?.clicks, points.at(-1)?.clicks]).toEqual(['week', 21, 3, 7]);
 });
 
-test('the axis maximum is rounded up so that each quarter of the axis is a whole number', () => {
+test('the axis maximum is rounded up to a multiple of four', () => {
   expect([0, 5, 9, 13, 99, 2401].map(axisMax)).toEqual([4, 8, 12, 16, 100, 3200]);
 });

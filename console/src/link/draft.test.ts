@@ -5,7 +5,7 @@ import { changesOf, conflictingFields, draftOf, parseTags, removedProtections, w
 const saved = draftOf({ url: 'https://example.com/', title: 'Old', expiresAt: '2040-07-01T12:30:00.000Z' });
 const edits = withEdit({}, saved, 'title', 'Mine');
 
-test('splits tags at commas and drops empty ones', () => {
+test('splits the input at commas and drops empty tags', () => {
   expect(parseTags(' a, b c,,d，e, ')).toEqual(['a', 'b c', 'd', 'e']);
 });
 

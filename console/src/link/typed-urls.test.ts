@@ -26,6 +26,6 @@ test.each([
   [' \n', []],
 ])('splits the pasted text %j into URLs', (text, urls) => expect(splitUrls(text)).toEqual(urls));
 
-test('rejects several URLs where one is expected', () => {
+test('rejects multiple URLs in a field that expects a single URL', () => {
   expect(() => completeUrl('https://a.example/ https://b.example/')).toThrow('enter one URL, not 2');
 });
