@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each break one rule of splits and merges (docs/spec/splits.md).
+// Each of these mutants breaks one rule of splits and merges (docs/spec/splits.md).
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard, popularLinks, quietChunks } from './base/profiles.ts';
 
@@ -14,7 +14,7 @@ const lostRows = {
 export const reshardingMutants: readonly Mutant[] = [
   {
     name: 'a target shard accepts a delayed inherit command',
-    knownFrom: 'invariant SP-I2: a delayed copy changes nothing',
+    knownFrom: 'invariant SP-I2: a delayed command that copies rows has no effect',
     ...lostRows,
     source: [
       {
@@ -27,7 +27,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'a target shard opens before the split is complete',
-    knownFrom: 'invariant SP-I1: a target shard opens only after the meta group has committed the completion',
+    knownFrom: 'invariant SP-I1: a target shard opens only after the meta group has recorded the split as complete',
     breaks: 'one owner',
     source: [
       { file: housekeeping, from: 'map?.shards.some(', to: 'map?.shards.concat(map.succession?.into ?? []).some(' },
@@ -36,7 +36,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'a closed shard reopens before the split is abandoned',
-    knownFrom: 'invariant SP-I1: a source shard reopens only after the abandonment is committed',
+    knownFrom: 'invariant SP-I1: a source shard reopens only after the meta group has recorded the split as abandoned',
     breaks: 'one owner',
     source: [{ file: housekeeping, from: 'return isAbandoned ?', to: 'return closure !== undefined ?' }],
     mutation: splitting,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of rooms. Each makes a subscriber miss messages without receiving an `interrupted` event.
+// Mutants of rooms. With each mutant, a subscriber misses messages but receives no `interrupted` event.
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 
@@ -9,7 +9,7 @@ const mutation = { profile: (profile: Profile): Profile => ({ ...profile, hasRoo
 export const roomMutants: readonly Mutant[] = [
   {
     name: 'room interest is not sent again after a reconnect',
-    knownFrom: 'invariant RM-I1: a new session starts with the full interest',
+    knownFrom: 'invariant RM-I1: when a session starts, a node sends all its subscribed rooms and patterns',
     breaks: 'rooms',
     source: [{ file, from: 'peer.markChanged(this.#table.rooms.keys(), this.#table.patterns.keys());', to: '' }],
     mutation,

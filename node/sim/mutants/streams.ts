@@ -15,14 +15,14 @@ const reading = 'core/statemachine/reads/read-stream.ts';
 export const streamMutants: readonly Mutant[] = [
   {
     name: 'a new stream counts from 1 again',
-    knownFrom: 'invariant ST-I1: no number is assigned twice, even in a later stream of the same name',
+    knownFrom: 'invariant ST-I1: no sequence number is reused, even in a later stream of the same name',
     breaks: 'stream numbers',
     source: [{ file: appending, from: 'const next = counted?.next ?? 1;', to: 'const next = 1;' }],
     mutation: { profile: streams },
   },
   {
     name: 'a rebuilt cluster reuses lost numbers',
-    knownFrom: 'invariant ST-I1: no number is assigned twice, even after a rebuild',
+    knownFrom: 'invariant ST-I1: no sequence number is reused, even after a rebuild',
     breaks: 'stream numbers',
     // The restore happens only at the end of a run.
     alsoAccepts: ['rebuild'],
@@ -37,7 +37,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'a repeated batch is treated as new',
-    knownFrom: 'Redpanda #3039: a batch was written twice because a leader failure lost its response',
+    knownFrom: 'Redpanda #3039: a batch was written twice because its response was lost when the leader failed',
     breaks: 'messages once',
     source: [{ file: conditions, from: 'if (sequence === last + 1)', to: 'if (sequence <= last + 1)' }],
     mutation: { profile: busyShard(['crash', 'isolate'], onlyStreams) },
@@ -71,7 +71,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'a new reader trusts the nearest replica',
-    knownFrom: 'docs/guarantees.md: a reader sees what was written before it connected',
+    knownFrom: 'docs/guarantees.md: a new reader sees the messages that were written before it connected',
     breaks: 'stream order',
     source: [
       {
@@ -91,7 +91,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'the beginning of a stream comes from an older generation',
-    knownFrom: 'docs/spec/streams.md: only the head determines what is retained',
+    knownFrom: 'docs/spec/streams.md: only the head row of a stream determines which messages are retained',
     breaks: 'deleted messages',
     source: [
       {
@@ -108,7 +108,7 @@ export const streamMutants: readonly Mutant[] = [
   },
   {
     name: 'an append with a stale fence is accepted',
-    knownFrom: 'S2: a writer that was replaced can append nothing more',
+    knownFrom: 'S2: a writer can no longer append after it has been replaced',
     breaks: 'stream conditions',
     source: [{ file: conditions, from: 'fence !== head.fence', to: 'head.fence === undefined' }],
     mutation: { profile: streams },

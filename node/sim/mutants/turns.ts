@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of a node's turn. For example, they respond before the fsync or without a quorum.
+// Mutants of a node's main loop (the turn). For example, they respond before the fsync or without a quorum.
 import type { Entry } from '../../src/core/raft/model/types.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
 import { decodeEntry } from '../../src/core/statemachine/entry-codec.ts';
@@ -73,21 +73,21 @@ function likelyResult(command: Command): CommandResult | undefined {
 export const turnMutants: readonly Mutant[] = [
   {
     name: 'responds before it persists',
-    knownFrom: 'etcd #14370: responded before its own fsync',
+    knownFrom: 'etcd #14370: a node responded before its own fsync',
     breaks: 'durable log',
     alsoAccepts: ['durable term', 'durable vote', 'one vote per term'],
     mutation: { turn: respondBeforePersist, profile: busyShard(['crash in a turn'], { faultEveryUs: 700_000 }) },
   },
   {
     name: 'store that ignores sync',
-    knownFrom: 'NATS JetStream #7564: acknowledged, but synced to disk only later',
+    knownFrom: 'NATS JetStream #7564: writes were acknowledged before they were synced to disk',
     breaks: 'durable term',
     alsoAccepts: ['durable log', 'durable vote'],
     mutation: { honoursSync: false },
   },
   {
     name: 'responds before commit',
-    knownFrom: 'openraft #1802: committed without a quorum',
+    knownFrom: 'openraft #1802: an entry was committed without a quorum',
     breaks: 'durability',
     alsoAccepts: ['linearizability'],
     mutation: { turn: respondBeforeCommit, profile: busyShard(['disconnect', 'crash']) },

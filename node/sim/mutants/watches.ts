@@ -68,7 +68,7 @@ export const watchMutants: readonly Mutant[] = [
   },
   {
     name: 'a watch forgets one of several changes',
-    knownFrom: 'invariant W-I1: no link or key that has changed is left out',
+    knownFrom: 'invariant W-I1: a watch reports every link or key that has changed',
     breaks: 'watches',
     mutation: { watchedShards: forgetsOne, profile: watched },
   },

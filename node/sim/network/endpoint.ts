@@ -18,7 +18,10 @@ export interface NetworkOptions {
   readonly delayUs: { readonly least: number; readonly most: number };
   /** True if Raft messages may arrive late, after their stream broke. */
   readonly lateFrames: boolean;
-  /** The probability, per part, that a snapshot stream breaks. It applies only until the network is healed. */
+  /**
+   * The probability that a snapshot stream breaks, applied to each part of the snapshot. It no longer applies once the
+   * network is healed.
+   */
   readonly snapshotCutChance: number;
   /** Called for each frame that a node sends, before the network delays or drops it. */
   readonly onSend?: ((from: Endpoint, frame: PeerFrame) => void) | undefined;

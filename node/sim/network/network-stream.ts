@@ -25,7 +25,7 @@ export class NetworkStream {
   readonly to: Endpoint;
   readonly #network: StreamNetwork;
   readonly #inFlight = new Set<InFlight>();
-  /** Frames that arrived while the direction was blocked. */
+  /** Frames that are held back because this direction of the link was blocked when they arrived. */
   #held: InFlight[] = [];
   #lastArrivalUs = 0;
   #open = true;
@@ -58,7 +58,7 @@ export class NetworkStream {
     return true;
   }
 
-  /** Delivers the held frames after the direction was unblocked. */
+  /** Delivers the held frames once this direction of the link is unblocked. */
   release(): void {
     for (const item of this.#held.splice(0)) {
       item.cancel = this.#network.world.after(0, () => this.#arrive(item), this.to);
