@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the test suites of Redis and redis-py against a two-node cluster. One node owns the cache, and the other node
-// forwards commands to the owner. Also runs the programs in `clients`, which use the default settings of popular
-// Node.js libraries.
+// forwards commands to the owner. This file also runs the programs in `clients`, which use popular Node.js libraries
+// with their default settings.
 import { execFile } from 'node:child_process';
 import { connect as connectSocket } from 'node:net';
 import { join } from 'node:path';
@@ -30,7 +30,10 @@ beforeAll(async () => {
   for (const database of otherDatabases) await api.putCache({ cache: `db${database}`, body: { database } });
   for (const { respPort } of cluster.nodes) {
     const send = async (commands: string): Promise<string> => text(connectSocket(respPort, '127.0.0.1').end(commands));
-    await eventually('the caches', async () => (await send('FLUSHALL\r\nDBSIZE\r\n')) === '+OK\r\n:0\r\n');
+    await eventually(
+      'the node to serve the caches',
+      async () => (await send('FLUSHALL\r\nDBSIZE\r\n')) === '+OK\r\n:0\r\n',
+    );
   }
 });
 afterAll(async () => cluster[Symbol.asyncDispose]());

@@ -25,7 +25,7 @@ export async function runTclSuite(directory: string, port: number): Promise<read
     const [, status = '', title = '', rest = ''] = /^\[(\w+)\]: (.*)([\s\S]*)$/.exec(entry) ?? [];
     const outcome = outcomes[status];
     if (outcome === undefined) return [];
-    // A skipped group of tests has a reason, but no name.
+    // When a whole group of tests is skipped, the log gives a reason but no test name.
     const [name = '', reason = title] = title.split(/: (?=Tag: |Not supported)| \(\d+ ms\)$| in tests\/.*$/);
     return [{ name, outcome, detail: outcome === 'skipped' ? reason : rest.trim().slice(0, 500) }];
   });

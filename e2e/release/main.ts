@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pushes the release in dist to a local registry, and installs it from there into a temporary kind cluster.
+// Pushes the release from the `dist` directory to a local registry, and installs it from that registry into a temporary
+// kind cluster.
 import { deepEqual, ok } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

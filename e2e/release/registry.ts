@@ -10,8 +10,8 @@ const version = 'v0.22.1';
 const port = 5000;
 const buildLimitMs = 20 * 60_000;
 /**
- * A script that configures containerd to read its registry configuration directory. This is already the default in kind
- * 0.20 and newer.
+ * A script that makes containerd read registry settings from /etc/containerd/certs.d. This is already the default in
+ * kind 0.20 and newer.
  */
 const readRegistries = `grep -q config_path /etc/containerd/config.toml || {
   printf '[plugins."io.containerd.grpc.v1.cri".registry]\\nconfig_path = "/etc/containerd/certs.d"\\n' >>/etc/containerd/config.toml

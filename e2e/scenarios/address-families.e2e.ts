@@ -26,8 +26,8 @@ async function run(family: Family, command: readonly string[], more: NodeJS.Proc
 }
 
 /**
- * A script that starts the operator with the listen address from its chart, but without an API server. It prints the
- * response to the liveness probe.
+ * A script that starts the operator and prints its response to the liveness probe. The operator uses the listen address
+ * from its Helm chart and has no API server to connect to.
  */
 const probeOperator = `
 import { spawn } from 'node:child_process';

@@ -59,7 +59,7 @@ it('hides a member’s links from other members in search, tags, history and the
   expect((await bob.listTrash()).links).toMatchObject([{ code: 'bob-deleted', removedBy: 'bob' }]);
 });
 
-it('a browser can sign in behind nginx with TLS and a path prefix, and other origins cannot use the session', async ({
+it('behind nginx with TLS and a path prefix, a browser can sign in, but other origins cannot use its session', async ({
   skip,
 }) => {
   const nginx = await findNginx();

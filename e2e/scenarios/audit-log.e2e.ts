@@ -17,7 +17,7 @@ const patiently = { timeout: 60_000, interval: 500 };
 const summary = ({ type, subject }: Api.AuditEvent): string => `${type} ${subject}`;
 
 it(
-  'events --follow continues after a failover, and the CLI warns if nodes disagree about events.keepDays',
+  '`events --follow` continues after a failover, and the CLI warns if nodes disagree about events.keepDays',
   { tags: ['smoke'] },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
@@ -56,7 +56,7 @@ it(
   },
 );
 
-it('a read-only region lists the home region’s events, and audits the admin requests that it receives', async () => {
+it('a read-only region lists the home region’s events, and admin requests sent to either region are audited', async () => {
   await using cluster = await TestCluster.start({
     nodes: 2,
     regions: 'eu:1,us:1',
