@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Provides Caddy, Traefik and Docker Compose. If micromamba is installed, they come from conda-forge, so no image
-// registry is needed.
+// Provides Caddy, Traefik and Docker Compose. If micromamba is installed, these programs come from conda-forge, so no
+// image registry is needed.
 import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,13 +12,13 @@ import { run } from '../providers/kubectl/run.ts';
 const versions = { caddy: '2.11.2', traefik: '3.7.1', 'docker-compose': '5.5.1' } as const;
 const hasConda = process.platform === 'linux' && findOnPath('micromamba') !== undefined;
 
-/** The tests rely on these settings of the official images. */
+/** The Dockerfile settings that the tests need from the official images. */
 const imageSettings = {
   caddy: 'ENV XDG_CONFIG_HOME=/config XDG_DATA_HOME=/data\nCMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile"]',
   traefik: 'ENTRYPOINT ["traefik"]',
 } as const;
 
-/** Returns the name of a local image. */
+/** Pulls or builds the proxy's image if it is missing, and returns the image's name. */
 export async function proxyImage(name: keyof typeof imageSettings): Promise<string> {
   const tag = `${hasConda ? 'shortlink/e2e-' : ''}${name}:${versions[name]}`;
   if ((await inspect('image', tag, '{{.Id}}')) !== undefined) return tag;

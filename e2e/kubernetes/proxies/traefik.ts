@@ -25,9 +25,9 @@ export interface Traefik extends AsyncDisposable {
 }
 
 /**
- * Starts Traefik with the IngressClass `traefik` and the Gateway `public`. Each host gets a TLS Secret and a Gateway
- * listener. Both are named after the host, except that the first host's listener is named `https`. The test process
- * trusts the certificates until the returned object is disposed.
+ * Starts Traefik with the IngressClass `traefik` and the Gateway `public`. For each host, it creates a TLS Secret and a
+ * Gateway listener, and names them after the host. As an exception, the first host's listener is named `https`. The
+ * test process trusts the certificates until the returned object is disposed.
  */
 export async function startTraefik({ provider, namespace }: World, hosts: readonly string[]): Promise<Traefik> {
   await using stack = new AsyncDisposableStack();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a report to .reports that covers the latest run of the `full` scenarios.
+// Summarizes the latest run of the `full` scenarios in a Markdown file under .reports.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../harness/program.ts';

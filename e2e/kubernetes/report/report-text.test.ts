@@ -16,7 +16,7 @@ const three = {
 };
 const four = { name: '/project/broken.k8s.ts', message: 'cannot be loaded', assertionResults: [] };
 
-it('lists and counts all scenarios, including skipped, failed and unloadable ones', () => {
+it('lists and counts all scenarios, even if they were skipped, failed or could not be loaded', () => {
   const text = reportText({
     provider: 'kind',
     level: 'full',

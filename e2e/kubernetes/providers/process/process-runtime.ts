@@ -39,7 +39,7 @@ export class ProcessRuntime implements PodRuntime {
     this.#network = network;
   }
 
-  /** Sets the API double in which claims, ConfigMaps and Secrets are looked up. */
+  /** Sets the test double from which the runtime reads PVCs, ConfigMaps and Secrets. */
   attach(core: Core): void {
     this.#core = core;
   }
@@ -50,7 +50,11 @@ export class ProcessRuntime implements PodRuntime {
     const running = this.#runningOf(pod);
     const missing = this.#mount(running);
     if (missing !== undefined)
-      return { outcome: 'waiting', reason: 'ContainerCreating', message: `${missing} is not there` };
+      return {
+        outcome: 'waiting',
+        reason: 'ContainerCreating',
+        message: `the source of volume ${missing} does not exist`,
+      };
     const waiting = this.#initialize(running);
     if (waiting !== undefined) return waiting;
     const podIp = this.#network.of(nameOf(pod));
@@ -176,7 +180,7 @@ export class ProcessRuntime implements PodRuntime {
     return join(this.#directory, 'etc', pod.metadata.uid ?? '');
   }
 
-  /** Returns the directory of the claim's volume. A recreated claim gets a new directory. */
+  /** Returns the directory that backs the pod's PVC. A recreated PVC gets a new directory. */
   #dataOf({ metadata: { namespace }, ...pod }: Pod): string {
     const [name = ''] = claimNamesOf({ metadata: { name: '' }, ...pod });
     const uid = this.#core?.get(claims, { namespace, name })?.metadata.uid ?? '';
@@ -212,7 +216,9 @@ function mountsOf({ spec }: Pod): readonly Mount[] {
   });
 }
 
-/** Returns the environment variables that have a literal value or refer to `spec.nodeName`. */
+/**
+ * Returns the container's environment variables. Only literal values and references to `spec.nodeName` are supported.
+ */
 function environmentOf({ spec }: Pod, container: Container | undefined): ReadonlyMap<string, string> {
   return new Map(
     container?.env?.flatMap(({ name, value, valueFrom }): [string, string][] => {

@@ -6,7 +6,7 @@ import { scenario } from '../../world/scenario.ts';
 const outageMs = 60_000;
 
 scenario(
-  'redirects and writes continue for a minute without the API server, and the operator recovers afterwards',
+  'redirects and writes continue during a one-minute API server outage, and the operator recovers afterwards',
   { limitMs: 600_000, needs: ['apiServer'] },
   async (world) => {
     const cluster = await world.cluster();
@@ -18,7 +18,7 @@ scenario(
     } finally {
       await world.provider.apiServer.start();
     }
-    await world.timed('scaling after the return of the API server', async () => {
+    await world.timed('scale-up after the API server outage', async () => {
       await cluster.apply({ replicas: 4 });
       await cluster.untilConverged(300_000);
     });
