@@ -85,8 +85,8 @@ interface Report {
 }
 
 /**
- * Runs a workload that renders its own report. If the workload cannot run, it prints the reason, and this function
- * returns undefined.
+ * Runs a workload that renders its own report. A workload that cannot run prints the reason, and the result is then
+ * undefined.
  */
 async function reportOf(
   workload: Exclude<Invocation['workload'], Compared>,

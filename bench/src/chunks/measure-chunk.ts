@@ -120,7 +120,7 @@ export function sizesOf(links: readonly Link[], summary: ChunkSummary): ChunkSiz
   const of = (namespace: number) =>
     defined(
       properties.namespaces.find((one) => one.namespace === namespace),
-      'rows',
+      'a namespace of the chunk',
     );
   const [data, secondary] = [of(namespaces.link), of(namespaces.linkByCreator)];
   return {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 
-/** The data of one durable write, which is the same for all systems. */
+/** The data of one durable write. Every benchmarked system writes the same data. */
 export interface Row {
   /** Has the form of a generated code: 8 characters of [0-9a-z]. */
   readonly code: string;
@@ -10,7 +10,7 @@ export interface Row {
 }
 
 const creators = 10_000;
-/** Lengths of crawled URLs: median 67, mean 77 (a lognormal distribution fits them). */
+/** The lengths of crawled URLs fit a lognormal distribution with a median of 67 bytes and a mean of 77 bytes. */
 const urlMedianBytes = 67;
 const urlSigma = 0.53;
 const urlMaxBytes = 500;

@@ -13,7 +13,7 @@ export interface Target {
   readonly name: string;
   /** The durability that an acknowledgement guarantees. */
   readonly durable: string;
-  /** A description of clients and connections. */
+  /** Describes the clients and their connections. */
   readonly clients: string;
   readonly pids: () => readonly number[];
   readonly open: () => Promise<Session>;

@@ -26,7 +26,10 @@ export function describeMachine(dataDirectory: string): Machine {
   };
 }
 
-/** Returns whether a file system is in memory, where fsync is free and durable writes cannot be measured. */
+/**
+ * Returns whether a file system is in memory. On such a file system, fsync costs nothing, so durable writes cannot be
+ * measured.
+ */
 export function isInMemory(fileSystem: string): boolean {
   return fileSystem === 'tmpfs' || fileSystem === 'ramfs';
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reserves a core for selected threads, to distinguish waiting for a CPU from waiting for other threads.
+// Reserves a core for selected threads. This shows whether they are waiting for a CPU or for other threads.
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { findProgram } from './processes.ts';
 
 /**
- * Pins the named threads to one core, and the processes' other threads to the remaining cores.
+ * Pins the named threads to one core, and all other threads of the given processes to the remaining cores.
  * @returns false if there is only one core, or if taskset is missing or fails
  */
 export function reserveCore(pids: readonly number[], names: readonly string[]): boolean {

@@ -47,7 +47,7 @@ export class Processes {
     return child;
   }
 
-  /** Sends SIGTERM to each program, and SIGKILL to any that do not exit in time. */
+  /** Sends SIGTERM to each program. If a program does not exit in time, sends it SIGKILL. */
   async stop(children: readonly ChildProcess[]): Promise<void> {
     for (const child of children) if (isRunning(child)) child.kill('SIGTERM');
     const deadlineMs = performance.now() + stopTimeoutMs;

@@ -24,7 +24,7 @@ const routeOffset = 3;
 const startTimeoutMs = 30_000;
 const retryMs = 200;
 
-/** The name and subject of the stream that all workloads use. */
+/** All workloads use one stream. This is both its name and its subject. */
 export const natsStream = 'bench';
 
 /**

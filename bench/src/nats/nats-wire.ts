@@ -41,7 +41,7 @@ function messageAt(bytes: Buffer, at: number): { readonly message: NatsMessage; 
   const [verb = '', subject = ''] = line.split(' ', 2);
   if (verb !== 'MSG')
     return { message: { verb, subject: '', payload: Buffer.from(line.slice(verb.length + 1)) }, end: start };
-  // MSG subject id [reply] length
+  // The line has the format `MSG subject id [reply] length`.
   const length = Number(line.slice(line.lastIndexOf(' ') + 1));
   const end = start + length + crlf.length;
   if (bytes.length < end) return undefined;
