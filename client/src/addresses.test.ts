@@ -50,7 +50,7 @@ it('keeps the path prefix of an advertised live URL', async () => {
 });
 
 it.each(['<h1>Not Found</h1>', '{"type":"https://shortlink.dev/problems/no-such-resource"}'])(
-  "throws if a 404 response does not contain the API's not-found error: %s",
+  "if the body of a 404 response is not the API's not-found error, the client throws (body: %s)",
   async (body) => {
     respondWith(() => new Response(body, { status: 404 }));
     const shortlink = connect({ nodes: [proxy] });

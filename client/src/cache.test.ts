@@ -25,11 +25,14 @@ it.each([
   ['a timeout', problem(503, 'timeout'), 1],
   ['a broken connection', networkError('ECONNRESET'), 1],
   ['a proxy error', new Response('', { status: 502 }), 1],
-])('retries a cache write only if the failed attempt cannot have taken effect: %s', async (_, failure, attempts) => {
-  const { cache, fetch } = cacheAfter(failure);
-  const [{ status }] = await Promise.allSettled([cache.increment('n')]);
-  expect([status, fetch.mock.calls.length]).toEqual([attempts === 2 ? 'fulfilled' : 'rejected', attempts]);
-});
+])(
+  'retries a cache write only if the failed attempt certainly had no effect (failure: %s)',
+  async (_, failure, attempts) => {
+    const { cache, fetch } = cacheAfter(failure);
+    const [{ status }] = await Promise.allSettled([cache.increment('n')]);
+    expect([status, fetch.mock.calls.length]).toEqual([attempts === 2 ? 'fulfilled' : 'rejected', attempts]);
+  },
+);
 
 it('a cache read is retried after a timeout', async () => {
   expect(await cacheAfter(problem(503, 'timeout')).cache.get('n')).toEqual({ value: '1' });

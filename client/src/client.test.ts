@@ -105,7 +105,7 @@ it('prevents path traversal through a link code or a message number', async () =
   expect(await keys.get('spared')).toMatchObject({ value: 'yes' });
 });
 
-it.each(['.', '..', 'x/../y', '%2e%2e'])('treats the key %s as a literal key, not as a relative path', async (key) => {
+it.each(['.', '..', 'x/../y', '%2e%2e'])('does not interpret the key "%s" as a relative path', async (key) => {
   const { keys } = shortlink;
   await keys.set(`${key}longer`, 'other');
   expect(await keys.get(key)).toBeUndefined();

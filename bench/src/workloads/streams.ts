@@ -67,7 +67,7 @@ async function compareFollowers(plan: BenchPlan, cluster: TestCluster): Promise<
   }
   const clients = `${messagesOfBatch} messages per append, ${batchesPerSecond} appends per second; latency from the append to each consumer`;
   return {
-    workload: 'messages followed',
+    workload: 'message delivery',
     clients: consumers,
     ours: { name: 'shortlink', durable: 'fsync of the log on 2 of 3 nodes', clients, rounds },
     peer: undefined,

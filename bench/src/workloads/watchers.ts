@@ -128,9 +128,9 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
 }
 
 function reconnectLine(times: ReconnectTimes | undefined): string {
-  if (times === undefined) return 'not measured, since it needs taskset and two cores';
+  if (times === undefined) return 'not measured (requires taskset and two cores)';
   const { markedMs, p99BeforeMs: before, p99MeanwhileMs: meanwhile } = times;
-  const rise = `${meanwhile.toFixed(1)} ms, before: ${before.toFixed(1)} ms, ratio ${(meanwhile / before).toFixed(1)}`;
+  const rise = `${meanwhile.toFixed(1)} ms (baseline ${before.toFixed(1)} ms), ratio ${(meanwhile / before).toFixed(1)}`;
   return `last bookmark after ${(markedMs / 1000).toFixed(1)} s; redirect p99 while reconnecting: ${rise}`;
 }
 
@@ -173,10 +173,10 @@ function render(result: WatchersResult): string {
     ),
     [
       `node memory per watcher: ${(bytesPerWatcher / 1000).toFixed(1)} kB`,
-      `a change reaches all watchers in ${median(fanOutMs).toFixed(0)} ms, at most ${Math.max(...fanOutMs).toFixed(0)} ms`,
+      `a change reaches all watchers in ${median(fanOutMs).toFixed(0)} ms (median); the maximum is ${Math.max(...fanOutMs).toFixed(0)} ms`,
       `all watchers reconnect at once: ${reconnectLine(comeBack.onSharedCores)}`,
-      `the same with a dedicated core for redirects: ${reconnectLine(comeBack.onOwnCore)}`,
-      `node memory a minute later: ${(comeBack.bytesAfter / 1e6).toFixed(0)} MB, before: ${(comeBack.bytesBefore / 1e6).toFixed(0)} MB`,
+      `all watchers reconnect at once, and redirects have a dedicated core: ${reconnectLine(comeBack.onOwnCore)}`,
+      `idle node memory: ${(comeBack.bytesAfter / 1e6).toFixed(0)} MB after the reconnects, ${(comeBack.bytesBefore / 1e6).toFixed(0)} MB before`,
     ].join('\n'),
   ].join('\n\n');
 }

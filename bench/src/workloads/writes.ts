@@ -68,7 +68,7 @@ export async function benchWrites(plan: BenchPlan, processes: Processes): Promis
     comparisons.push(
       ...(await measureCold(plan, processes, { clients: most, warmUpMs: 0, measureMs: plan.measureMs })),
     );
-  if (comparisons.length === 0) plan.note('--rows selects no row of writes; try HTTP, gRPC or cold');
+  if (comparisons.length === 0) plan.note('--rows matches no row of the writes workload; try HTTP, gRPC or cold');
   return comparisons;
 }
 
@@ -96,9 +96,9 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   await warmUp({ clients: Math.max(...plan.clients), warmUpMs: plan.firstWarmUpMs, measureMs: plan.warmUpMs });
   const comparisons: Comparison[] = [];
   for (const clients of plan.clients) {
-    // The concurrent warm-up batches its writes, so the JIT compiler has not yet optimized the code that runs once per
-    // batch. Warm that code up with sequential writes. Alternate between the systems, because a node shrinks its heaps
-    // and discards optimized code after 30 idle seconds.
+    // During the concurrent warm-up, writes are batched, so the code that runs once per batch runs too rarely for the
+    // JIT compiler to optimize it. Send sequential writes to warm up that code. Alternate between the systems, because
+    // a node shrinks its heaps and discards optimized code after 30 idle seconds.
     for (let done = 0; clients === 1 && done < plan.warmUpWrites; done += warmUpTurnWrites)
       await warmUp(sequential(Math.min(warmUpTurnWrites, plan.warmUpWrites - done)));
     const rounds = await interleave(
@@ -122,7 +122,7 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
   return comparisons;
 }
 
-/** Compares the rounds of HTTP creates with and without idempotency keys, if both were measured. */
+/** Compares HTTP creates with and without idempotency keys. Returns no rows unless both variants were measured. */
 function costOfKeys(rows: readonly Comparison[]): Comparison[] {
   const [withKey, without] = [keyed, keyless].map(({ workload }) => rows.find((row) => row.workload === workload));
   if (withKey === undefined || without === undefined) return [];

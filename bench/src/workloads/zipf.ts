@@ -34,8 +34,8 @@ const updateRates = [0, 100];
 /** The size of a cached link. The cache is sized for a tenth of the links. */
 const linkBytes = 300;
 /**
- * wrk's request list has this many entries per link. Rarely requested links are therefore evicted from the cache long
- * before the list repeats.
+ * wrk's request list has this many entries per link. The list is therefore long enough that rarely requested links are
+ * evicted from the cache well before it repeats.
  */
 const requestsPerLink = 5;
 /** Threads report their metrics once a second. */
@@ -115,7 +115,7 @@ function render({ codes, connections }: BenchPlan, results: ZipfReport['results'
   ]);
   const titles = ['updates/s', 'redirects/s', 'ratio', '% from memory', 'p50 ms', 'p99 ms', 'update p99 ms', 'failed'];
   return [
-    `${codes.toLocaleString('en-US')} links, visited and updated with a Zipf distribution, a tenth of which fit in memory; ${connections} connections to one thread of a follower`,
+    `${codes.toLocaleString('en-US')} links, visited and updated with a Zipf distribution; a tenth of the links fit in memory; ${connections} connections to one thread of a follower`,
     renderTable(titles, rows),
   ].join('\n\n');
 }
