@@ -28,8 +28,8 @@ const helmPath = 'path' in helm ? helm.path : '';
 const operator = new Chart(helmPath, 'shortlink-operator', 'shortlink-operator');
 const cluster = new Chart(helmPath, 'shortlink-cluster', 'links');
 /**
- * Returns the schema of a ShortLinkCluster. Its `spec` comes from the chart's values schema, which is generated from
- * the CRD.
+ * Returns the schema of a ShortLinkCluster. The schema of `spec` comes from the chart's values schema, which is
+ * generated from the CRD.
  */
 function ownSchema(): Json {
   const { spec } = cluster.schema()['properties'] as { readonly spec: Json };
@@ -37,7 +37,7 @@ function ownSchema(): Json {
   return { type: 'object', required: ['spec'], properties: { kind, spec } };
 }
 
-/** Runs kubeconform. Returns the status, the name and the error of each manifest. */
+/** Runs kubeconform. For each manifest, returns the validation status, the manifest's name and any error message. */
 function validate(manifests: readonly Manifest[]): string[] {
   if ('missing' in kubeconform) return [];
   for (const { apiVersion, kind } of manifests) {

@@ -64,7 +64,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
   it.each<[string, Json, string, string[]]>([
     ['never pulls the default images, which are not in any registry', {}, 'Never', []],
     [
-      'pulls images that name a registry',
+      'pulls images whose names include a registry',
       { repository: 'registry.example.com/shortlink/operator' },
       'IfNotPresent',
       [],
@@ -85,14 +85,14 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     expect((await chart.notes({ image: { tag: 'dev', ...image } })).includes(words)).toBe(policy === 'Never');
   });
 
-  it('has a startup probe that allows at least five minutes', async () => {
+  it('has a startup probe that gives the operator at least five minutes to start', async () => {
     const deployment = (await chart.render({})).find(({ kind }) => kind === 'Deployment');
     const [container] = deployment === undefined ? [] : (podSpecOf(deployment)?.containers ?? []);
     const probe = container?.['startupProbe'] as Readonly<Record<string, number>> | undefined;
     expect((probe?.['periodSeconds'] ?? 0) * (probe?.['failureThreshold'] ?? 0)).toBeGreaterThanOrEqual(300);
   });
 
-  it('installs dashboards and alerts only if they are enabled, and links the alerts to runbooks', async () => {
+  it('installs dashboards and alert rules when monitoring is enabled', async () => {
     const labels = { release: 'prometheus' };
     const rules = { enabled: true, labels, runbookBaseUrl: 'https://example.com/runbooks/' };
     const manifests = await chart.render({ monitoring: { rules, dashboards: { enabled: true } } });
@@ -138,7 +138,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
   });
 
   it.each(namesWithRoles)(
-    'with the %s values, has a helm test that checks every granted RBAC permission',
+    'with the %s values, the Helm test checks every RBAC permission that the chart grants',
     async (name) => {
       const manifests = await chart.render(operatorCases[name]);
       const pod = manifests.find(({ kind }) => kind === 'Pod');
@@ -166,7 +166,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     },
   );
 
-  it('has a schema that covers every value in values.yaml and that rejects unknown values', () => {
+  it('has a schema that covers all of values.yaml and rejects unknown fields', () => {
     const known = schemaPaths(chart.schema());
     const paths = valuePaths(chart.valuesFile());
     expect(paths.length).toBeGreaterThan(50);
@@ -192,7 +192,7 @@ describe.skipIf('missing' in helm)('the operator chart', () => {
     await expect(chart.render(values)).rejects.toThrow(where);
   });
 
-  it('prints notes that list both the watched namespaces and the resources kept after an uninstall', async () => {
+  it('lists in the Helm notes which namespaces are watched and which resources remain after an uninstall', async () => {
     expect(await chart.notes()).toMatch(
       /all namespaces[\s\S]*helm -n shortlink-system test[\s\S]*volumes are retained/,
     );

@@ -20,8 +20,8 @@ function backend(path: string, name: string, number: number): Json {
   return { path, backend: { service: { name, port: { number } } } };
 }
 
-describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
-  it('expose only the configured hosts, and are omitted if an upgrade leaves their values null', async () => {
+describe.skipIf('missing' in helm)('Ingress and HTTPRoute rendering', () => {
+  it('exposes only the configured hosts, and renders no routes if the values are null', async () => {
     expect(await routes({})).toEqual([]);
     expect(await routes({ ingress: null, httpRoute: null })).toEqual([]);
     expect(await routes({ keep: true, ingress: { redirect: { host } } })).toMatchObject([
@@ -35,7 +35,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
   it.each([
     ['Offered', 80, livePort],
     ['Required', 443, tlsPorts['tls-live']],
-  ])('use the ports of the API Service when TLS is %s', async (api, apiPort, live) => {
+  ])('uses the ports of the API Service when tls.api is %s', async (api, apiPort, live) => {
     const paths = ['/api/v1/watch', '/api/v1/rooms', '/api/v1/tokens', '/streams'].map((path) =>
       backend(path, apiService, live),
     );
@@ -46,7 +46,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it('route extra hosts to the redirect Service, and give each host its own certificate', async () => {
+  it('routes extra hosts to the redirect Service, and supports a separate certificate for each host', async () => {
     const extraHosts = [{ host: 'b.example.com', tlsSecretName: 'b' }, { host: '*.example.org' }];
     const rules = [host, 'b.example.com', '*.example.org'].map((one) => ({
       host: one,
@@ -57,7 +57,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it('split more than 16 hosts across several HTTPRoutes', async () => {
+  it('creates several HTTPRoutes if there are more than 16 hosts', async () => {
     const extraHosts = Array.from({ length: 17 }, (_, i) => `${i}.example.com`);
     const rules = [{ backendRefs: [{ name: redirectService }] }];
     expect(await routes({ httpRoute: { redirect: { host, extraHosts, parentRefs } } })).toMatchObject([
@@ -66,7 +66,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ]);
   });
 
-  it("use GKE policies for timeouts, and add allow=stale only to the redirect Service's health check", async () => {
+  it('on GKE, configures timeouts and health checks through GKE policies', async () => {
     const manifests = await chart.render({ ...example('gke'), spec: { redirect: { serveWithoutQuorum: true } } });
     const specsOf = (wanted: string): unknown[] =>
       manifests.filter(({ kind }) => kind === wanted).map(({ spec }) => spec);
@@ -92,7 +92,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute', () => {
     ['at least one Gateway', { httpRoute: { redirect: { host } } }],
     ['publishLivePort', { ingress: { api: { host } }, spec: { services: { publishLivePort: false } } }],
     ['pattern', { ingress: { api: { host: `https://${host}` } } }],
-  ])('reject invalid values: %s', async (message, values) => {
+  ])('rejects invalid values with an error that contains "%s"', async (message, values) => {
     await expect(routes(values)).rejects.toThrow(message);
   });
 });
