@@ -7,11 +7,11 @@ import { mutants } from './planted-faults.ts';
 import type { Mutant } from './planted-faults.ts';
 
 const usage = `npm run -s fuzz -- [--runs N | --seconds N | --seed N] [NAME]
-  --runs N     malformed inputs for each parser (default 2000)
-  --seconds N  continues with new inputs for N seconds
+  --runs N     tries N malformed inputs on each parser (default 2000)
+  --seconds N  keeps trying new inputs for N seconds
   --seed N     replays the input of a reported fault
-  NAME         only parsers with NAME in their names
-npm run -s fuzz -- --mutants   injects bugs into copies of the parsers, and checks that each is found
+  NAME         fuzzes only the parsers whose names contain NAME
+npm run -s fuzz -- --mutants   injects bugs into copies of the parsers, and checks that each bug is found
 `;
 
 type Print = (text: string) => void;
@@ -25,7 +25,7 @@ interface Plan {
 /** The number of inputs to try before a mutant counts as missed. */
 const mutantRuns = 20_000;
 
-/** @returns the exit code: 1 after a fault, 2 for invalid arguments */
+/** @returns the exit code: 1 if a fault was found, or 2 if the arguments are invalid */
 export async function runCli(args: readonly string[], print: Print): Promise<number> {
   const parsed = parseArguments(args);
   if (parsed === undefined) {

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { countedLoops } from './counted-loops.ts';
 
-/** Runs the fuzzer's command line. It needs its own process, because it installs module loader hooks. */
+/** Runs the fuzzer CLI. The fuzzer needs its own process, because it installs module loader hooks. */
 async function fuzz(...args: readonly string[]): Promise<string> {
   const options = { cwd: dirname(import.meta.dirname), env: {} };
   const { stdout } = await promisify(execFile)('tools/bin/node24', ['fuzz/main.ts', ...args], options);
@@ -20,7 +20,7 @@ it('finds the faults that were injected into copies of the parsers', { tags: ['s
   await expect(fuzz('--mutants')).resolves.toContain(' 0 missed');
 });
 
-it('instruments loops that may not terminate', () => {
+it('instruments loops that might not terminate', () => {
   expect(countedLoops('for (let i = 0; i < text(";)"); i++) {}')).toBe(
     'for (let i = 0;fuzzStep()&&( i < text(";)")); i++) {}',
   );

@@ -6,7 +6,10 @@ import type { Target } from './base/target.ts';
 import { mutate } from './mutate.ts';
 import { allowSteps, ranOutOfSteps } from './steps.ts';
 
-/** The default loop iteration budget for one input. A parser that runs in linear time stays far below it. */
+/**
+ * The default number of loop iterations that a parser may run for one input. A linear-time parser stays far below this
+ * limit.
+ */
 const usualSteps = 200_000;
 const stepsPerByte = 2_000;
 const heapMaxBytes = 64 * 1024 * 1024;

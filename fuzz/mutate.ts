@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Derives malformed inputs from valid ones. It changes, removes, repeats and splices parts of an input, and inserts
-// huge numbers.
+// Derives malformed inputs from valid inputs. A mutation changes, removes, repeats or splices parts of an input, or
+// inserts a huge number.
 import { concatBytes, textOrUndefined, utf8 } from '@shortlink/common/bytes.ts';
 import type { SimRandom } from '../node/sim/world/sim-random.ts';
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { importsOf } from '../tools/tidy/imports.ts';
 import { isTest, readSource, sourceFiles } from '../tools/tidy/tree.ts';
 
-/** Matches files that decode any of the following: bytes, YAML, or JSON from other nodes. */
+/** Matches source files that parse binary data, YAML, or JSON received from other nodes. */
 const marks =
   /new (?:ByteReader|WireReader|DecodeError|WireError)\(|: (?:ByteReader|WireReader)\b|\b(?:decodeJson|decodeShape|readShape|fromBinary|parseDocument|parseAllDocuments)\(/;
 
@@ -13,8 +13,7 @@ const ownState = 'parses only JSON that this node wrote to its own checksummed d
 
 /** Parsers that no fuzz target imports, each with the reason for its exemption. */
 const exempt: Readonly<Record<string, string>> = {
-  'node/src/cli/output/chunk-file-text.ts':
-    'only prints data, and the chunk targets already fuzz the decoders of that data',
+  'node/src/cli/output/chunk-file-text.ts': 'only prints decoded data; the chunk targets already fuzz the decoders',
   'node/src/engine/cluster/admin-requests.ts': byShape,
   'node/src/engine/cluster/group-control.ts': byEngine,
   'node/src/engine/cluster/membership-driver.ts': byShape,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { PlantedFault } from './steps.ts';
 
-/** A bug that is injected into a copy of a parser. The fuzzer must find the bug through `target`. */
+/** A bug that is injected into a copy of a parser. Fuzzing `target` must reveal the bug. */
 export interface Mutant extends PlantedFault {
   /** The file in `targets/` that defines the target. */
   readonly table: 'peers' | 'chunks' | 'texts';

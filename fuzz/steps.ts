@@ -40,8 +40,8 @@ export interface PlantedFault {
 }
 
 /**
- * Instruments the loops of all production modules that are loaded after this call. If a module is imported with
- * `?fault=NAME`, separate copies of the module and its imports are loaded, and the named fault is injected into them.
+ * Instruments the loops in every production module that is loaded after this call. Importing a module with
+ * `?fault=NAME` loads separate copies of that module and its dependencies, and injects the named fault into the copies.
  */
 export function countSteps(faults: readonly PlantedFault[]): void {
   Object.assign(globalThis, { fuzzStep: step });

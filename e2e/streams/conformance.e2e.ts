@@ -6,8 +6,8 @@ import { addressOf, Balancer } from './balancer.ts';
 import { addConformanceTests } from './conformance-groups.ts';
 
 /**
- * The conformance groups to skip. The server supports neither forks nor subscriptions. Clients follow streams
- * instead.
+ * The conformance groups to skip. The server supports neither forks nor subscriptions. Instead of using subscriptions,
+ * clients read streams directly.
  */
 const notOffered = /^Fork|subscription/;
 /**
@@ -18,8 +18,8 @@ const timed = 'TTL Expiration Behavior';
 // The clusters are tested sequentially. Some tests block the process for half a second, which would break another
 // cluster's TTL tests.
 describe.each([
-  { title: 'three nodes', killed: 0 },
-  { title: 'three nodes of which one is killed', killed: 1 },
+  { title: 'a three-node cluster', killed: 0 },
+  { title: 'a three-node cluster with one node down', killed: 1 },
 ])('$title', ({ killed }) => {
   const resources = new AsyncDisposableStack();
   const server = { baseUrl: '' };

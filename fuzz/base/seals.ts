@@ -2,7 +2,7 @@
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { crc32c } from '@shortlink/common/crc32c.ts';
 
-/** Recomputes the CRC-32C in the first four bytes from the remaining bytes. */
+/** Recomputes the CRC-32C checksum in the first four bytes. The checksum covers all of the other bytes. */
 export function withCrc32c(bytes: Uint8Array): Uint8Array {
   const rest = bytes.subarray(4);
   const crc = new DataView(new ArrayBuffer(4));

@@ -4,28 +4,31 @@ import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 
-/** A parser of the project, together with valid sample inputs. */
+/** One of the project's parsers, together with valid sample inputs. */
 export interface Target {
   readonly name: string;
   /** Valid inputs, which the fuzzer mutates into malformed inputs. */
   readonly samples: readonly Uint8Array[];
   readonly parse: (bytes: Uint8Array) => unknown;
-  /** Names of the errors that the parser may throw. Empty if it returns errors as values. */
+  /**
+   * The names of the errors that the parser may throw. The list is empty if the parser returns errors instead of
+   * throwing them.
+   */
   readonly errors: readonly string[];
   /** Recomputes the checksums of a mutated input, so that the input passes the parser's checksum verification. */
   readonly seal?: (bytes: Uint8Array) => Uint8Array;
-  /** The maximum inputs per round, for slow parsers. */
+  /** The maximum number of inputs per round. Set this for slow parsers. */
   readonly runsMax?: number;
   /**
-   * The fixed part of the loop iteration budget for one input. The rest of the budget is proportional to the input's
-   * length.
+   * The base number of loop iterations that the parser may run for one input. The fuzzer adds an allowance that is
+   * proportional to the input's length.
    */
   readonly steps?: number;
 }
 
 const sampleCount = 24;
 
-/** Returns sample values of an arbitrary. The seed is fixed, so every run gets the same values. */
+/** Returns sample values from a fast-check arbitrary. The seed is fixed, so every run gets the same values. */
 export function sampled<T>(arbitrary: fc.Arbitrary<T>): readonly T[] {
   return fc.sample(arbitrary, { seed: 1, numRuns: sampleCount });
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzz targets for the commands of Redis clients and for the messages between cache threads.
+// Fuzz targets for Redis client commands and for the messages that cache threads exchange.
 import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { matchesGlob } from '@shortlink/common/glob.ts';
@@ -45,7 +45,8 @@ function readAll(bytes: Uint8Array, chunkBytes: number): readonly (RespRequest |
 /** Parses the commands and then executes them. Execution must not throw. */
 function parseCommands(bytes: Uint8Array): void {
   const requests = readAll(bytes, Infinity);
-  if (!isDeepStrictEqual(readAll(bytes, 7), requests)) throw new Error('the result depends on fragmentation');
+  if (!isDeepStrictEqual(readAll(bytes, 7), requests))
+    throw new Error('the result depends on how the input is fragmented');
   const context = { store: new CacheStore(1000), wallMs: () => 1e12, cursorTag: 1 };
   executeBatch(context, { cache: 'c', commands: requests.filter((one) => Array.isArray(one)), isAtomic: true });
 }
