@@ -38,10 +38,7 @@ export class SimPeers implements Peers {
     this.#stream(to)?.send(frame);
   }
 
-  /**
-   * Sometimes lets other events run in the middle of a turn. They run after the node has sent its early messages and
-   * before its fsync.
-   */
+  /** Sometimes lets other events run in the middle of a turn, between the node's early messages and its fsync. */
   flush(): Promise<void> | undefined {
     const { random, world } = this.#network;
     if (random.chance(0.5)) return undefined;

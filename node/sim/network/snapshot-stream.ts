@@ -47,7 +47,10 @@ export class SnapshotStream {
     const { from, to, source } = this.#ends;
     this.#pace(from, () => {
       const part = source.next()?.slice();
-      assert((part?.length ?? 0) <= limits.snapshotChunkMaxBytes, `a part of ${part?.length} bytes`);
+      assert(
+        (part?.length ?? 0) <= limits.snapshotChunkMaxBytes,
+        `a snapshot part of ${part?.length} bytes exceeds the size limit`,
+      );
       this.#pace(to, () => {
         if (this.#isCut()) return this.#fail();
         if (part === undefined) return this.#finish();

@@ -118,7 +118,7 @@ export class MemoryBucket {
       offset += part.length;
     }
     const outcome = this.put(upload.name, body, nowMs);
-    // If the store refuses to complete an upload, it keeps the parts until the upload is aborted.
+    // If the name already exists, the store keeps the parts until the upload is aborted.
     if (outcome === 'created') this.#uploads.delete(id);
     return outcome;
   }

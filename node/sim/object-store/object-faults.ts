@@ -38,7 +38,7 @@ export type ObjectFault =
   | 'staleList';
 
 export interface CallOutcome {
-  /** The delay until the store carries out the operation, even if the caller has stopped waiting. */
+  /** The delay until the store executes the operation. The store executes it even if the caller has stopped waiting. */
   readonly delayMs: number;
   readonly fault: ObjectFault | undefined;
 }

@@ -22,10 +22,7 @@ describeObjectStoreContract('SimObjectStore', async () => {
 
 const owner = { isAlive: true, pausedUntilUs: 0, failed: (error: unknown) => expect(error).toBeUndefined() };
 
-/**
- * Creates a store that runs in virtual time. Its first calls have the given faults and delays, and later calls have
- * neither.
- */
+/** Creates a store that runs in virtual time. The given faults and delays apply to its first calls only. */
 function faulty(...outcomes: readonly Partial<CallOutcome>[]) {
   const world = new World({ seed: 1 });
   const timers = new SimTimers(world, owner);
@@ -69,7 +66,7 @@ describe('faults of the simulated object store', () => {
     },
   );
 
-  it('existsAfterOwn makes a successful multipart upload report that the upload is gone', async () => {
+  it('with existsAfterOwn, completing a multipart upload stores the object but returns "gone"', async () => {
     const { store, bucket } = faulty({}, {}, { fault: 'existsAfterOwn' });
     const upload = await store.startUpload('a', { ...call, partBytes: 10 });
     await upload.writePart(1, body, call);
@@ -101,7 +98,7 @@ describe('faults of the simulated object store', () => {
   });
 });
 
-it('the store executes an in-flight request after the sender crashes, and delivers no response', async () => {
+it('if the sender crashes, the store still executes its in-flight request but delivers no response', async () => {
   const world = new World({ seed: 1 });
   const sender = { ...owner, isAlive: true };
   const bucket = new MemoryBucket();
@@ -131,12 +128,12 @@ describe('seeded faults', () => {
     ]);
   };
 
-  it('are the same for the same seed, and differ between seeds', () => {
+  it('the faults are the same for the same seed, and differ between seeds', () => {
     expect(draw(7)).toEqual(draw(7));
     expect(draw(7)).not.toEqual(draw(8));
   });
 
-  it('occur at the requested rate, cover every kind, and affect only applicable operations', () => {
+  it('faults of every kind occur at the requested rate, and only on operations that they apply to', () => {
     const injected = draw(3).flatMap(([operation, { fault }]) => (fault === undefined ? [] : [{ operation, fault }]));
     expect(injected.length).toBeGreaterThan(120);
     expect(injected.length).toBeLessThan(280);
@@ -145,7 +142,7 @@ describe('seeded faults', () => {
     expect(new Set(draw(3).map(([, { delayMs }]) => delayMs)).size).toBeGreaterThan(50);
   });
 
-  it('can be disabled', () => {
+  it('a probability of 0 disables the faults', () => {
     const source = new SeededFaults(new SimRandom(1), { probability: 1, faults, maxDelayMs: 0 });
     expect(source.next('put').fault).toBeDefined();
     source.rates = { ...source.rates, probability: 0 };
@@ -153,7 +150,7 @@ describe('seeded faults', () => {
   });
 });
 
-it('a bucket rejects nested object names, and can corrupt an object', () => {
+it('a bucket rejects nested object names, and corrupt() changes only the named object', () => {
   const bucket = new MemoryBucket();
   bucket.put('a/b', body.slice(), 0);
   for (const name of ['a', 'a/b/c']) expect(() => bucket.put(name, body, 0)).toThrow(/continues/);
