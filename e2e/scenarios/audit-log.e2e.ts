@@ -56,7 +56,7 @@ it(
   },
 );
 
-it('a read-only region lists the home region’s events, and admin requests sent to either region are audited', async () => {
+it('a read-only region lists the home region’s events and audits its own incoming admin requests', async () => {
   await using cluster = await TestCluster.start({
     nodes: 2,
     regions: 'eu:1,us:1',

@@ -84,7 +84,7 @@ async function fill(cluster: TestCluster, film: string): Promise<Api.CreatedApiK
 it('if the meta group leader is killed during a backup, the backup still completes and can be restored', async () => {
   await using live = directoryStore();
   await using backups = directoryStore();
-  // The rate limit makes the backup last long enough to be interrupted.
+  // The bandwidth limit set below makes the backup last long enough to be interrupted.
   const set = [...settings(live), `backup.url=${backups.url}`, 'backup.intervalMs=0', 'backup.verifyIntervalMs=0'];
   set.push('chunks.bytesPerSecond=1MiB', ...auditSettings);
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
@@ -93,7 +93,7 @@ it('if the meta group leader is killed during a backup, the backup still complet
   using audited = await AuditedData.write(api, async () => run(cluster, 'shard', 'upload', '--all', '--wait'));
   const key = await fill(cluster, film);
   const load = startLoad(api);
-  await eventually('some load', async () => load.codes.length >= 20);
+  await eventually('the first 20 links to be created', async () => load.codes.length >= 20);
   const acknowledged = [...load.codes];
   const creating = run(cluster, 'backup', 'create', 'first', '--wait');
   await eventually(
@@ -123,7 +123,10 @@ it('if the meta group leader is killed during a backup, the backup still complet
   const verified = await cli(cluster, 'backup', 'verify', '--token', token);
   expect(verified).toMatchObject({ exitCode: 1, out: expect.stringContaining(chunks[0] ?? '') });
   const survivor = cluster.nodes.find((node) => node !== leader) ?? leader;
-  await eventually('the metric', async () => (await metric(survivor, 'shortlink_node_backup_problem')) === 1);
+  await eventually(
+    'the metric to report a backup problem',
+    async () => (await metric(survivor, 'shortlink_node_backup_problem')) === 1,
+  );
   writeFileSync(path, intact);
   await cluster.kill();
   rmSync(fileURLToPath(live.url), { recursive: true });

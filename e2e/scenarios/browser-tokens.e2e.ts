@@ -28,7 +28,10 @@ async function sendRequest(method: string, url: string, body: unknown): Promise<
   return fetch(url, { method, headers, body: JSON.stringify(body) });
 }
 
-/** Issues a token as a web application's backend would. Retries because a new cluster has no signing keys yet. */
+/**
+ * Issues a token in the same way as a web application's backend. The request is retried because a new cluster has no
+ * signing keys yet.
+ */
 async function issue(node: TestNode, ttlSeconds: number): Promise<Issued> {
   let issued: Issued | undefined;
   await eventually('a signed token', async () => {
@@ -99,12 +102,12 @@ it('an EventSource survives a node shutdown and token renewals, and closes when 
 
   const denied = await issue(third, 900);
   const deniedPage = await watch(otherTab, `${second.live}/api/v1/watch?prefix=k&access_token=${denied.token}`);
-  await eventually('the second page to watch', () => deniedPage.count('mark') > 0);
+  await eventually('the watch on the second page to start', () => deniedPage.count('mark') > 0);
   // Revoking a token also revokes the cookie that was obtained with it.
   await deniedPage.renew(denied.token, grants);
   await renew();
   expect((await sendRequest('DELETE', `${third.api}/api/v1/tokens/${denied.id}`, undefined)).status).toBe(204);
-  await eventually('the page of the revoked token to be rejected', () => deniedPage.count('closed') === 1);
+  await eventually('the watch with the revoked token to be closed', () => deniedPage.count('closed') === 1);
   await expectWriteDelivered();
 
   const seen = [first, second, third].map(({ log }) => log);
@@ -113,5 +116,5 @@ it('an EventSource survives a node shutdown and token renewals, and closes when 
     for (const text of seen) expect(text.includes(token) || text.includes(token.slice(-40))).toBe(false);
 
   writeFileSync(tokensFile, line.replace('server', 'another one'));
-  await eventually('the page to be rejected', () => page.count('closed') === 1);
+  await eventually('the watch on the first page to be closed', () => page.count('closed') === 1);
 });

@@ -20,7 +20,7 @@ import { eventually, staysTrueFor } from '../harness/wait.ts';
 const timeout = 300_000;
 const run = promisify(execFile);
 
-describe('a cache in a three-node cluster', { timeout }, () => {
+describe('caches in a three-node cluster', { timeout }, () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await TestCluster.start({ nodes: 3, shards: 1, hasResp: true });
@@ -28,7 +28,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
   }, timeout);
   afterAll(async () => cluster[Symbol.asyncDispose](), timeout);
 
-  it('runs the examples in docs/caches.md', { tags: ['smoke'] }, async () => {
+  it('the examples in docs/caches.md work', { tags: ['smoke'] }, async () => {
     const page = readFileSync(join(root, 'docs/caches.md'), 'utf8');
     const [, commands = '', program = ''] = /```sh\n([^]*?)```[^]*?```js\n([^]*?)```/.exec(page) ?? [];
     const outputs: string[] = [];
@@ -47,7 +47,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
     expect((await cli(cluster, 'get', 'session:42', '--cache', 'sessions')).err).toContain('cache sessions not found');
   });
 
-  it('keeps values and TTLs through a rolling restart, and counts each increment once', async () => {
+  it('a rolling restart preserves values and TTLs, and each increment is counted once', async () => {
     const { epoch } = await cacheRoles(cluster);
     const cache = connect({ nodes: cluster.nodes.map(({ api }) => api), timeoutMs: 60_000 }).cache('default');
     await cache.set('lasting', 'value', { ttlMs: 600_000 });
@@ -72,7 +72,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
     expect((await cacheRoles(cluster)).epoch).toBe(epoch);
   });
 
-  it('reports its keys, lookups and connections as metrics', async () => {
+  it('metrics report the numbers of keys, lookups and connections', async () => {
     const { owner } = await cacheRoles(cluster);
     const names = [
       'cache_keys',
@@ -87,7 +87,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
     await expect.poll(read, { timeout: 30_000 }).toEqual([3, 2, 1, 1, 64 * 2 ** 20]);
   });
 
-  it('returns no stale value if its owner is paused, is replaced and then resumes', async () => {
+  it('if a cache owner is replaced while it is paused, it returns no stale value after it resumes', async () => {
     const { owner, other } = await cacheRoles(cluster);
     using atOwner = await RespClient.connect(owner.respPort);
     using elsewhere = await RespClient.connect(other.respPort);
@@ -99,7 +99,7 @@ describe('a cache in a three-node cluster', { timeout }, () => {
     expect(await reply).not.toBe('secret');
   });
 
-  it('is empty and has a new epoch after its owner is killed', async () => {
+  it('after a cache’s owner is killed, the cache is empty and has a new epoch', async () => {
     const { owner, other, epoch } = await cacheRoles(cluster);
     using client = await RespClient.connect(other.respPort);
     expect(await client.call('SET a 1')).toBe('+OK');
