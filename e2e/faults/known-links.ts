@@ -28,7 +28,7 @@ export class KnownLinks {
     });
   }
 
-  /** Rechecks the `count` most recent links, and returns the mismatches. */
+  /** Rechecks the `count` most recent links, and returns a message for each link whose response has changed. */
   async problems(nodes: readonly LinksTarget[], count = sampleLinks): Promise<readonly string[]> {
     const problems: string[] = [];
     await each(nodes, [...this.#answers.keys()].slice(-count), async (node, code) => {

@@ -7,7 +7,7 @@ import { faults } from './kinds/all.ts';
 const names: readonly string[] = faults.map(({ name }) => name);
 
 const flags = {
-  minutes: { kind: 'int', default: 10, min: 1, max: 10_000, help: 'How long faults are injected.' },
+  minutes: { kind: 'int', default: 10, min: 1, max: 10_000, help: 'Duration of the run, in minutes.' },
   seed: {
     kind: 'int',
     default: 1,
@@ -20,13 +20,13 @@ const flags = {
     default: [],
     maxItems: 100,
     check: (name: string) => (names.includes(name) ? undefined : 'not a known fault'),
-    help: `The faults to inject, out of: ${names.join(', ')}.`,
+    help: `The faults to inject. Available faults: ${names.join(', ')}.`,
   },
-  nodes: { kind: 'int', default: 3, min: 3, max: 5, help: 'Nodes of the cluster.' },
+  nodes: { kind: 'int', default: 3, min: 3, max: 5, help: 'Number of nodes in the cluster.' },
   seconds: { kind: 'int', default: 12, min: 1, max: 600, help: 'Minimum duration of each fault, in seconds.' },
   reports: { kind: 'string', default: '.reports/faults', help: 'Directory for the histories and logs of violations.' },
-  output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Form of the summary.' },
-  help: { kind: 'bool', default: false, help: 'Print this.' },
+  output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Output format of the summary.' },
+  help: { kind: 'bool', default: false, help: 'Print this help.' },
 } as const;
 
 export type FaultFlags = RawValues<typeof flags>;

@@ -24,7 +24,7 @@ function failing(error: 'EIO' | 'ENOSPC', name: keyof typeof files): Fault {
       // A running node rarely writes SST files or a manifest, so force these writes with a restart.
       if (control.hits === 0) victim.crash();
       await sleep(stage.lastsMs / 2);
-      await eventually('a call that fails', () => control.hits > 0, hitTimeoutMs);
+      await eventually('a file operation to fail', () => control.hits > 0, hitTimeoutMs);
       control.healFiles();
       return `${victim.name}, ${control.hits} failed ${operation} calls`;
     },
@@ -55,7 +55,7 @@ export const lyingDisks: Fault = {
     // Affect all files, because a flush would otherwise make the writes durable in an SST file.
     for (const { control } of nodes) control.failFiles({ files: '*', operations: ['sync'], error: 'none' });
     // A few writes may have been synced just before the fault began and acknowledged just afterwards. Wait for many
-    // more writes, so that some acknowledged writes are certainly unsynced.
+    // more writes, to guarantee that some acknowledged writes have not been synced.
     await load.awaitWrites(20);
     await Promise.all(nodes.map(async (node) => node.stop()));
     for (const { control, disk } of nodes) {

@@ -4,10 +4,10 @@ import type { Workload } from '../../harness/workload.ts';
 import type { FaultyCluster } from '../cluster/faulty-cluster.ts';
 import type { FaultyNode } from '../cluster/faulty-node.ts';
 
-/** Where and for how long a fault is injected. */
+/** The cluster into which a fault is injected, and the fault's parameters. */
 export interface FaultContext {
   readonly cluster: FaultyCluster;
-  /** The duration of the fault, if the fault can control it. */
+  /** How long the fault should last. Some faults cannot control their duration. */
   readonly lastsMs: number;
   /** Returns random numbers in [0, 1), derived from the seed of the run. */
   readonly random: () => number;
@@ -23,7 +23,7 @@ export interface Fault {
 }
 
 export function pickRandom<T>(items: readonly T[], random: () => number): T {
-  return defined(items[Math.floor(random() * items.length)], 'an item to draw');
+  return defined(items[Math.floor(random() * items.length)], 'the randomly chosen item');
 }
 
 /** Returns a random integer from `low` to `high`. */

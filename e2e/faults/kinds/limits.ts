@@ -44,7 +44,7 @@ const noFiles: Fault = {
     await sleep(stage.lastsMs);
     lift();
     const served = (await Promise.all(visitors)).filter(Boolean).length;
-    await eventually('a new connection', async () => visitOnNewConnection(victim.node.redirect));
+    await eventually('the node to accept a new connection', async () => visitOnNewConnection(victim.node.redirect));
     return `${victim.name}, limited to ${open} open files, ${served} of ${newVisitors} new connections were served`;
   },
 };
@@ -65,8 +65,8 @@ async function visitOnNewConnection(redirect: string): Promise<boolean> {
 }
 
 /**
- * The node's memory is capped just above its current use while it receives large requests. Allocations beyond the cap
- * fail. The cap is RLIMIT_DATA, which, unlike a cgroup limit, can be set without privileges.
+ * Limits the node's memory to slightly more than its current usage, and then sends it large requests. Allocations
+ * beyond the limit fail. The fault uses RLIMIT_DATA because a cgroup limit would require privileges.
  */
 const noMemory: Fault = {
   name: 'no-memory',
@@ -80,7 +80,7 @@ const noMemory: Fault = {
       const requests = Array.from({ length: largeRequests }, async () => createLink(victim.node, body));
       await Promise.allSettled(requests);
     }
-    const end = isAlive(pid) ? 'continued' : 'ended';
+    const end = isAlive(pid) ? 'kept running' : 'exited';
     await sleep(endMs - performance.now());
     lift();
     return `${victim.name}, which ${end}`;

@@ -45,7 +45,7 @@ const powerCut: Fault = {
     const lost = victims.map(({ disk }) => disk.cutPower(random));
     for (const node of victims) node.start();
     const sum = (field: 'names' | 'bytes'): number => lost.reduce((total, loss) => total + loss[field], 0);
-    return `${victims.map(({ name }) => name).join(' ')}, lost ${sum('bytes')} bytes and ${sum('names')} names`;
+    return `${victims.map(({ name }) => name).join(' ')}, lost ${sum('bytes')} bytes and ${sum('names')} directory changes`;
   },
 };
 

@@ -10,10 +10,10 @@ const flags = ['-std=gnu11', '-O2', '-Wall', '-Wextra', '-Werror', '-fPIC', '-sh
 /** Returns the reason why fault injection is unavailable on this machine, or undefined if it is available. */
 export function whyNoFaults(): string | undefined {
   // The library depends on Linux symbol names and struct layouts.
-  if (platform() !== 'linux') return `faults are injected on Linux only, and this is ${platform()} on ${arch()}`;
+  if (platform() !== 'linux') return `fault injection requires Linux, but this machine runs ${platform()} on ${arch()}`;
   for (const program of [compiler, 'prlimit']) {
     const { status, error } = spawnSync(program, ['--version'], { stdio: 'ignore' });
-    if (status !== 0) return `${program} is needed and does not run: ${error?.message ?? `exit code ${status}`}`;
+    if (status !== 0) return `${program} is required but could not be run: ${error?.message ?? `exit code ${status}`}`;
   }
   return undefined;
 }

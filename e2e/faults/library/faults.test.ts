@@ -13,7 +13,7 @@ import { Disk } from './power-cut.ts';
 const why = whyNoFaults();
 if (why !== undefined) process.stderr.write(`skipping the tests of the fault library: ${why}\n`);
 
-describe.skipIf(why !== undefined)('a process with the fault library', () => {
+describe.skipIf(why !== undefined)('the fault library', () => {
   const built = mkdtempSync(join(tmpdir(), 'faults-library-'));
   let library = '';
   beforeAll(() => void (library = buildLibrary(built)));
@@ -48,7 +48,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
 
   const all = (): number => 0;
 
-  it('loses only unsynced bytes in a power cut', () => {
+  it('a power cut discards only the bytes that were not synced', () => {
     run(
       `fs.writeFileSync('a', 'synced'); sync('a'); sync('.'); fs.appendFileSync('a', 'lost'); fs.appendFileSync('old', 'lost')`,
     );
@@ -58,7 +58,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('old');
   });
 
-  it('loses file creations, renames and removals in a power cut if the parent directory was not synced', () => {
+  it('if the parent directory was not synced, a power cut undoes file creations, renames and removals', () => {
     run(`fs.writeFileSync('kept', 'kept'); sync('kept'); fs.mkdirSync('folder'); sync('.');
       fs.writeFileSync('folder/new', 'new'); sync('folder/new');
       fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); fs.unlinkSync('kept');`);
@@ -70,7 +70,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(readFileSync(join(data, 'kept'), 'utf8')).toBe('kept');
   });
 
-  it('keeps a file through a power cut if both its contents and its rename were synced', () => {
+  it('a renamed file survives a power cut if its contents and its directory were synced', () => {
     run(`fs.writeFileSync('temporary', 'newer'); sync('temporary'); fs.renameSync('temporary', 'old'); sync('.');`);
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 0 });
     expect(readFileSync(join(data, 'old'), 'utf8')).toBe('newer');
@@ -79,19 +79,19 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 4 });
   });
 
-  it('does not recover the files of a removed directory after a power cut', () => {
+  it('a power cut does not restore the files of a removed directory', () => {
     run(`fs.mkdirSync('folder'); fs.writeFileSync('folder/a', 'a'); sync('folder'); sync('.');
       fs.unlinkSync('folder/a'); fs.rmdirSync('folder');`);
     disk.cutPower(all);
     expect(readdirSync(data)).toEqual(['old']);
   });
 
-  it('makes cutPower throw after an unsynced overwrite, whose outcome cannot be simulated', () => {
+  it('cutPower throws if a file was overwritten without an fsync, because the result cannot be simulated', () => {
     run(`const file = fs.openSync('old', 'r+'); fs.writeSync(file, 'x', 0)`);
     expect(() => disk.cutPower(all)).toThrow(/written over/);
   });
 
-  it('gets I/O errors on matching files until the fault is healed', () => {
+  it('operations on files that match the pattern fail with I/O errors until the fault is healed', () => {
     control.failFiles({ files: '*.log', operations: ['write'], error: 'ENOSPC' });
     expect(run(`fs.writeFileSync('a.txt', 'fine'); fs.writeFileSync('1.log', 'x')`)).toMatch(/ENOSPC/);
     expect(control.hits).toBeGreaterThan(0);
@@ -102,13 +102,13 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(run(`fs.writeFileSync('1.log', 'x'); sync('a.txt')`)).toBe('');
   });
 
-  it('loses bytes in a power cut if the disk acknowledged an fsync without performing it', () => {
+  it('if the disk acknowledges an fsync without performing it, a power cut discards the written bytes', () => {
     control.failFiles({ files: 'a', operations: ['sync'], error: 'none' });
     expect(run(`fs.writeFileSync('a', 'lost'); sync('a'); sync('.')`)).toBe('');
     expect(disk.cutPower(all)).toEqual({ names: 0, bytes: 4 });
   });
 
-  it('sees a shifted wall clock and an unchanged monotonic clock', () => {
+  it('a clock shift changes the wall clock but not the monotonic clock', () => {
     control.shiftClock(-3_600_000);
     const [wall = 0, monotonic = 0] = run(`console.log(Date.now(), process.hrtime.bigint() / 1000000n + '')`)
       .split(' ')
@@ -117,7 +117,7 @@ describe.skipIf(why !== undefined)('a process with the fault library', () => {
     expect(Math.abs(Number(process.hrtime.bigint() / 1_000_000n) - monotonic)).toBeLessThan(60_000);
   });
 
-  it('has its connections redirected to another port', async () => {
+  it("a route redirects the process's connections to another port", async () => {
     const server = createServer((socket) => socket.end('the other one'));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;

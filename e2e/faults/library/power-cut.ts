@@ -17,9 +17,9 @@ import type { Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * A change to a directory entry that no fsync of the directory has made durable yet. Changes are read from the journal,
- * whose lines have these tab-separated fields. DIR is the inode of a directory.
- *
+ * A change to a directory entry that is not yet durable, because the directory has not been synced. Changes are read
+ * from the journal. Each journal line has one of the following forms, with tabs between the fields. DIR is the inode of
+ * a directory.
  * - `create DIR INODE PATH`: a file or directory was created.
  * - `rename DIR KEPT FROM TO`: a file was renamed. KEPT identifies the replaced file, which is saved in `kept`.
  * - `remove DIR KEPT PATH`: a file was removed.
