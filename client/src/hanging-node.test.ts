@@ -59,7 +59,7 @@ async function after(ms: number, call: Promise<unknown>): Promise<string> {
 
 for (const [name, call] of Object.entries(calls)) {
   it.each([silent, stalling])(
-    `${name}: with the default timeout, a call fails over from a hanging node: %s`,
+    `${name}: with the default timeout, a call fails over if its node hangs (%s)`,
     async (node) => {
       const shortlink = connectTo(node);
       expect(await after(10_000, call(shortlink))).toBe('done');
@@ -69,7 +69,7 @@ for (const [name, call] of Object.entries(calls)) {
   );
 
   it.each([silent, stalling])(
-    `${name}: a call to a hanging node times out, and the next call uses another node: %s`,
+    `${name}: after a call to a hanging node times out, the next call uses another node (%s)`,
     async (node) => {
       const shortlink = connectTo(node, { timeoutMs: 1000 });
       expect(await after(1000, call(shortlink))).toBe('TimeoutError');
@@ -97,7 +97,7 @@ for (const [name, call] of Object.entries(calls)) {
   });
 }
 
-it('a response that is still arriving does not time out', async () => {
+it('a call does not time out while its response is still arriving', async () => {
   expect(await after(9000, connectTo(slow).stream('a').read().next())).toBe('done');
   expect(requests).toEqual([slow]);
 });
@@ -110,7 +110,7 @@ it('if the caller aborts a read while a node hangs, the next call uses another n
   expect(await after(0, shortlink.stream('a').read().next())).toBe('done');
 });
 
-it('a call does not start another attempt if its deadline timer fires slightly early', async () => {
+it("if a call's deadline timer fires slightly early, the call does not start another attempt", async () => {
   vi.spyOn(Math, 'random').mockReturnValueOnce(0);
   const call = connectTo(silent, { timeoutMs: 1000 }).keys.get('a');
   const now = performance.now.bind(performance);

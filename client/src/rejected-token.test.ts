@@ -56,7 +56,7 @@ async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 for (const [name, call] of Object.entries(calls)) {
-  it(`${name}: concurrent calls whose token is rejected share one token renewal`, async () => {
+  it(`${name}: if concurrent calls use the same rejected token, the token is renewed only once`, async () => {
     const { shortlink, getToken } = start((token) => (token === '1' ? 401 : 200));
     expect(await outcomeOf(Promise.all([call(shortlink), call(shortlink)]))).toBe('done');
     expect(getToken).toHaveBeenCalledTimes(2);
@@ -81,7 +81,7 @@ for (const [name, call] of Object.entries(calls)) {
     expect(await outcomeOf(call(shortlink))).toBe(401);
   });
 
-  it(`${name}: does not retry after a 403, or after a 401 for a fixed token`, async () => {
+  it(`${name}: does not retry if the status is 403, or if a fixed token is rejected with 401`, async () => {
     const forbidden = start(() => 403);
     expect([await outcomeOf(call(forbidden.shortlink)), forbidden.sent]).toEqual([403, ['1']]);
     const fixed = start(() => 401, { token: 'fixed' });
@@ -89,7 +89,7 @@ for (const [name, call] of Object.entries(calls)) {
   });
 }
 
-it('if a connection delivers events, the watch resets its count of rejected tokens', async () => {
+it('a watch resets its count of rejected tokens when a connection delivers events', async () => {
   const { shortlink, sent } = start(() => (sent.length % 2 === 1 ? 401 : 200));
   const watching = shortlink.watch({ keys: ['a'] });
   for (let round = 0; round < 10; round++) expect(await outcomeOf(watching.next())).toBe('done');

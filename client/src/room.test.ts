@@ -19,7 +19,7 @@ async function connectTo(...handlers: readonly ((response: ServerResponse) => vo
   return { shortlink: connect({ nodes, live: nodes }), urls };
 }
 
-it('a publish is retried after a 503, but not after a broken connection, which leaves the outcome unknown', async () => {
+it('a publish is retried after a 503 response, but not after a broken connection (the outcome is unknown)', async () => {
   const { shortlink, urls } = await connectTo(
     (response) => response.writeHead(503).end('{"type":"unavailable","detail":"try again"}'),
     (response) => response.end('{"subscribers":2}'),
@@ -31,7 +31,7 @@ it('a publish is retried after a 503, but not after a broken connection, which l
   expect(urls).toEqual(Array.from({ length: 3 }, () => '/api/v1/rooms/messages?room=a%2Fb+%231'));
 });
 
-it('a room subscription reports reconnects and non-JSON messages as events, and throws on a 403', async () => {
+it('a room subscription emits events for reconnects and non-JSON messages, and throws on a 403 response', async () => {
   const subscribed = 'event: subscribed\ndata: {"isComplete":true}\n\n';
   const message = (data: string): string => `event: message\ndata: ${JSON.stringify({ room: 'r', data })}\n\n`;
   const { shortlink } = await connectTo(

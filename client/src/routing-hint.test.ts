@@ -32,7 +32,7 @@ it.each([
   ['ECONNRESET', [undefined]],
   ['ECONNREFUSED', ['ask', 'us']],
 ])(
-  'after the error %s, a retry requests a routing hint only if the first attempt cannot have taken effect',
+  'after a network error, a retry requests a routing hint only if the failed attempt certainly had no effect (%s)',
   async (code, expected) => {
     const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
     await expect(call(failing(code))).rejects.toThrow('fetch failed');
@@ -55,7 +55,7 @@ it.each([
   [429, ['ask', 'us']],
   [502, [undefined]],
 ])(
-  'after status %i, a retry requests a routing hint only if the first attempt cannot have taken effect',
+  'after an HTTP error, a retry requests a routing hint only if the failed attempt certainly had no effect (%i)',
   async (status, expected) => {
     const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
     await call(async () => new Response(null, { status }));
@@ -64,7 +64,7 @@ it.each([
   },
 );
 
-it('a call ignores an offered routing hint if a concurrent attempt was already sent without a hint', async () => {
+it('if a call has already sent an attempt without a routing hint, its concurrent attempt ignores an offered hint', async () => {
   const [call, sent] = [new RoutingHints().forCall(true), [] as string[]];
   await Promise.all([call(nodeWith('eu', sent)), call(nodeWith('us', sent))]);
   expect(sent).toEqual(['ask', undefined, undefined]);

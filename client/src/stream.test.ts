@@ -38,7 +38,7 @@ it('a consumer receives numbered messages and deletion notices until the stream 
   ]);
 });
 
-it('if all maxWaiting slots are taken, a consumer uses short polling until a slot becomes free', async () => {
+it('when the maxWaiting limit on long polls is reached, a consumer uses short polling until a long poll ends', async () => {
   const { url, stream } = await start('a');
   const nodes = [new URL(url).origin];
   const limited = connect({ nodes, live: nodes, maxWaiting: 1 }).stream<string>('a');
@@ -68,7 +68,7 @@ it.each([0, Infinity])(
   },
 );
 
-it('if messages are deleted while a consumer is offline, the consumer learns of each deletion when it resumes', async () => {
+it('when a consumer resumes, it is notified of every message that was deleted while it was offline', async () => {
   const deleted = Array.from({ length: 40 }, (_, i) => i + 2);
   const { stream, streams } = await start('stays', ...deleted.map(String));
   const { next } = await take(stream.follow());
@@ -86,7 +86,7 @@ it('a read fails with 410 if the messages at its position have been trimmed', as
   expect(await Array.fromAsync(stream.read())).toEqual(['c']);
 });
 
-it('if a position predates a cluster rebuild, follow() reports a rewind and read() fails with 410', async () => {
+it('if a position was issued before the cluster was rebuilt, follow() reports a rewind and read() fails with 410', async () => {
   const { next } = await take((await start('a', 'lost')).stream.follow());
   const { stream, shards } = await start('a');
   shards.clusterId = 'rebuilt';
@@ -110,7 +110,7 @@ it('a non-JSON stream cannot be followed', async () => {
   await expect(shortlink.stream('text').follow().next()).rejects.toThrow('not JSON');
 });
 
-it('if a deletion is retried after a lost response, it does not delete a new stream with the same name', async () => {
+it('if a deletion is retried after a lost response, the retry does not delete a new stream with the same name', async () => {
   const { stream } = await start('old');
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     vi.unstubAllGlobals();
@@ -122,7 +122,7 @@ it('if a deletion is retried after a lost response, it does not delete a new str
   expect(await Array.fromAsync(stream.read())).toEqual(['new']);
 });
 
-it('if a consumer starts at the tail and its first long-poll response is lost, it still misses no message', async () => {
+it('a consumer that starts at the tail misses no message, even if its first long-poll response is lost', async () => {
   const { stream, tails } = await start('old');
   const open = tails.open.bind(tails);
   const waiting = Promise.withResolvers<void>();
@@ -155,7 +155,7 @@ it('appending and deleting work without crypto.randomUUID, which is unavailable 
   await stream.delete();
 });
 
-it('all stream objects of a client share one producer ID, and their appends are written in call order', async () => {
+it('a client uses one producer ID for all its streams, and writes appends in the order of the calls', async () => {
   const { shortlink, stream } = await start('first');
   const producers = new Set<string | null>();
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
