@@ -18,7 +18,7 @@ scenario(
       statusTimeoutMs,
     );
     await cluster.apply({ image: images.node });
-    await world.timed('start with the right image', async () => cluster.untilConverged(convergenceTimeoutMs));
+    await world.timed('startup after the image is corrected', async () => cluster.untilConverged(convergenceTimeoutMs));
     const ids = await cluster.nodeIds();
 
     await using load = await world.load(cluster);

@@ -6,7 +6,7 @@ import { scenario } from '../../world/scenario.ts';
 import type { World } from '../../world/world.ts';
 
 scenario(
-  'only one pod is evicted at a time: draining a second machine waits until the first pod is ready again',
+  'when two machines are drained, the second pod cannot be evicted until the first pod is ready again',
   { limitMs: 600_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -18,7 +18,7 @@ const batch = 25;
 const url = 'https://example.com/docs';
 
 scenario(
-  'the operator syncs ShortLinks from another namespace, and syncs 1,000 ShortLinks during a rolling restart',
+  'the operator syncs a ShortLink from another namespace, and syncs 1,000 ShortLinks during a rolling restart',
   { limitMs: 900_000, needs: ['kubectl', 'namespaces', 'rules'] },
   async (world) => {
     const web = await world.sibling('web');
@@ -86,7 +86,7 @@ async function converge(world: World, cluster: TestedCluster, target: LinksTarge
     const isReplacing = async () => [...(await cluster.podUids()).values()].some((uid) => !uids.has(uid));
     await world.timed('first new pod', async () => eventually('a new pod', isReplacing, 300_000));
     const pending = await countPending();
-    world.measure('resources pending at the first new pod', pending);
+    world.measure('unsynced ShortLinks when the first pod is replaced', pending);
     expect(pending).toBeGreaterThan(0);
     while ((await countPending()) > 0) await sleep(5000);
   });

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'a node returns with its data after its machine was powered off and on',
+  'after a machine is power-cycled, its node rejoins the cluster without losing data',
   { limitMs: 600_000, needs: ['power'] },
   async (world) => {
     const cluster = await world.cluster({ ring: { outAfter: '10m' } });
@@ -18,11 +18,11 @@ scenario(
         ({ status }) => status?.nodes?.some(({ pod, state }) => pod === 'links-0' && state === 'DOWN') === true,
         180_000,
       );
-      await world.timed('20 writes and visits without the machine', async () => load.waitForProgress(120_000));
+      await world.timed('20 writes and visits while the machine is off', async () => load.waitForProgress(120_000));
     } finally {
       await world.provider.machines.on(machine);
     }
-    await world.timed('until the cluster matches its spec again', async () => cluster.untilConverged(240_000));
+    await world.timed('convergence after the machine is powered on', async () => cluster.untilConverged(240_000));
     await load.waitForProgress();
     expect(await cluster.nodeIds()).toEqual(ids);
     // The node returned before it was marked OUT, so the ring did not change.

@@ -7,7 +7,7 @@ import { condition } from '../../world/tested-cluster.ts';
 const outageMs = 60_000;
 
 scenario(
-  'a cluster keeps serving during an object store outage, reports the outage, and completes the upload afterwards',
+  'during an object store outage, a cluster keeps serving and reports that its uploads are failing',
   { limitMs: 600_000, needs: ['objectStoreOutage'] },
   async (world) => {
     const { store, spec } = await world.objectStoreSpec();
@@ -24,7 +24,7 @@ scenario(
         120_000,
       );
       await cluster.until(
-        'the condition UploadsHealthy to be Failing',
+        'the UploadsHealthy condition to have the reason Failing',
         (seen) => condition(seen, 'UploadsHealthy')?.reason === 'Failing',
         180_000,
       );

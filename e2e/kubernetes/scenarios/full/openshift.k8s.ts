@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
 scenario(
-  'the status reports a violation of the OpenShift user ID range, and the pods start once spec.userIDs is set',
+  'if OpenShift rejects the default user ID, the status reports it, and setting spec.userIDs lets the pods start',
   { limitMs: 600_000, needs: ['rules'] },
   async (world) => {
     const rule = openShiftRule(world.namespace);
@@ -20,7 +20,7 @@ scenario(
       // If a pod specifies no IDs, OpenShift assigns these values. The process runs in the root group.
       const securityContext = { runAsUser: firstId, runAsGroup: 0, fsGroup: firstId };
       await cluster.apply({ userIDs: 'Namespace', podTemplate: { spec: { securityContext } } });
-      await world.timed('start with ids of the namespace', async () => cluster.untilConverged(300_000));
+      await world.timed('startup after spec.userIDs is set', async () => cluster.untilConverged(300_000));
       await using load = await world.load(cluster);
       await load.waitForProgress();
       expect(await load.verdict()).toEqual([]);

@@ -22,7 +22,7 @@ scenario(
     } finally {
       await operator.start();
     }
-    await world.timed('pending changes', async () => cluster.untilConverged(240_000));
+    await world.timed('scale-up after the operator restarts', async () => cluster.untilConverged(240_000));
     await load.waitForProgress();
     const now = await cluster.nodeIds();
     for (const [pod, id] of ids) expect(now.get(pod)).toBe(id);

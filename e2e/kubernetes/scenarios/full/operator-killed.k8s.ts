@@ -22,7 +22,7 @@ scenario(
       await killAfterEachStep(world, cluster, { change, killedAfter });
     await load.waitForProgress();
     world.measure('killed after', [...killedAfter].join(', '));
-    // Scale-downs and upgrades always need these steps. Other steps may finish so quickly that the test does not
+    // These steps always occur in a scale-down or an upgrade. Other steps may finish so quickly that the test does not
     // observe them.
     expect([...killedAfter]).toEqual(expect.arrayContaining(['SetReplicas', 'DeletePod', 'RemoveNode']));
     expect(await cluster.nodeIds()).toEqual(ids);
@@ -34,13 +34,13 @@ scenario(
 
 interface KillOptions {
   readonly change: Fields;
-  /** The steps that have already triggered a kill of the operator, identified by their event reasons. */
+  /** The event reasons of the steps after which the operator has already been killed. */
   readonly killedAfter: Set<string>;
 }
 
 /**
- * Applies a change and waits until the cluster matches its spec. Meanwhile, whenever the operator completes a new kind
- * of step, this function kills the operator.
+ * Applies a change and waits until the cluster matches its spec. While waiting, it kills the operator after the first
+ * step of each kind.
  */
 async function killAfterEachStep(
   world: World,
@@ -58,8 +58,8 @@ async function killAfterEachStep(
       const step = events.find(({ name, reason }) => !known.has(name) && !killedAfter.has(reason));
       if (step === undefined) return false;
       killedAfter.add(step.reason);
-      // Mark an event as known only if it was read before the kill. If another step completes during the kill, that
-      // step then triggers its own kill.
+      // Do not read the events again after the kill. If another step completes during the kill, its event must still
+      // count as new, so that it triggers the next kill.
       known = new Set(events.map(({ name }) => name));
       await world.provider.operator.kill();
       return false;

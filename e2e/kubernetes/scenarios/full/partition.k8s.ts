@@ -14,7 +14,7 @@ scenario(
     await world.provider.machines.disconnect(machine);
     try {
       await cluster.until(
-        'a new leader, and the node to be DOWN',
+        'the node to be DOWN and every shard to be led by another node',
         ({ status }) =>
           status?.nodes?.some(({ pod, state }) => pod === leader && state === 'DOWN') === true &&
           status.shards?.every((shard) => shard.leader !== undefined && shard.leader !== leader) === true,
@@ -24,7 +24,7 @@ scenario(
     } finally {
       await world.provider.machines.reconnect(machine);
     }
-    await world.timed('until the cluster matches its spec again', async () => cluster.untilConverged(240_000));
+    await world.timed('convergence after the partition heals', async () => cluster.untilConverged(240_000));
     await load.waitForProgress();
     expect(await cluster.nodeIds()).toEqual(ids);
     expect(await load.verdict()).toEqual([]);
