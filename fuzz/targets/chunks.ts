@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzz targets for chunks. Each section is also decoded without its checksum. This models corruption that occurred
-// before the chunk was written.
+// Fuzz targets for chunks. Each section of a chunk is also fuzzed separately, without checksum verification. This
+// models data that was already corrupt when the chunk was written.
 import { decodeBlock } from '../../node/src/core/chunk/blocks/decode-block.ts';
 import { decodeChunkModel } from '../../node/src/core/chunk/links/chunk-model.ts';
 import { BlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
@@ -33,7 +33,7 @@ function section(before: number, length: number): Uint8Array {
 const modelBytes = footer.model.bytes;
 const indexStart = modelBytes + footer.filterBytes;
 
-/** Decodes a block. The input also selects the index entry, so that entry may belong to a different block. */
+/** Decodes a block. A byte of the input selects the index entry to use, so the entry may describe a different block. */
 function parseBlock(stored: Uint8Array): void {
   const entry = blocks[(stored[1] ?? 0) % blocks.length];
   if (entry === undefined) return;

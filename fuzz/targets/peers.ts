@@ -42,7 +42,9 @@ const record = { clusterId: 'c', founders, initialShards: 4, policy: { shardRepl
 const confState = { voters: [1, 2], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 const row = { key: new Uint8Array(14).fill(1), value: utf8('value') };
 
-/** Include short frames, because a random mutation of a long frame rarely changes just one particular field. */
+/**
+ * The samples include short frames, because a random mutation of a long frame rarely changes just one specific field.
+ */
 const shortFrames = (['MsgApp', 'MsgAppResp', 'MsgHeartbeat', 'MsgVote', 'MsgVoteResp', 'MsgReadIndex'] as const).map(
   (type): PeerFrame => ({
     clockMs: 1,
@@ -53,7 +55,7 @@ const shortFrames = (['MsgApp', 'MsgAppResp', 'MsgHeartbeat', 'MsgVote', 'MsgVot
   }),
 );
 
-/** Re-encodes each accepted frame and checks that another node could decode the result. */
+/** If the decoder accepts the frame, re-encodes it and checks that another node could decode the result. */
 function parseFrame(bytes: Uint8Array): void {
   const frame = decodeFrame(bytes);
   if ('fault' in frame) return;

@@ -70,7 +70,7 @@ const attributes = { title: 'Café', tags: ['a', 'b'], notes: 'one\ntwo' };
 const remembered = createLink('abc');
 const sha256Of = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
 const manifest = { kind: 'cluster', version: 1, clusterId: 'c', map: mapOf(formed({ nodes: 2, shards: 2 })) } as const;
-/** Length of `{"checksum":"…","body":`, see docs/spec/manifest.md. */
+/** The length of the prefix `{"checksum":"…","body":`. See docs/spec/manifest.md. */
 const bodyOffset = 86;
 
 const logNumber = 17;
@@ -200,7 +200,7 @@ export const targets: readonly Target[] = [
     samples: logs.map(({ bytes }) => bytes),
     parse: scanLog,
     errors: [],
-    // Wraps arbitrary content in valid records.
+    // Wraps the mutated bytes in valid WAL records.
     seal: (bytes) => writeLog([bytes.subarray(0, 40), bytes.subarray(40)]).bytes,
     runsMax: 100,
   },

@@ -9,7 +9,8 @@ import { simCodec } from '../process/sim-codec.ts';
 import type { Violations } from './violations.ts';
 
 /**
- * Returns a backup store. Before each request, the store checks that every stored backup is complete (M-I10, M-I11).
+ * Returns a backup store. Before the store serves a request, it checks that every stored backup is complete (M-I10,
+ * M-I11).
  */
 export function checkedBackupStore(violations: Violations): NonNullable<ChunkWorld['backups']> {
   const bucket = new MemoryBucket();

@@ -17,7 +17,10 @@ export interface TurnCheckers {
   readonly owners: OwnerChecker;
 }
 
-/** Wraps a turn so that the simulator's checkers run after the step phase, and before and after the apply phase. */
+/**
+ * Wraps a turn so that the simulator's checkers run at three points: after the step phase, before the apply phase and
+ * after the apply phase.
+ */
 export function checkedTurn(
   turn: Turn,
   { invariants, promises, chunks, leases, timeline, owners }: TurnCheckers,
