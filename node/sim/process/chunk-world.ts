@@ -16,7 +16,7 @@ export interface ColdCaches {
 export interface ChunkWorld {
   readonly bucket: MemoryBucket;
   readonly faults: ObjectFaults;
-  /** Undefined without a backup store. */
+  /** The backup store, or undefined if the run has none. */
   readonly backups: Pick<ChunkWorld, 'bucket' | 'faults' | 'objectStore'> | undefined;
   readonly settings: ChunkWorkSettings;
   readonly caches: ColdCaches;

@@ -35,8 +35,8 @@ export function peerAddress(name: string): string {
 }
 
 /**
- * Returns the settings of a simulated node. They match production, except that the log is so short that a node needs a
- * snapshot after a brief outage.
+ * Returns the settings of a simulated node. They match production, except that the Raft log is kept short. As a result,
+ * a node needs a snapshot after even a brief outage.
  */
 export function engineConfig({
   name,

@@ -47,7 +47,7 @@ import { connectThreads, soonOf } from './threads.ts';
 const linearizable = 'linearizable';
 /** The time that a request takes to reach the serving thread. */
 const arrivalUs = 100;
-/** The number of recently used links that are resolved again with each redirect. */
+/** How many recently used links are resolved again along with each redirect. */
 const recentCodes = 12;
 
 export interface GatewayOptions {
@@ -79,8 +79,8 @@ export class Gateway {
   readonly seriesReader: SeriesReader;
   readonly series: SeriesService;
   /**
-   * Resolves redirects with the default fallback to stale reads. The gateway's other methods do not use that fallback,
-   * because they must stay linearizable.
+   * Resolves redirects and, as in production by default, falls back to stale reads. The gateway's other methods have no
+   * such fallback, because they must stay linearizable.
    */
   readonly staleRedirects: Resolver;
   readonly #world: World;
@@ -233,8 +233,8 @@ export class Gateway {
   }
 
   async updateLink(code: string, url: string, idempotencyKey: string | undefined): Promise<void> {
-    // Some links get optional attributes. Snapshots, chunks and backups then contain rows both with and without
-    // attributes. Caches also contain both plain and conditional resolutions.
+    // Give some links optional attributes, so that snapshots, chunks and backups contain rows with and without
+    // attributes. The link caches then hold both plain and conditional resolutions.
     const title = url.endsWith('/titled') ? url : undefined;
     const forwardQuery = title === undefined ? undefined : true;
     await this.links.update(code, { url, title, forwardQuery }, { timeoutMs: this.timeoutMs, idempotencyKey });

@@ -18,7 +18,10 @@ export interface ObjectsUser {
   readonly random: SimRandom;
 }
 
-/** Returns one client's view of the object store. The view adds the run's faults and the production retry logic. */
+/**
+ * Returns one client's connection to the object store. The connection injects the run's faults and uses the production
+ * retry logic.
+ */
 export function simulatedObjects(
   world: World,
   { bucket, faults, objectStore }: Pick<ChunkWorld, 'bucket' | 'faults' | 'objectStore'>,
