@@ -28,7 +28,7 @@ const ok: LinkOutput = { result: 'ok' };
 describe('a link history', () => {
   it.each([
     [
-      'a code is created, read, changed, deleted and gone',
+      'a link is created, read, updated and deleted in sequence',
       sequence(
         [get, { result: 'absent' }],
         [create('u'), ok],
@@ -42,7 +42,7 @@ describe('a link history', () => {
       ),
     ],
     [
-      'a second creator is rejected',
+      'a second request to create the same code is rejected',
       sequence([create('u'), ok], [create('w'), { result: 'conflict' }], [get, { result: 'ok', value: 'u' }]),
     ],
   ])('is linearizable when %s', (_, events) => {
@@ -50,21 +50,21 @@ describe('a link history', () => {
   });
 
   it.each([
-    ['two creators of one code both succeed', sequence([create('u'), ok], [create('w'), ok])],
+    ['two requests to create the same code both succeed', sequence([create('u'), ok], [create('w'), ok])],
     ['a deleted code is reassigned', sequence([create('u'), ok], [remove, ok], [create('w'), ok])],
-    ['a deleted link is still read', sequence([create('u'), ok], [remove, ok], [get, { result: 'ok', value: 'u' }])],
+    ['a read returns a deleted link', sequence([create('u'), ok], [remove, ok], [get, { result: 'ok', value: 'u' }])],
     ['an acknowledged link is lost', sequence([create('u'), ok], [get, { result: 'absent' }])],
     [
-      'a read returns the value from before an acknowledged update',
+      'a read returns the old value after an acknowledged update',
       sequence([create('u'), ok], [update, ok], [get, { result: 'ok', value: 'u' }]),
     ],
-    ['a create of an unused code is rejected', sequence([create('u'), { result: 'conflict' }])],
-    ['a code that never existed is gone', sequence([get, { result: 'gone' }])],
+    ['a request to create an unused code is rejected', sequence([create('u'), { result: 'conflict' }])],
+    ['a read returns "gone" for a code that never existed', sequence([get, { result: 'gone' }])],
   ])('is not linearizable when %s', (_, events) => {
     expect(checkHistory(events, linkModel).verdict).toBe('not linearizable');
   });
 
-  it('that is not linearizable is reported with the key, the longest valid prefix and the impossible response', () => {
+  it('has a failure report that shows the key, the longest valid prefix and the impossible response', () => {
     const other: LinkEvent[] = [
       { process: 7, type: 'invoke', input: { f: 'get', key: 'other' } },
       { process: 7, type: 'ok', output: { result: 'absent' } },
@@ -107,7 +107,7 @@ function read(process: number, value: number | null): RegisterEvent[] {
 }
 
 describe('an operation with an unknown outcome', () => {
-  it('may never take effect', () => {
+  it('is allowed to have no effect', () => {
     expect(checkHistory([...unknownWrite(1, 5), ...read(2, null)], registerModel).verdict).toBe('linearizable');
   });
 
@@ -159,7 +159,7 @@ describe('an operation with an unknown outcome', () => {
     expect(checkHistory([...failed, ...read(2, null)], registerModel).verdict).toBe('linearizable');
   });
 
-  it('does not exhaust the search limits, even if the history contains 150 such operations', () => {
+  it('can occur 150 times in a history without exhausting the search limits', () => {
     const lost = Array.from({ length: 150 }, (_, index) => unknownWrite(index, index)).flat();
     const reads = Array.from({ length: 10 }, (_, index) => read(1_000, index * 10)).flat();
     const limits = { maxSteps: 5_000_000, maxBytes: 16 * 1024 * 1024 };
@@ -191,20 +191,20 @@ function badGet(key: string): KvEvent[] {
   ];
 }
 
-describe('search limits', () => {
+describe('a search with limits', () => {
   const model = kvModel(null);
 
-  it('give the verdict "undecided" when the step limit is reached', () => {
+  it('returns "undecided" when it reaches the step limit', () => {
     const verdict = checkHistory(hardAppends('k', 12), model, { maxSteps: 5_000, maxBytes: 1e8 });
     expect(verdict).toEqual({ verdict: 'undecided', key: 'k', limit: 'steps' });
   });
 
-  it('give the verdict "undecided" when the memory limit is reached', () => {
+  it('returns "undecided" when it reaches the memory limit', () => {
     const verdict = checkHistory(hardAppends('k', 12), model, { maxSteps: 1e9, maxBytes: 200_000 });
     expect(verdict).toEqual({ verdict: 'undecided', key: 'k', limit: 'memory' });
   });
 
-  it('do not hide a violation in one partition, even if the search of another partition reaches a limit', () => {
+  it('reports a violation in one partition even if it reaches a limit in another partition', () => {
     const events = [...hardAppends('k', 12), ...badGet('m')];
     const bySteps = checkHistory(events, model, { maxSteps: 5_000, maxBytes: 1e8 });
     const byMemory = checkHistory(events, model, { maxSteps: 1e9, maxBytes: 200_000 });

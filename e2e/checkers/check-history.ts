@@ -32,8 +32,8 @@ const FIRST_ROUND_STEPS = 10_000;
 const ROUND_GROWTH = 8;
 
 /**
- * Checks whether a recorded history is linearizable. Its events must be in chronological order. One non-linearizable
- * partition decides the verdict, even if other partitions are undecided.
+ * Checks whether a recorded history is linearizable. The events must be in chronological order. If any partition is not
+ * linearizable, the verdict is "not linearizable", even if other partitions are undecided.
  * @throws InvariantError if the history is malformed: a process has two open calls, or completes a call that it never
  * made.
  */
@@ -43,7 +43,7 @@ export function checkHistory<State, Input, Output>(
   limits: SearchLimits = DEFAULT_LIMITS,
 ): Verdict<Input, Output> {
   const pairing = pairOperations(events);
-  assert(pairing.kind === 'paired', `well-formed history: ${pairing.kind === 'malformed' ? pairing.message : ''}`);
+  assert(pairing.kind === 'paired', `the history is malformed: ${pairing.kind === 'malformed' ? pairing.message : ''}`);
   return checkOperations(pairing.operations, model, limits);
 }
 

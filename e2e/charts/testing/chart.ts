@@ -51,7 +51,7 @@ export class Chart {
   }
 
   /**
-   * Renders the chart with a server-side dry run, so that templates can look up objects as they do during an upgrade.
+   * Renders the chart with a server-side dry run, so that templates can look up objects, just as in an upgrade.
    * `server` is the URL of the API server.
    */
   async renderWith(server: string, values: Json = {}): Promise<readonly Manifest[]> {
@@ -97,7 +97,7 @@ export class Chart {
 }
 
 function manifestsOf(text: string): readonly Manifest[] {
-  // Kubernetes reads YAML 1.1, too.
+  // Like Helm, Kubernetes reads YAML 1.1.
   const documents = parseAllDocuments(text, { version: '1.1' });
   if (!Array.isArray(documents)) return [];
   return documents.map((one) => one.toJS() as Manifest | null).filter((one) => one !== null);

@@ -36,7 +36,7 @@ export function kubernetesSchema(definitions: Definitions, apiVersion: string, k
   return { $ref: `${prefix}${found[0]}`, definitions: Object.fromEntries(entries) };
 }
 
-/** Returns the strict JSON schema of a kind that one of `crds` defines. */
+/** Finds a kind in `crds`, and returns its strict JSON schema. */
 export function crdSchema(crds: readonly Crd[], apiVersion: string, kind: string): Json | undefined {
   const versions = crds.flatMap(({ spec }) =>
     spec.names.kind === kind ? spec.versions.map((one) => ({ ...one, apiVersion: `${spec.group}/${one.name}` })) : [],

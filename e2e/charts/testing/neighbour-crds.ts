@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fetches the CustomResourceDefinitions of cert-manager and the Prometheus operator. The charts and our operator create
-// resources of these kinds.
+// Fetches the CustomResourceDefinitions of cert-manager and the Prometheus operator. Our charts and our operator create
+// custom resources that these CRDs define.
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import type { Json, Manifest } from './chart.ts';
 const run = promisify(execFile);
 const fetchLimitMs = 5 * 60_000;
 
-/** The CRD files in each versioned Go module. */
+/** The paths of the CRD files, keyed by Go module and version. */
 const files: Readonly<Record<string, readonly string[]>> = {
   'github.com/cert-manager/cert-manager@v1.21.3': ['deploy/crds/cert-manager.io_certificates.yaml'],
   'github.com/prometheus-operator/prometheus-operator@v0.93.0': [

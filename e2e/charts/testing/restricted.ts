@@ -37,7 +37,7 @@ export function violations({ securityContext = {}, containers, volumes = [], ...
       ...(readOnlyRootFilesystem === true ? [] : [`${name} has a writable root file system`]),
       ...(capabilities?.drop?.includes('ALL') === true && capabilities.add === undefined
         ? []
-        : [`${name} keeps capabilities`]),
+        : [`${name} does not drop all capabilities, or adds some`]),
     ];
   });
   return [...ofPod, ...ofContainers];

@@ -16,7 +16,7 @@ function pathsOf(map: YAMLMap, prefix: string): string[] {
   });
 }
 
-/** Returns every path in the schema, and whether the value at that path rejects unknown fields. */
+/** Returns every path in the schema. For each path, `isClosed` indicates whether unknown fields are rejected there. */
 export function schemaPaths(schema: Json): ReadonlyMap<string, { readonly isClosed: boolean }> {
   const definitions = (schema['definitions'] ?? {}) as Readonly<Record<string, Json>>;
   const found = new Map<string, { readonly isClosed: boolean }>();
