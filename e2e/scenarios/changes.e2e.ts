@@ -63,7 +63,7 @@ it(
     expect(await shortlink.keys.get('hello')).toMatchObject({ value: `${changes}` });
 
     const last = [{ url: urlOf(changes) }, `${changes}`, { nextNumber: changes + 1 }];
-    await eventually('the last mark', () => JSON.stringify(marks.at(-1)).includes(`"nextNumber":${changes + 1}`));
+    await eventually('the last bookmark', () => JSON.stringify(marks.at(-1)).includes(`"nextNumber":${changes + 1}`));
     expect(marks.at(-1)).toMatchObject(last);
     for (const [link, key, stream] of marks)
       if (key !== undefined)

@@ -14,7 +14,7 @@ import { Workload } from '../harness/workload.ts';
 
 const settings = [
   'chunks.sealAfterBytes=40000',
-  // These tests count chunks, so prevent merges.
+  // These tests count chunks, so this setting prevents chunks from being merged.
   'chunks.maxCandidates=64',
   'ring.suspectAfterMs=2000',
   'ring.downAfterMs=4000',
@@ -80,12 +80,15 @@ it('every node serves links that have moved to the object store, and the hot tie
   expect(recreated.status).toBe(409);
 });
 
-it('shard upload --wait returns once every row is in the object store', async () => {
+it('`shard upload --wait` returns once every row is in the object store', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
   await load(cluster, 'u', 60);
   const uploaded = await cli(cluster, 'shard', 'upload', '--all', '--wait');
   expect(uploaded, uploaded.err).toMatchObject({ exitCode: 0 });
-  await eventually('no hot keys', async () => (await metric(cluster.node(0), 'shortlink_node_hot_keys')) === 0);
+  await eventually(
+    'the hot tier to be empty',
+    async () => (await metric(cluster.node(0), 'shortlink_node_hot_keys')) === 0,
+  );
   expect(await visit(cluster.node(2), 'u59')).toEqual({ status: 302, location: 'https://example.com/u/59' });
 });
 
@@ -110,7 +113,7 @@ it('serves every link when the chunk copies on the nodes are damaged or missing'
   await load(cluster, 'b', 800);
   await retired(cluster, 1);
   await eventually(
-    'no chunk to be moving',
+    'all chunk moves to finish',
     async () => (await metric(cluster.node(0), 'shortlink_node_chunks_moving')) === 0,
   );
   await Promise.all(cluster.nodes.map(async (node) => node.kill()));

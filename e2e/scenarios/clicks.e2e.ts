@@ -115,7 +115,7 @@ test('a graceful shutdown commits buffered visits, and a crash loses no committe
   await expectTotal('restart', 20);
 });
 
-test('a node with click counting disabled redirects without counting', async () => {
+test('if click counting is disabled on a node, the node serves redirects but does not count them', async () => {
   expect(await visit(cluster.node(2), 'restart')).toBe(302);
   await visit(cluster.node(1), 'restart');
   await cluster.node(2).terminate();

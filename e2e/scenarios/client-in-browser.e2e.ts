@@ -121,7 +121,7 @@ it('a page gets a descriptive error when it appends an oversized message', async
   );
 });
 
-it('a page can append messages even if it has more watches and consumers than the browser has connections', async ({
+it('a page can append messages even if its watches and consumers outnumber the browser’s connections', async ({
   skip,
 }) => {
   await using browser = await startBrowser(skip);

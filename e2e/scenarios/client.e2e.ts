@@ -7,7 +7,7 @@ import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
 it(
-  'if a node crashes, @shortlink/client continues its watches, appends and stream consumers',
+  'if a node crashes, watches, appends and stream consumers in @shortlink/client continue to work',
   { timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
@@ -35,7 +35,7 @@ it(
         if (observed.mark !== undefined) marks++;
       }
     })();
-    await eventually('the first mark', () => marks > 0);
+    await eventually('the first bookmark', () => marks > 0);
 
     const appended = [0];
     const keys: string[] = [];

@@ -43,10 +43,12 @@ it('the CLI manages links and keys, and returns a distinct exit code for each ki
   expect(await run('get', 'a')).toMatchObject({ exitCode: 3 });
 });
 
-it('the CLI fails over when a node is down, and ping names the unresponsive node', async () => {
+it('when a node is down, the CLI fails over and `ping` reports which node is unresponsive', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });
   await cluster.node(0).kill();
-  await eventually('dev to report that the node exited', () => cluster.output.includes('node0 ended (SIGKILL)'));
+  await eventually('shortlink dev to report that the node exited', () =>
+    cluster.output.includes('node0 ended (SIGKILL)'),
+  );
   expect(await cli(cluster, 'link', 'create', 'https://example.com')).toMatchObject({ exitCode: 0 });
   const ping = await cli(cluster, 'ping');
   expect(ping).toMatchObject({ exitCode: 5 });
@@ -74,7 +76,7 @@ it('adds a node to a dev cluster and removes another', async () => {
 });
 
 it.each(['SIGTERM', 'SIGINT', 'SIGKILL'] as const)(
-  'leaves no node running after shortlink dev receives %s',
+  'after `shortlink dev` receives %s, all of its nodes exit',
   async (signal) => {
     const data = mkdtempSync(join(tmpdir(), 'shortlink-e2e-'));
     const basePort = await freeBasePort(3);
