@@ -29,7 +29,7 @@ describe('columns', () => {
     expect(await read(content)).toMatchObject([menu]);
   });
 
-  test('the form of the URLs determines which column holds short URLs and which holds destinations', async () => {
+  test('the importer distinguishes the short URL column from the destination column by the form of the URLs', async () => {
     const rows = `https://s.example/a,${url}?x=1\nhttps://s.example/b,https://example.org/a/b`;
     for (const header of ['', 'URL,Ziel\n', 'URL,Link\n'])
       expect(await read(header + rows)).toMatchObject([{ code: 'a' }, { code: 'b' }]);
@@ -59,7 +59,7 @@ describe('columns', () => {
     expect(await read('/menu,/a\n/jobs,/b', { columns: { code: '1', url: '2' } })).toHaveLength(2);
   });
 
-  test('if a possible code first appears after line 200, the importer reports it and does not generate a code', async () => {
+  test('if a possible code first appears after line 200, the importer reports an error instead of generating a code', async () => {
     const csv = `url,Kürzel\n${`${url},\n`.repeat(200)}${url},menu`;
     expect((await read(csv)).at(-1)).toContain('pass --columns code="Kürzel"');
     expect((await read(`${`${url}\n`.repeat(200)}${url};menu`)).at(-1)).toContain('pass --separator');
@@ -86,7 +86,7 @@ describe('columns', () => {
     ]);
   });
 
-  test('the text "null" is treated as a missing value in a table cell, but as literal text in a JSON string', async () => {
+  test('the text "null" means a missing value in a table cell, but is taken literally in a JSON string', async () => {
     expect(await read(`key,url,expiresAt,title,description,tags\nmenu,${url},null,null,NULL,\\N`)).toEqual([menu]);
     expect(await read(JSON.stringify({ ...menu, title: 'null', notes: null }))).toEqual([{ ...menu, title: 'null' }]);
   });
@@ -101,7 +101,7 @@ describe('codes and destinations', () => {
     ['code', 'tool@1.2', { message: matching('cannot contain "@"') }],
     ['source', '/tool%40s.example', { message: matching('cannot contain "@"') }],
   ])(
-    'in the column %s, the cell %s is either parsed into a code and a host, or rejected',
+    'the importer either extracts a code and a host from a cell, or rejects the row (column "%s", cell "%s")',
     async (heading, cell, expected) => {
       expect((await readRows(`${heading},long_url\n${cell},${url}`)).rows).toMatchObject([expected]);
     },
@@ -133,8 +133,8 @@ describe('unsupported columns', () => {
       `INSERT INTO t (keyword, url, \`${key}\`) VALUES ('menu', '${url}', '${value}');`,
   };
 
-  describe.each(Object.entries(formats))('in %s', (_format, render) => {
-    test('are listed in a notice', async () => {
+  describe.each(Object.entries(formats))('%s format', (_format, render) => {
+    test('an unsupported column is listed in a notice', async () => {
       expect(await readRows(render('color', 'red'))).toMatchObject({
         rows: [{ link: menu }],
         notices: matching('color'),
@@ -152,7 +152,7 @@ describe('unsupported columns', () => {
       ['rules', 'staff only'],
       ['Nenosiri', '$2b$12$abc'],
       ['Mwisho', '2999-01-01'],
-    ])('such as %s prevent the link from being imported as public', async (key, value) => {
+    ])('if the column "%s" has a value, the link is not imported as public', async (key, value) => {
       const [row] = await read(render(key, value));
       if (typeof row === 'string') expect(row).toMatch(/invalid: .*pass --/);
       else expect(row).toMatchObject({ hasPassword: true });
@@ -192,7 +192,7 @@ test.each([
     /^ignored columns: shortUrls.pagination$/,
   ],
 ])(
-  'recognizes the product from its export, enables query forwarding and adds product-specific notices: %j',
+  "if an export comes from a known product, the importer enables query forwarding and adds that product's notices: %j",
   async (content, notices) => {
     const result = await readRows(content);
     expect(result.rows).toMatchObject([{ link: { ...menu, forwardQuery: true } }]);
@@ -209,6 +209,6 @@ test.each([
   ['server {\n  listen 80;\n}', 'no redirects'],
   ['server {\n  return 301 /a;', 'truncated'],
   ['<IfModule a>\nRedirect /a /b', 'truncated'],
-])('%j is rejected with a message that names the format or the defect', async (content, message) => {
+])('the file %j is rejected with a message that names its format or its defect', async (content, message) => {
   await expect(read(content)).rejects.toThrow(message);
 });

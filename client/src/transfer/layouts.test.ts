@@ -88,7 +88,7 @@ async function expectMostImported<T>(share: number, files: fc.Arbitrary<T>, isIm
   expect(results.filter(Boolean).length / results.length).toBeGreaterThan(share);
 }
 
-test('a delimited table in any layout yields the original links or is rejected', async () => {
+test('for any layout of a delimited table, the importer either returns the original links or rejects the input', async () => {
   const tables = fc.record({
     all: links,
     order: columns,
@@ -108,7 +108,7 @@ test('a delimited table in any layout yields the original links or is rejected',
   });
 });
 
-test('a JSON file in any layout yields the original links or is rejected', async () => {
+test('for any layout of a JSON file, the importer either returns the original links or rejects the input', async () => {
   const containers = [
     // Wrap a single item in an array. If a lone object contained only URLs, it would be read as a map from codes to
     // destinations.
@@ -130,7 +130,7 @@ test('a JSON file in any layout yields the original links or is rejected', async
   });
 });
 
-test('the redirect rules of web servers and static site hosts yield the original links', async () => {
+test('links written as redirect rules for a web server or a static site host are imported unchanged', async () => {
   const each = (all: readonly Link[], line: (code: string, url: string) => string) =>
     all.map(({ code, url }) => line(code, url)).join('\n');
   const formats = [

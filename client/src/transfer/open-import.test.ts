@@ -26,7 +26,7 @@ bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
       `"createdAt","domain","shortCode","shortUrl","longUrl","title","tags","visits"\n"2024-03-04T01:00:00+01:00","s.test","007","https://s.test/007","${url}","","a|b",12`,
     ],
     [
-      'Shlink after a spreadsheet',
+      'Shlink, edited in a spreadsheet',
       `createdAt,shortCode,shortUrl,longUrl,tags,visits\n2024-03-04,7,https://s.test/007,"${url}",a|b,12`,
     ],
     [
@@ -48,7 +48,7 @@ bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
         tags: ['a', 'b'],
       }),
     ],
-  ])('imports the code, destination, creation time, clicks and tags from: %s', async (_name, content) => {
+  ])('imports the code, destination, creation time, clicks and tags from an export (%s)', async (_name, content) => {
     expect(await read(content, { forwardQuery: false, columns: { forwardPath: '' } })).toEqual([
       { code: '007', url, createdAt: '2024-03-04T00:00:00.000Z', clicks: 12, tags: ['a', 'b'] },
     ]);
@@ -82,24 +82,24 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
 
   test.each([
     [
-      'a MySQL dump that mentions PostgreSQL',
+      'MySQL syntax and the word "PostgreSQL"',
       String.raw`INSERT INTO t (keyword, url, title) VALUES ('tea', '${url}', 'PostgreSQL\'s');`,
       "PostgreSQL's",
     ],
     ['hexadecimal values', `INSERT INTO t (keyword, url, title) VALUES (0x746561, '${url}', 0xc3a9);`, 'é'],
-    ['CR line ends', `-- dump\rINSERT INTO t (keyword, url, title)\rVALUES ('tea', '${url}', 'a');\r`, 'a'],
+    ['CR line endings', `-- dump\rINSERT INTO t (keyword, url, title)\rVALUES ('tea', '${url}', 'a');\r`, 'a'],
     [
-      'SQLite',
+      'a SQLite string that ends with a backslash',
       String.raw`BEGIN TRANSACTION;INSERT INTO t (address, target, description) VALUES ('tea', '${url}', 'C:\');`,
       'C:\\',
     ],
     [
-      'line breaks from SQLite',
+      'line breaks encoded by SQLite',
       String.raw`PRAGMA x;INSERT INTO t (address, target, description) VALUES ('tea', '${url}', replace('a\nb','\n',char(10)));`,
       'a b',
     ],
     [
-      'escapes from SQLite 3.50',
+      'escape sequences written by SQLite 3.50',
       String.raw`PRAGMA x;INSERT INTO t (address, target, description) VALUES ('tea', '${url}', unistr('a\u000ab\\'));`,
       'a b\\',
     ],
@@ -108,7 +108,7 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
       `COPY t (address, target, description, password) FROM stdin; \ntea\t${url}\ta\t\\N \n\\. \n`,
       'a',
     ],
-  ])('imports an SQL dump: %s', async (_name, dump, title) => {
+  ])('imports an SQL dump that contains %s', async (_name, dump, title) => {
     expect(await read(dump)).toEqual([{ code: 'tea', url, title }]);
   });
 
@@ -134,7 +134,7 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
     ['url,disabled,deleted_at\nhttps://example.com/,no,2024-01-01', matching('skipped')],
     ['url,max visits\nhttps://example.com/,few', matching('invalid')],
     ['{"longUrl": "https://example.com/", "visits": 2, "meta": {"maxVisits": 3}}', { maxVisits: 3, usedVisits: 2 }],
-  ])('the link restriction in %j is preserved, or the row is not imported', async (content, expected) => {
+  ])("the importer either preserves a link's restriction or does not import the row: %j", async (content, expected) => {
     expect(await read(content)).toMatchObject([expected]);
   });
 });
@@ -146,7 +146,7 @@ describe('user-edited files', () => {
 
   test.each<[string, string | Uint8Array]>([
     ['semicolons', `sep=;\n${csv(';')}`],
-    ['tabs and CR', csv('\t').replaceAll('\n', '\r')],
+    ['tabs and CR line endings', csv('\t').replaceAll('\n', '\r')],
     ['spaces after commas', csv(', ')],
     [
       'a BOM, CRLF, title rows and empty rows',
@@ -170,7 +170,7 @@ describe('user-edited files', () => {
       clicks,
       csv(',', undefined, clicks),
     ]),
-  ])('are imported correctly with %s', async (_name, content) => {
+  ])('each variant of a file yields the same link (variant: %s)', async (_name, content) => {
     expect(await read(content)).toEqual(expected);
     expect(await read(content, {}, 1)).toEqual(expected);
   });
@@ -194,7 +194,7 @@ describe('user-edited files', () => {
     expect(await read(line, { columns: { url: 'Ziel', creatorId: '', status: '' } })).toEqual([{ url }]);
   });
 
-  test('a file of URLs with optional codes needs no header', async () => {
+  test('a file that contains only URLs and optional codes does not need a header', async () => {
     expect(await read('https://example.com/b\nhttps://example.com/a;tea')).toMatchObject([{}, { code: 'tea' }]);
     expect(await read('https://example.com/a;tea\nhttps://example.com/b')).toEqual([
       { url: 'https://example.com/a', code: 'tea' },
@@ -202,7 +202,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('later rows determine the date order, and an ambiguous date is an error only in the expiry column', async () => {
+  test('the date order is inferred from later rows; an ambiguous date is an error only in the expiry column', async () => {
     const row = (heading: string, ...dates: string[]) =>
       [`url,${heading}`, ...dates.map((date) => `https://example.com/,${date}`)].join('\n');
     const many = Array.from({ length: 300 }, () => '03/04/2024');
@@ -217,7 +217,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('any text survives a CSV export and import, and no cell can be read as a formula', async () => {
+  test('CSV export and import preserve any text, and no exported cell can be interpreted as a formula', async () => {
     const pieces = fc.constantFrom('\n', '\n'.repeat(300), ';', '\t', ',', '"', "'", ' ', '=', '-', '＝', `a,${url}`);
     const texts = fc.array(pieces).map((some) => `${some.join('').trimStart()}.`);
     const property = fc.asyncProperty(texts, async (notes) => {
@@ -253,7 +253,7 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('the error for an unknown column or encoding names the option that resolves it', async () => {
+  test('if a column or the encoding is not recognized, the error names the option to set', async () => {
     const german = 'Kürzel,Ziel,Abteilung\ntea,https://example.com/,Einkauf';
     await expect(read(german)).rejects.toMatchObject({ option: 'columns', message: matching('"Ziel"') });
     await expect(read(german, { columns: { url: 'Ziel', code: 'typo' } })).rejects.toThrow('no column "typo"');
