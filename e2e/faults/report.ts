@@ -33,7 +33,7 @@ export function trialLine(trial: Trial): string {
     seconds(lastedMs),
     `${operations} operations, ${unanswered} without a response`,
     `slowest response ${seconds(slowestMs)}`,
-    `writes everywhere after ${seconds(acceptedMs)}`,
+    `all nodes accepted writes after ${seconds(acceptedMs)}`,
     problems.length === 0 ? 'ok' : 'VIOLATION',
   ].join('; ');
 }
@@ -68,7 +68,7 @@ export function renderReport(report: FaultsReport): string {
     row(headers.map(() => '---')),
     ...rows.map(row),
     '',
-    `${report.links} links were rechecked at the end, and ${report.problems.length} of them were wrong.`,
+    `${report.links} links were rechecked at the end, and ${report.problems.length} of them returned an unexpected response.`,
     ...report.problems.slice(0, 20),
   ].join('\n');
 }

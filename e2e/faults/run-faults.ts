@@ -39,7 +39,7 @@ export async function runFaults(flags: FaultFlags, hooks: LoadHooks): Promise<Fa
       const directory = join(flags.reports, `${fault.name}-${seed}`);
       saveEvidence(directory, cluster, trial, histories);
       hooks.note(`${trial.problems.slice(0, 5).join('\n')}\nhistories and logs: ${directory}`);
-      hooks.note(`again: npm run -s faults -- --seed ${seed} --only ${fault.name} --nodes ${flags.nodes}`);
+      hooks.note(`to reproduce: npm run -s faults -- --seed ${seed} --only ${fault.name} --nodes ${flags.nodes}`);
     }
     if (isHealthy) problems.push(...(await known.problems(cluster.targets, known.size)));
     links += known.size;
@@ -47,7 +47,10 @@ export async function runFaults(flags: FaultFlags, hooks: LoadHooks): Promise<Fa
   return { trials, links, problems };
 }
 
-/** Picks the fault for a seed. Each round covers every kind once, in a shuffled order. */
+/**
+ * Picks the fault for a seed. Consecutive seeds are grouped into rounds, and each round uses every kind of fault once,
+ * in a shuffled order.
+ */
 function faultOf(kinds: readonly Fault[], seed: number): Fault {
   const random = seededRandom(Math.floor(seed / kinds.length));
   const order = kinds.map((kind) => ({ kind, place: random() })).toSorted((a, b) => a.place - b.place);

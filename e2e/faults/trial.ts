@@ -23,7 +23,7 @@ export interface Trial {
   readonly what: string;
   readonly lastedMs: number;
   readonly operations: number;
-  /** The number of operations with an unknown outcome, excluding stale redirects. */
+  /** The number of operations whose outcome is unknown. Stale redirects are not included. */
   readonly unanswered: number;
   /** The number of redirects that were marked as possibly stale. */
   readonly stale: number;
@@ -56,7 +56,7 @@ export async function tryFault(
   const startMs = performance.now();
   const what = await fault.inflict(stage, links).catch((error: unknown) => {
     noteFailure(error);
-    return 'it could not be injected or healed';
+    return 'the fault could not be injected or healed';
   });
   const healedMs = performance.now();
   await writesEverywhere(targets).catch(noteFailure);

@@ -28,9 +28,13 @@ export class AuditedData implements Disposable {
     this.#webhookId = webhookId;
   }
 
-  /** @param upload moves everything written so far to the cold tier */
+  /** @param upload a callback that moves all data written so far to the cold tier */
   static async write(api: Api.Methods, upload: () => Promise<unknown>): Promise<AuditedData> {
-    await eventually('the audit log', async () => (await api.getCluster()).audit?.state === 'on', patienceMs);
+    await eventually(
+      'the audit log to be enabled',
+      async () => (await api.getCluster()).audit?.state === 'on',
+      patienceMs,
+    );
     const receiver = await startReceiver();
     const { id, secret } = await api.createWebhook({ body: { url: receiver.url, types: ['link.blocked'] } });
     receiver.secret = secret;
@@ -59,7 +63,7 @@ export class AuditedData implements Disposable {
     const expected = [...this.#codes, ...(await blockLinks(api, `check${this.#checks++}`))];
     if (isRestored) await api.updateWebhook({ id, body: { paused: false } });
     const isDelivered = (code: string): boolean => this.#receiver.deliveries.some(({ data }) => data.subject === code);
-    await eventually('the deliveries', () => expected.every(isDelivered), patienceMs);
+    await eventually('the webhook deliveries', () => expected.every(isDelivered), patienceMs);
     assert.deepEqual(this.#receiver.errors, []);
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts Chromium. The executable is located through the CHROMIUM variable or the PATH. If it is not found, the Linux
-// distribution's package is downloaded.
+// Starts Chromium. The executable is taken from the CHROMIUM environment variable or found on the PATH. If neither
+// provides it, the Linux distribution's Chromium package is downloaded.
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
@@ -23,7 +23,7 @@ async function findChromium(): Promise<LaunchOptions | { readonly why: string }>
   };
 }
 
-// Runs on import, so that the download does not count toward a test's timeout.
+// This runs when the module is imported, so that the download does not count toward a test's timeout.
 const found = await findChromium();
 
 /** Starts the browser, or skips the test if Chromium is unavailable. */

@@ -7,7 +7,7 @@ import { eventually } from './wait.ts';
 
 export interface CacheRoles {
   readonly owner: TestNode;
-  /** A running node that forwards to the owner. */
+  /** A running node that forwards requests to the owner. */
   readonly other: TestNode;
   readonly epoch: number;
 }
@@ -18,12 +18,12 @@ interface ListedCache {
   readonly epoch: number;
 }
 
-/** Waits until every running node serves database 0, and finds its owner. */
+/** Waits until every running node serves database 0, and returns the node that owns that database. */
 export async function cacheRoles({ nodes }: TestCluster): Promise<CacheRoles> {
   const running = nodes.filter((node) => node.isRunning());
   for (const node of running) {
     using client = await RespClient.connect(node.respPort);
-    await eventually('the cache', async () => (await client.call('EXISTS probe')) === ':0', 60_000);
+    await eventually('the node to serve database 0', async () => (await client.call('EXISTS probe')) === ':0', 60_000);
   }
   const response = await fetch(`${running[0]?.api}/api/v1/caches`);
   const { caches } = (await response.json()) as { readonly caches: readonly ListedCache[] };
@@ -33,7 +33,7 @@ export async function cacheRoles({ nodes }: TestCluster): Promise<CacheRoles> {
   );
   const owner = defined(
     running.find(({ name }) => name === ownerName),
-    'the owner',
+    'the owner of database 0',
   );
   return { owner, other: running.find((node) => node !== owner) ?? owner, epoch };
 }

@@ -8,7 +8,7 @@ export async function checkpointed(cluster: TestCluster, shards = 1): Promise<vo
   await eventually('a checkpoint', async () => {
     const pages = await Promise.all(cluster.nodes.map(async ({ ops }) => (await fetch(`${ops}/metrics`)).text()));
     const ages = [...pages.join('\n').matchAll(/^shortlink_node_checkpoint_age_seconds.* (\S+)$/gm)];
-    // The 3 s margin is needed because the metrics may be two seconds old.
+    // Allow a margin of 3 s, because the metrics may be up to 2 s old.
     return ages.length >= shards && ages.every(([, age]) => Number(age) * 1000 < performance.now() - startMs - 3000);
   });
 }

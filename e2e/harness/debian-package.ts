@@ -17,7 +17,7 @@ export function findOnPath(program: string): string | undefined {
 
 /**
  * Downloads and unpacks a package, with any dependencies that the machine lacks. The result is cached. The returned
- * directory mirrors the layout of `/`.
+ * directory has the same layout as the root file system.
  */
 export async function unpackPackage(name: string): Promise<{ readonly folder: string } | { readonly why: string }> {
   const folder = join(root, 'node_modules', '.cache', name);
