@@ -43,8 +43,8 @@ interface ShardHistory {
   readonly garbage: Map<string, { readonly index: number; readonly atUs: number }>;
   readonly referred: Set<string>;
   /**
-   * The digest and placement size of each sealed generation. Both are recorded just before the first replica retires
-   * the generation.
+   * The content digest of each sealed generation, and the number of nodes in its placement. Both are recorded just
+   * before the first replica retires the generation.
    */
   readonly sealed: Map<number, { readonly digest: string; readonly nodes: number | undefined }>;
   /**
@@ -61,12 +61,12 @@ export interface ChunkInvariantsOptions {
   readonly bucket: MemoryBucket;
   readonly violations: Violations;
   readonly promises: ChunkPromises;
-  /** Set for a restored cluster, whose chunks may be named after another cluster. */
+  /** Set this for a restored cluster, because the names of its chunks may contain another cluster's ID. */
   readonly clusterId?: ClusterId | undefined;
   readonly map?: () => ClusterMap | undefined;
 }
 
-/** Matches no lifecycle version, which forces all records to be read. */
+/** This value matches no lifecycle version, so passing it forces all records to be read. */
 const noVersion = -1;
 const noRecords: LifecycleRecords = { generations: [], chunks: [], garbage: [] };
 
@@ -85,7 +85,7 @@ export class ChunkInvariants {
   readonly #shards = new Map<ShardId, ShardHistory>();
   /** The slot and lifecycle version that were last checked, by replica. */
   readonly #seen = new WeakMap<Replica, string>();
-  /** Every copy that was ever complete, identified by its node and object name. */
+  /** Every chunk copy that has been complete at any time. Each entry consists of the node ID and the object name. */
   readonly #copies = new Set<string>();
 
   constructor(world: World, options: ChunkInvariantsOptions) {
@@ -158,7 +158,7 @@ export class ChunkInvariants {
   deleting(name: string): void {
     const published = this.#map()?.retired === undefined ? undefined : newestPublishedMap(this.#bucket, name);
     for (const [shard, { records, garbage }] of this.#shards) {
-      // If a split or merge has replaced the shard, skip it. Neither the cluster nor a restore needs such a shard.
+      // Skip a shard that a split or merge has replaced. Neither the running cluster nor a restore needs its objects.
       if (shard < (published?.nextShardId ?? 0) && isReplaced(published, shard)) continue;
       const place = `shard ${shard}: ${name}`;
       if (namesOf(records).has(name))
@@ -289,8 +289,8 @@ export class ChunkInvariants {
 }
 
 /**
- * Returns whether a repair rewrote the chunk. A repair is a single-input merge that turns the damaged object into
- * garbage.
+ * Returns whether a repair rewrote the chunk. A repair is a merge whose only input is the damaged object, which then
+ * becomes garbage.
  */
 function isRewritten({ retired, garbage }: ShardHistory, { firstGeneration, object }: ChunkRecord): boolean {
   const known = retired.get(firstGeneration);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the reads of a series against the additions to that series. Each process adds only to its own sums, so every
-// sum has known bounds. The upper bound is the total that the process accepted, and the lower bound is the total that
-// it reported as committed. If an addition was accepted but not committed, only a crash may lose it.
+// Checks that reads of a series are consistent with the additions made to it. Each process adds only to its own sums,
+// so every sum has known bounds. The upper bound is the total that the process accepted. The lower bound is the total
+// that the process reported as committed. An accepted but uncommitted addition may be lost only in a crash.
 import type { Sums } from '../../src/core/statemachine/rows/series-row.ts';
 import type { SeriesValues } from '../../src/services/series/series-reader.ts';
 import type { Violations } from './violations.ts';
@@ -37,7 +37,7 @@ export class CountLedger {
 
   /**
    * Returns the lower bounds for a confirmed read that starts now. If `isComplete` is true for a process, the read must
-   * include all of its accepted additions. Otherwise, it must include only the committed additions.
+   * include all additions that the process accepted. Otherwise, only the committed additions are required.
    */
   floors(isComplete: (process: number) => boolean): Floors {
     return new Map(

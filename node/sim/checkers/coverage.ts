@@ -29,7 +29,7 @@ const branchesByText = new Map([
   ['formation is refused', 'the formation guard blocks a new cluster'],
 ]);
 
-/** The tracked branches that are detected by a chunk event. */
+/** Maps each chunk event to the tracked branch that it indicates. */
 const branchesByEvent = new Map<ChunkEvent, string>([
   ['exported', 'a generation is uploaded'],
   ['exportLost', 'an upload loses a race'],
@@ -41,7 +41,7 @@ const branchesByEvent = new Map<ChunkEvent, string>([
   ['diskFull', 'a copy does not fit on the disk'],
 ]);
 
-/** The tracked branches that are detected by the verdict on a stream write. */
+/** Maps each verdict on a stream write to the tracked branch that it indicates. */
 const branchesByVerdict = new Map<StreamVerdict, string>([
   ['repeated', 'a producer repeats a batch'],
   ['gap', 'a producer’s batch arrives out of order'],

@@ -24,7 +24,7 @@ export class EventLedger {
     this.#changesByCode.set(code, (this.#changesByCode.get(code) ?? new Set<string>()).add(`${type}@${revision}`));
   }
 
-  /** Forgets a link whose last change has an unknown outcome. */
+  /** Stops tracking a link because the outcome of its last change is unknown. */
   abandon(code: string): void {
     this.#changesByCode.delete(code);
   }
@@ -34,8 +34,8 @@ export class EventLedger {
     const eventsByCode = Map.groupBy(events, ({ subject }) => subject);
     const textOf = (code: string): string =>
       (eventsByCode.get(code) ?? []).map(({ type, revision }) => `${type}@${revision}`).join(' ');
-    // Check the order of events for every link. This includes the links of other clients, although the ledger does not
-    // know all changes to those links.
+    // Check the order of events for every link, including links of other clients. The order can be checked even if the
+    // ledger does not know all of a link's changes.
     for (const [code, some] of eventsByCode)
       if (some.some(({ revision }, i) => revision <= (some[i - 1]?.revision ?? 0)))
         return report(`the events of ${code} are repeated or out of order: ${textOf(code)}`);

@@ -10,8 +10,8 @@ import type { KvReader } from '../../src/ports/kv-engine.ts';
 const scanMaxRows = 100_000;
 
 /**
- * Returns a replica's reported number of hot rows for links and keys. Each sealed generation counts as at least one
- * row.
+ * Returns the number of hot link rows and key rows that a replica reports. Each sealed generation counts as at least
+ * one row.
  */
 export function hotRowsOf(replica: Replica, store: KvReader): number {
   const state = stateOf(replica, store);
