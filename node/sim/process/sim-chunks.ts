@@ -34,7 +34,10 @@ import { simCodec } from './sim-codec.ts';
 import type { SimThread } from './sim-thread.ts';
 import { connectThreads, soonOf } from './threads.ts';
 
-/** Disk cache sizes: zero (disabled), so small that the cache is always full, and large enough for a whole run. */
+/**
+ * The disk cache sizes to choose from. The first disables the cache, the second keeps it always full, and the third is
+ * large enough for a whole run.
+ */
 const diskCacheSizes = [0, 200_000, 10_000_000];
 
 /** The delay between two steps of chunk work. Other events, such as a crash, can happen in between. */

@@ -54,7 +54,7 @@ export class SimNode {
     return this.#options.config.addresses.peer;
   }
 
-  /** The description with which the node registers in a cluster. */
+  /** The name, zone, weight and addresses that the node registers with a cluster. */
   get description(): NewNode {
     const { name, zone = '', weight, addresses } = this.#options.config;
     return { name, zone, weight, addresses };
@@ -93,7 +93,7 @@ export class SimNode {
     this.process?.crash('killed');
   }
 
-  /** Replaces the disk by an empty one. The node returns under a new id. */
+  /** Replaces the disk with an empty one. The node gets a new ID when it restarts. */
   wipe(): void {
     this.crash();
     this.#options.world.note('wipe', this.name);

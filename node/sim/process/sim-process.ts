@@ -53,7 +53,7 @@ export interface ProcessHooks {
   readonly chunks?: ChunkWorld | undefined;
   /** Called for each line that the engine logs. */
   readonly onLog?: ((message: string) => void) | undefined;
-  /** Called if the engine exits, unless the simulation injected the cause. */
+  /** Called if the engine exits with an error that the simulation did not inject. */
   readonly onDefect: (process: SimProcess, error: unknown) => void;
   readonly onStarted: (process: SimProcess) => void;
 }
@@ -119,7 +119,7 @@ export class SimProcess implements Endpoint, ProcessParts {
     this.name = options.name;
     this.address = config.addresses.peer;
     this.random = random;
-    // A monotonic clock counts from boot, which may be weeks ago.
+    // A monotonic clock counts from boot, and the machine may have been up for weeks.
     this.clock = clock.countingFrom(random.split('clock').int(2 ** 32));
     const { promise, resolve } = Promise.withResolvers<void>();
     this.death = promise;

@@ -17,22 +17,22 @@ const firstLetters = Array.from({ length: 36 }, (_, digit) => digit.toString(36)
 type Step = readonly [what: string, run: (gateway: Gateway, code: string) => Promise<unknown>];
 
 const steps: readonly Step[] = [
-  ['a new link', async (gateway, code) => gateway.create({ url: urlOf(code, 1), code }, `${code} 1`)],
-  ['an update', async (gateway, code) => gateway.updateLink(code, urlOf(code, 2), `${code} 2`)],
-  ['a read', async (gateway, code) => gateway.destinationOf(code)],
-  ['a visitor', async (gateway, code) => gateway.destinationOf(code)],
-  ['a deletion', async (gateway, code) => gateway.deleteLink(code, `${code} 3`)],
+  ['creating a link', async (gateway, code) => gateway.create({ url: urlOf(code, 1), code }, `${code} 1`)],
+  ['updating a link', async (gateway, code) => gateway.updateLink(code, urlOf(code, 2), `${code} 2`)],
+  ['reading a link', async (gateway, code) => gateway.destinationOf(code)],
+  ['following a link', async (gateway, code) => gateway.destinationOf(code)],
+  ['deleting a link', async (gateway, code) => gateway.deleteLink(code, `${code} 3`)],
   [
-    'a key',
+    'writing a key',
     async (gateway, code) =>
       gateway.putKey(utf8(code), utf8(code), { idempotencyKey: `${code} 4`, ifRevision: undefined }),
   ],
-  ['a read of a key', async (gateway, code) => gateway.getKey(utf8(code))],
+  ['reading a key', async (gateway, code) => gateway.getKey(utf8(code))],
 ];
 
 /**
- * Checks that a healed cluster soon accepts every kind of request, on every node and for every shard. Without this
- * check, a cluster could pass by keeping its data while rejecting writes forever.
+ * Checks that, soon after the faults are healed, every node accepts every kind of request for every shard. Without this
+ * check, a cluster that keeps its data but rejects writes forever would pass.
  */
 export async function acceptEverything(cluster: Cluster, violations: Violations): Promise<void> {
   const { world } = cluster;
@@ -45,7 +45,7 @@ export async function acceptEverything(cluster: Cluster, violations: Violations)
       const rejection = await rejectionOf(cluster.gatewayOf(node), codesOfAllShards(map, `-${node.name}-${attempt}`));
       if (rejection === undefined) return;
       if (world.nowUs > untilUs) {
-        violations.add('liveness', `${node.name} rejects ${rejection} after healing`);
+        violations.add('liveness', `after the faults were healed, ${node.name} still rejects ${rejection}`);
         return;
       }
       await world.sleep(second);
