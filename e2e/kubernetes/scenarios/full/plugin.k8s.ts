@@ -13,7 +13,7 @@ const limitMs = 240_000;
 const nodeCount = 4;
 
 scenario(
-  'the commands of kubectl shortlink work on a real cluster, and no request fails',
+  'the kubectl shortlink commands work on a real cluster without causing any request to fail',
   { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;
@@ -103,7 +103,10 @@ async function untilState(cluster: TestedCluster, pod: string, wanted: string | 
   );
 }
 
-/** Returns the number of files in the report. Also returns the paths of any files that contain a secret. */
+/**
+ * Runs `kubectl shortlink report`, and returns the number of files written and the paths of any files that contain a
+ * secret.
+ */
 async function reportWith(plugin: (...args: readonly string[]) => Promise<string>, secrets: readonly string[]) {
   const parent = mkdtempSync(join(tmpdir(), 'plugin-'));
   try {

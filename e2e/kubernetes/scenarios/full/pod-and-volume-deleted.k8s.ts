@@ -4,7 +4,7 @@ import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'if a pod loses its volume, it joins as a new node and replaces the old node',
+  'a pod that loses its volume joins the cluster as a new node, which replaces the old node',
   { limitMs: 600_000 },
   async (world) => {
     const cluster = await world.cluster();

@@ -12,14 +12,14 @@ const url = 'https://example.com/';
 const watchedMs = 20_000;
 
 scenario(
-  'after two of three volumes are lost, the Service keeps redirecting and the status names the volume to keep',
+  'if two of three volumes are lost, the Service still redirects, and the status reports which volume to keep',
   { limitMs: 480_000 },
   async (world) => {
     const { namespace, objects } = world;
     const cluster = await world.cluster({ redirect: { serveWithoutQuorum: true } });
     const service = asTarget(await world.expose(cluster), await cluster.token());
     const visit = async () => follow(service, 'known').catch(() => undefined);
-    await eventually('the Service', async () => (await visit())?.status === 404);
+    await eventually('the Service to respond', async () => (await visit())?.status === 404);
     expect((await createLink(service, { url, code: 'known' })).status).toBe(201);
     await staysTrueFor(2000, 'the link redirects', async () => (await visit())?.location === url);
 
@@ -27,8 +27,12 @@ scenario(
     await Promise.all([1, 2].map(async (ordinal) => cluster.deletePod(ordinal)));
     const diagnosis = /Lost or empty volumes: data-links-1, data-links-2\. Keep [^:]*: data-links-0\./;
     const untilDiagnosed = async () =>
-      cluster.until('the diagnosis', (seen) => diagnosis.test(condition(seen, 'Degraded')?.message ?? ''), 180_000);
-    await world.timed('until the status names the volumes', untilDiagnosed);
+      cluster.until(
+        'a list of lost volumes',
+        (seen) => diagnosis.test(condition(seen, 'Degraded')?.message ?? ''),
+        180_000,
+      );
+    await world.timed('detection of the lost volumes', untilDiagnosed);
     await eventually('a stale redirect', async () => (await visit())?.isStale === true);
     await staysTrueFor(watchedMs, 'the Service redirects', async () => (await visit())?.location === url);
 

@@ -30,8 +30,8 @@ interface Regions {
 }
 
 /**
- * Returns a pod's fully qualified host name. This name differs from the default peer host, which simulates regions in
- * different Kubernetes clusters.
+ * Returns a pod's fully qualified host name. The test uses this name instead of the default peer host to simulate
+ * regions in different Kubernetes clusters.
  */
 const hostOf = (world: World, cluster: string, pod: string): string =>
   `${pod}.${cluster}-nodes.${world.namespace}.svc.cluster.local`;
@@ -67,8 +67,8 @@ async function deleteWithVolumes({ provider, namespace }: World, cluster: Tested
 }
 
 /**
- * Tries to add a region whose node names are already used by the first region. The first attempt uses a wrong port, the
- * second uses a wrong CA, and the third uses the correct settings. Afterwards, this function deletes the region's
+ * Checks the errors that a misconfigured region reports. The region first has a wrong port, then a wrong CA, and
+ * finally only a node name that the first region already uses. Afterwards, this function deletes the region's
  * ShortLinkCluster.
  */
 async function misconfigure({ first, other, authority, spec }: Regions): Promise<void> {
@@ -97,7 +97,7 @@ async function requestSecond(
 
 async function untilReaders(us: TestedCluster): Promise<void> {
   await us.until(
-    'two readers of every shard',
+    'every shard to have two readers',
     (seen) => isConverged(seen) && seen.status?.shards?.every(({ readers }) => readers === 2) === true,
     limitMs,
   );
@@ -121,10 +121,14 @@ async function drop({ other, eu }: Regions, us: TestedCluster): Promise<void> {
   await eu.apply({ regions: { homes: ['eu'] } });
   await untilReason(us, 'Left');
   await deleteWithVolumes(other, us);
-  await eu.until('one region', (seen) => isConverged(seen) && seen.status?.regions?.length === 1, limitMs);
+  await eu.until(
+    'only one region to remain',
+    (seen) => isConverged(seen) && seen.status?.regions?.length === 1,
+    limitMs,
+  );
 }
 
-/** Adds the region again. Initially, its peer host has no DNS records. */
+/** Adds the second region again, first with a peer host that has no DNS records and then with the correct one. */
 async function rejoin(regions: Regions): Promise<TestedCluster> {
   const { other } = regions;
   const us = await requestSecond(regions, { replicas: 2, redirect: { serveWithoutQuorum: true } }, 'typo');
@@ -134,7 +138,9 @@ async function rejoin(regions: Regions): Promise<TestedCluster> {
   return us;
 }
 
-/** Follows the manual to salvage the cluster from the read replicas. */
+/**
+ * Deletes the home region, and then follows the manual to salvage the cluster from the other region's read replicas.
+ */
 async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster): Promise<void> {
   const far = asTarget(await other.expose(us), await us.token());
   await expectLinks(far);
@@ -158,7 +164,7 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 }
 
 scenario(
-  'a second region can join, become a home region, leave, rejoin, and recover from the loss of the first region',
+  'a second region can be added and removed, and can restore the cluster if the first region is lost',
   { limitMs: 3_000_000, needs: ['namespaces', 'tls', 'objectStore', 'kubectl', 'helm'] },
   async (world) => {
     const other = await world.sibling('us');
@@ -172,7 +178,7 @@ scenario(
     await eu.requestUpload();
     await eu.untilUploaded(limitMs);
 
-    // Both regions use the CA that the operator created, so the nodes trust each other throughout.
+    // Both regions use the CA that the operator created, so the nodes trust each other at every step.
     const ca = await world.objects.get(kinds.secrets, { namespace: world.namespace, name: 'links-ca' });
     const authority = { certificate: secretText(ca, 'tls.crt'), key: secretText(ca, 'tls.key') };
     const regions = { first: world, other, eu, authority, spec: { objectStore, tls } };
@@ -189,7 +195,7 @@ scenario(
     const far = asTarget(await other.expose(us), await us.token());
     await createLink(far, { code: 'far', url: 'https://example.com/far' });
     await expectLinks(far);
-    await world.timed('adding a home', async () => addHome(eu, us));
+    await world.timed('adding a home region', async () => addHome(eu, us));
     await world.timed('rolling update of both regions', async () => {
       for (const cluster of [eu, us]) await cluster.apply({ image: world.provider.images.next });
       for (const cluster of [eu, us]) await cluster.untilConverged(limitMs);

@@ -19,7 +19,7 @@ scenario(
     await using operator = await world.provider.installRelease(release);
     const cluster = await world.cluster({ objectStore: (await world.objectStoreSpec()).spec });
     await cluster.until(
-      'the feature level of the release',
+      'the cluster to report the released feature level',
       ({ status }) => status?.level?.current === releasedLevel,
       stepMs,
     );

@@ -31,12 +31,12 @@ scenario(
     const source = await reach(world, cluster);
     expect((await createLink(source, { url, code: 'before' })).status).toBe(201);
 
-    // A backup takes a checkpoint of every shard, so the link is in the bucket after these commands.
+    // A backup takes a checkpoint of every shard, so the link is in the bucket once the documented commands have run.
     const [, created, verified, listed] = await manual.run('Backups on Kubernetes');
     expect([created, verified].join('')).toMatch(/before-import is complete.*before-import is intact/s);
     expect(listed).toContain('before-import');
     await cluster.until(
-      'the backup in the status',
+      'the status to report the verified backup',
       ({ status }) => status?.backup?.lastName === 'before-import' && status.backup.verifiedAt !== undefined,
       60_000,
     );
@@ -71,7 +71,7 @@ scenario(
 async function reach(world: World, cluster: TestedCluster): Promise<LinksTarget> {
   const service = asTarget(await world.expose(cluster), await cluster.token());
   await eventually(
-    'the Service',
+    'the Service to respond',
     async () => (await follow(service, 'unknown').catch(() => {}))?.status === 404,
     60_000,
   );

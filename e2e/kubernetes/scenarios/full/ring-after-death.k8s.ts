@@ -15,7 +15,7 @@ scenario(
     const machine = (await cluster.pod(2))?.spec.nodeName ?? '';
     await world.provider.machines.off(machine);
     try {
-      await world.timed('until every chunk has two copies on other nodes', async () =>
+      await world.timed('re-replication of the chunks', async () =>
         cluster.until(
           'the node to be OUT and every chunk to have two copies on other nodes',
           ({ status }) => {
@@ -33,7 +33,7 @@ scenario(
     } finally {
       await world.provider.machines.on(machine);
     }
-    await world.timed('until the cluster matches its spec again', async () => cluster.untilConverged(300_000));
+    await world.timed('convergence after the machine is powered on', async () => cluster.untilConverged(300_000));
     expect(await load.verdict()).toEqual([]);
     world.measure('load', load.summary);
   },

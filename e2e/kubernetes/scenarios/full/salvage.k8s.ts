@@ -56,7 +56,7 @@ scenario(
       expect(spec['bootstrap']).toEqual({ fromObjectStore: {} });
       const head = { apiVersion: 'shortlink.dev/v1alpha1', kind: 'ShortLinkCluster', metadata: { name: 'links' } };
       manual.save('links.yaml', { ...head, spec });
-      await world.timed(`re-creation after links-${survivor} survived`, async () =>
+      await world.timed(`re-creation of the cluster from links-${survivor}`, async () =>
         manual.run(recreation, usesHelm ? 1 : 0),
       );
       await cluster.untilConverged(limitMs);
@@ -71,7 +71,10 @@ scenario(
   },
 );
 
-/** Deletes all pods and volumes except the survivor's. Returns the lost pods, formatted for the `--lost` option. */
+/**
+ * Deletes all pods and volumes except the survivor's. Returns the names of the deleted pods, formatted for the `--lost`
+ * option.
+ */
 async function loseAllBut({ objects, namespace }: World, cluster: TestedCluster, survivor: number): Promise<string> {
   const ordinals = [0, 1, 2].filter((ordinal) => ordinal !== survivor);
   for (const ordinal of ordinals) await objects.delete(kinds.claims, { namespace, name: `data-links-${ordinal}` });

@@ -11,7 +11,7 @@ scenario(
     await using load = await world.load(cluster);
     await cluster.apply({ replicas: 4 });
     await cluster.until(
-      'a node to be drained',
+      'a node to start draining',
       ({ status }) => status?.nodes?.some(({ state }) => state === 'DRAINING') === true,
       120_000,
     );
