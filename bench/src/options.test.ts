@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from './options.ts';
 
 describe('the command line', () => {
-  test('runs the workload "all" with the default flags if there are no arguments', () => {
+  test('without arguments, runs the "all" workload with the default flags', () => {
     expect(parseCommandLine([])).toMatchObject({
       workload: 'all',
       flags: { seconds: 5, clients: ['1', '64', '256'], output: 'text' },

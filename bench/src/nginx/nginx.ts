@@ -19,8 +19,8 @@ export interface Nginx {
 const startTimeoutMs = 10_000;
 
 /**
- * Configures nginx to redirect with minimal work: one worker, a target derived from the request path, no access log,
- * and persistent connections.
+ * Configures nginx to redirect with minimal work. It uses one worker and persistent connections, writes no access log,
+ * and derives the destination from the request path.
  */
 export function nginxConfig(directory: string, port: number): string {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];

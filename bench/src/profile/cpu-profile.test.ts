@@ -30,7 +30,7 @@ describe('a CPU profile', () => {
     expect(summary.files.map((file) => file.name)).toContain('(native)');
   });
 
-  test('is attributed to the main thread by default, and has an empty summary if the window contains no samples', () => {
+  test('is attributed to the main thread by default, and reports nothing for a window without samples', () => {
     const main = { ...profile, nodes: profile.nodes.filter((node) => node.id !== 4) };
     const summary = summarize(main, { fromMicros: 0, toMicros: 1 }, '/p/');
     expect(summary).toEqual({ thread: 'main', busy: 0, functions: [], files: [] });

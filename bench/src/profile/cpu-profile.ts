@@ -42,7 +42,7 @@ export interface ThreadProfile {
 const idle = '(idle)';
 const root = '(root)';
 
-/** Returns self times within a window. `base` is removed from the paths of files. */
+/** Returns the self times within a time window. The prefix `base` is removed from file paths. */
 export function summarize(profile: CpuProfile, window: Window, base: string): ThreadProfile {
   const frames = new Map(profile.nodes.map((node) => [node.id, describe(node, base)]));
   const byFunction = new Map<string, number>();

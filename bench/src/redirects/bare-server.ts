@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Responds to every request with the same redirect, as a baseline for the minimum cost in Node.js.
+// A server that responds to every request with the same redirect. It shows the minimum cost of a redirect in Node.js.
 import { createServer } from 'node:net';
 
 const head = [

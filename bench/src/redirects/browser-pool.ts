@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows links over keep-alive connections. The requests have the headers that a server receives from browsers behind
-// a proxy.
+// Requests links over keep-alive connections. The headers are those of browser requests that have passed through a
+// proxy.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -51,8 +51,8 @@ export class BrowserPool implements Disposable {
   }
 
   /**
-   * Requests a link on the connection with index `number` modulo the pool size. If that connection is busy, the request
-   * is pipelined. Rejects if the response is not a redirect.
+   * Requests a link on the connection whose index is `number` modulo the pool size. If that connection is busy, the
+   * request is pipelined. The promise rejects if the response is not a redirect.
    */
   async visit(code: string, number: number): Promise<void> {
     const { socket, waiting } = defined(this.#connections[number % this.#connections.length], 'a connection');

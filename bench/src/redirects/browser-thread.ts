@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The client thread of capture-cost.ts. For each message from its parent, it sends one round of requests. It also
-// drains the visit queue, as the clicks thread does.
+// The client thread of capture-cost.ts. It sends one round of requests for each message from the parent thread. It also
+// drains the visit queue, as a node's clicks thread would.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
@@ -9,7 +9,7 @@ import { BrowserPool } from './browser-pool.ts';
 import type { BrowserThreadData } from './capture-cost.ts';
 
 const collectMs = 25;
-const parent = defined(parentPort, 'the thread of the benchmark');
+const parent = defined(parentPort, 'the port to the parent thread');
 const { url, connections, visitsPerConnection, codes, visits } = workerData as BrowserThreadData;
 const pool = await BrowserPool.open(url, connections);
 const queue = new VisitQueue(visits);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures how much CPU time click counting adds to a redirect thread. One server alternates between short rounds with
-// counting off and on, so that both see the same machine load and compiled code. Links are served from memory, which
-// minimizes the cost of a redirect and therefore maximizes the relative overhead of counting.
+// Measures how much CPU time click counting adds to a redirect thread. A single server runs short rounds, alternately
+// with and without counting, so that both cases have the same machine load and compiled code. Links are served from
+// memory. This minimizes the cost of a redirect, and therefore maximizes the relative overhead of counting.
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { systemClock } from '../../../node/src/adapters/system/system-clock.ts';
@@ -49,8 +49,8 @@ const linksWithRules = new Map(
 );
 
 /**
- * Returns the CPU microseconds per redirect of each round, for four configurations: counting off, counting on, counting
- * off again (as a control), and links with rules.
+ * Returns the CPU microseconds per redirect in each round. There are four configurations: counting off, counting on,
+ * counting off again (as a control), and links with rules.
  */
 export async function measureCapture(rounds: number): Promise<readonly (readonly number[])[]> {
   const visits = newVisitMemory(queueBytes);

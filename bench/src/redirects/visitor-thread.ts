@@ -13,7 +13,7 @@ const pauseMs = 5;
 /** Warm-up requests, which let the JIT compile this thread's code. */
 const firstVisits = 50;
 
-const parent = defined(parentPort, 'the thread of the benchmark');
+const parent = defined(parentPort, 'the port to the parent thread');
 const agent = new Agent({ keepAlive: true });
 
 async function visit(): Promise<IncomingMessage | undefined> {

@@ -31,7 +31,7 @@ export class Visitor {
     return new Visitor(thread);
   }
 
-  /** Returns the visits since the start or the last call. */
+  /** Returns statistics for the visits since the previous call, or since the start if this is the first call. */
   async take(): Promise<Visits> {
     this.#thread.postMessage(undefined, []);
     const [visits] = (await once(this.#thread, 'message')) as [Visits];

@@ -18,7 +18,7 @@ Transfer/sec:     31.28MB
 `;
 
 describe('a wrk report', () => {
-  test('is parsed with unit conversion', () => {
+  test('is parsed, with latencies converted to milliseconds', () => {
     expect(parseWrk(report(''))).toEqual({
       requestsPerSecond: 102_512.5,
       p50Ms: 0.553,
