@@ -22,7 +22,7 @@ it('if concurrent requests fail on the same node, they all fail over to the next
   expect(requests).toEqual([down, down, up, up]);
 });
 
-it('if the live addresses are not configured, a stream call in a browser fails without retries', async () => {
+it('in a browser, a stream call fails without retrying if the `live` option is not set', async () => {
   const hidden = vi.fn<() => Promise<object>>(async () => ({ type: 'opaqueredirect', status: 0, body: null }));
   vi.stubGlobal('fetch', hidden);
   const stream = connect({ nodes: [up] }).stream('a');
@@ -32,7 +32,7 @@ it('if the live addresses are not configured, a stream call in a browser fails w
 });
 
 it.each([301, 302, 307, 308])(
-  'the client does not follow a %i redirect to a rewritten path, because that path could name another key',
+  'the client does not follow a %i redirect to a rewritten path, which could refer to a different key',
   async (status) => {
     const paths: string[] = [];
     await using proxy = createServer(({ url = '' }, response) => {
@@ -65,21 +65,24 @@ it('a watch selects links by code or by creator', async () => {
   expect(requests).toEqual(['?code=a', '?creatorId=ann', '?code=a&creatorId=ann&creatorId=bob']);
 });
 
-it.each([408, 429])('live address discovery is retried after a proxy responds with status %i', async (status) => {
-  const live = 'http://live.invalid';
-  const responses = [new Response('later', { status }), Response.redirect(`${live}/api/v1/watch`, 307)];
-  const requests: string[] = [];
-  vi.stubGlobal('fetch', async (url: string) => {
-    requests.push(url);
-    return responses.shift() ?? new Response();
-  });
-  await connect({ nodes: [up] })
-    .stream('a')
-    .close();
-  expect(requests).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
-});
+it.each([408, 429])(
+  "if a proxy responds with status %i, the client retries its request for the live port's address",
+  async (status) => {
+    const live = 'http://live.invalid';
+    const responses = [new Response('later', { status }), Response.redirect(`${live}/api/v1/watch`, 307)];
+    const requests: string[] = [];
+    vi.stubGlobal('fetch', async (url: string) => {
+      requests.push(url);
+      return responses.shift() ?? new Response();
+    });
+    await connect({ nodes: [up] })
+      .stream('a')
+      .close();
+    expect(requests).toEqual([`${up}/api/v1/watch`, `${up}/api/v1/watch`, `${live}/streams/a`]);
+  },
+);
 
-it('abort signals leak no listeners, and do not need AbortSignal.any (missing in Node.js 20.0)', async () => {
+it('the client leaks no abort listeners and works without AbortSignal.any, which Node.js 20.0 lacks', async () => {
   const { signal } = new AbortController();
   vi.stubGlobal('AbortSignal', {});
   vi.stubGlobal('fetch', async () => new Response('event: mark\nid: 1\ndata: {}\n\n'));
@@ -90,7 +93,7 @@ it('abort signals leak no listeners, and do not need AbortSignal.any (missing in
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-it('calls with the same signal share one abort listener, which avoids the listener limit warning of Node.js 20', async () => {
+it('calls with the same signal share one abort listener, so Node.js 20 does not warn about too many listeners', async () => {
   const stop = new AbortController();
   const left = new AbortController();
   const others = Array.from({ length: 12 }, () => new AbortController());

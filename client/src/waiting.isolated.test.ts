@@ -6,7 +6,7 @@ import { mayWait } from './waiting.ts';
 afterEach(() => void vi.unstubAllGlobals());
 
 it.each(['signal', 'return'])(
-  'a watch counts towards the maxWaiting limit until it is stopped (by %s)',
+  'a watch counts towards the maxWaiting limit until it is stopped (stop method: %s)',
   async (end) => {
     vi.stubGlobal('fetch', async () => new Response('event: mark\nid: 1\ndata: {}\n\n'));
     const stop = new AbortController();

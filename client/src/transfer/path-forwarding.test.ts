@@ -39,8 +39,8 @@ describe('golink', () => {
   });
 });
 
-describe('a trailing wildcard in _redirects', () => {
-  test('is imported as path forwarding or as a URL template', async () => {
+describe('trailing wildcards in _redirects', () => {
+  test('a wildcard rule is imported as path forwarding or as a URL template', async () => {
     const rules = `/docs/old ${url}/old\n/docs/* ${url}/manual/:splat\n/find/* /search?q=:splat\n/u/* /u/:splat.html`;
     expect(await read(rules, { baseUrl: url })).toEqual([
       { code: 'docs/old', url: `${url}/old`, forwardQuery },
@@ -57,7 +57,7 @@ describe('a trailing wildcard in _redirects', () => {
     ['/:section/private /login', 'line 1 may apply first'],
     ['/docs /start', 'line 1 applies first'],
     ['/* /index.html 200', 'line 1 applies first'],
-  ])('is skipped if it follows the overlapping rule %s', async (earlier, reason) => {
+  ])('a wildcard rule is skipped if it comes after the overlapping rule "%s"', async (earlier, reason) => {
     expect((await read(`${earlier}\n/docs/* ${url}/:splat`))[1]).toEqual(reported(reason));
   });
 
@@ -67,7 +67,7 @@ describe('a trailing wildcard in _redirects', () => {
     [`/a/* ${url}/:splat 200`, 'not a redirect'],
     [`/a/* ${url}/:splat 302 Country=de`, 'condition'],
     ['/a/* /b?q=:splat', 'pass --base-url'],
-  ])('is reported as unsupported in the rule %s', async (rule, reason) => {
+  ])('the wildcard rule "%s" is reported as unsupported', async (rule, reason) => {
     expect(await read(rule, { format: 'redirects' })).toEqual([reported(reason)]);
   });
 });

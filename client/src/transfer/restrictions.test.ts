@@ -15,7 +15,7 @@ const formats = {
     `INSERT INTO t (\`${keys.join('`, `')}\`) VALUES ('${values.join("', '")}');`,
 };
 
-describe.each(Object.entries(formats))('in %s', (_format, render) => {
+describe.each(Object.entries(formats))('%s format', (_format, render) => {
   const file = (columns: string): string => {
     const row = new URLSearchParams(`keyword=menu&url=${url}&${columns}`);
     return render([...row.keys()], [...row.values()]);
@@ -40,7 +40,7 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
     'expire_after_clicks=50000',
     'expires_at=2999-01-01&expire_after_clicks=1',
     'status_code=301&http_status=403',
-  ])('a row with %s is rejected as possibly restricted', async (columns) => {
+  ])('a row with %s is rejected because the link may be restricted', async (columns) => {
     expect(await read(file(columns))).toEqual([matching('may restrict the link; pass --ignore')]);
   });
 
@@ -69,9 +69,12 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
     ['max_visits=5&click_limit=5', { ...menu, maxVisits: 5 }],
     ['max_visits=5&click_limit=1', matching('"max_visits" and "click_limit" differ')],
     ['expires_at=2999-01-01&valid_until=2998-01-01', matching('pass --ignore "valid_until"')],
-  ])('a row with %s keeps its restriction or is not imported', async (columns, expected) => {
-    expect(await read(file(columns))).toEqual([expected]);
-  });
+  ])(
+    'if a row has the columns %s, the importer either preserves the restriction or does not import the row',
+    async (columns, expected) => {
+      expect(await read(file(columns))).toEqual([expected]);
+    },
+  );
 
   test('--ignore resolves a conflict between two columns', async () => {
     const content = file('max_visits=5&click_limit=1');
@@ -87,11 +90,11 @@ describe.each(Object.entries(formats))('in %s', (_format, render) => {
   );
 });
 
-test('if a nested `enabled` field is false, the row is rejected as possibly restricted', async () => {
+test('if a nested `enabled` field is false, the row is rejected because the link may be restricted', async () => {
   expect(await read(JSON.stringify({ ...menu, settings: { enabled: false } }))).toEqual([matching('may restrict')]);
 });
 
-test("the boolean password field of Kutt's API is imported as hasPassword", async () => {
+test('the boolean `password` field in a Kutt API response is imported as hasPassword', async () => {
   const data = [false, true].map((password) => ({ address: `a-${password}`, target: url, banned: false, password }));
   expect(await read(JSON.stringify({ total: 2, data }))).toEqual([
     { code: 'a-false', url },
@@ -100,7 +103,7 @@ test("the boolean password field of Kutt's API is imported as hasPassword", asyn
 });
 
 test.each(['FALSE', '-', 'None', 'NULL'])(
-  'the value %s in a password column is read as "no password" and is reported in a notice',
+  'if a password column contains %s, the link is imported without a password, and a notice reports the value',
   async (cell) => {
     expect(await readRows(`code,url,password\nmenu,${url},${cell}\n`)).toMatchObject({
       rows: [{ link: expect.not.objectContaining({ hasPassword: true }) as object }],

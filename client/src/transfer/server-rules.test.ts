@@ -105,7 +105,7 @@ server {
     ]);
   });
 
-  test('reports rules that are access-restricted, conditional or shadowed by another rule', async () => {
+  test('skips rules that are access-restricted, conditional or shadowed by another rule', async () => {
     const config = `server { server_name www.s.example s.example; auth_basic "Staff";
   if ($host = www.s.example) { return 301 https://s.example$request_uri; }
   location = /a { return 301 ${url}; }
@@ -194,7 +194,7 @@ RewriteRule . /index.php [L]
     ['<Files "a">\nRequire ip 10\n</Files>', 'restricts'],
     ['<Directory />\nRequire all denied\nRedirect /a /b\n</Directory>', 'example.com'],
     ['<Files "b">\nRequire all denied\n</Files>', 'example.com'],
-  ])('skips a redirect only if the access rules %j apply to it', async (guard, result) => {
+  ])('skips a redirect only if an access rule applies to its path: %j', async (guard, result) => {
     expect(JSON.stringify(await read(`${guard}\nRedirect /a ${url}`))).toContain(result);
   });
 });
