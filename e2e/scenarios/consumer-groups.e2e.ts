@@ -48,11 +48,11 @@ async function settled(members: number) {
     const holders = new Set(group?.partitions.map(({ member }) => member));
     return group?.lag === 0 && group.members.length === members && holders.size === members && !holders.has(undefined);
   };
-  await eventually(`${members} members without lag`, isSettled, 90_000);
+  await eventually(`the group to have ${members} members and no lag`, isSettled, 90_000);
 }
 
 it(
-  'a consumer group receives every message despite killed members, paused members and a node crash',
+  'a consumer group receives every message, even if members are killed or paused and a node crashes',
   { timeout },
   async () => {
     using killed = worker();
@@ -68,7 +68,9 @@ it(
     const beforeResume = paused.lines.length;
     paused.child.kill('SIGCONT');
     await settled(2);
-    expect(paused.lines.length, 'a replaced member skips the pages that it had fetched').toBe(beforeResume);
+    expect(paused.lines.length, 'a member must discard the pages that it fetched before it was replaced').toBe(
+      beforeResume,
+    );
 
     await cluster.node(0).kill();
     await produce(30);
@@ -86,7 +88,7 @@ it(
 );
 
 it(
-  'the documented CLI commands manage a consumer group, and its lag is reported as a metric',
+  'the documented CLI commands manage a consumer group, and a metric reports the group’s lag',
   { tags: ['smoke'], timeout },
   async () => {
     await cli('topic', 'create', 'events', '--partitions', '2');
@@ -103,7 +105,7 @@ it(
     await eventually('the message', () => consumer.lines.length === 1);
     expect(consumer.lines[0]).toContain('12345678901234567890');
     await cli('group', 'reset', 'events', 'audit', 'earliest');
-    await eventually('the message again', () => consumer.lines.length === 2);
+    await eventually('the message to be redelivered', () => consumer.lines.length === 2);
     consumer.child.kill('SIGINT');
     expect(await once(consumer.child, 'exit')).toEqual([0, null]);
     expect(await cli('group', 'show', 'events', 'audit')).toContain('members: 0, total lag: 0');
@@ -111,7 +113,7 @@ it(
   },
 );
 
-it('once a write with `ack: all` is acknowledged, stale reads return it on every node', { timeout }, async () => {
+it('once a write with `ack: all` is acknowledged, stale reads on every node see that write', { timeout }, async () => {
   const readers = cluster.nodes.map(({ api }) => connect({ nodes: [api] }).api);
   for (let i = 0; i < 50; i++) {
     const { revision } = await client.keys.set('mode', String(i), { ack: 'all' });

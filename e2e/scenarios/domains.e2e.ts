@@ -15,7 +15,8 @@ const domain = 'brand.example';
 const path = encodeURI('文档/café');
 
 /**
- * Returns the redirect location, or the status if there is none. Uses `get` because `fetch` cannot set the Host header.
+ * Returns the redirect location, or the status code if the response is not a redirect. Uses `get` because `fetch`
+ * cannot set the Host header.
  */
 async function visit({ redirect }: TestNode, host: string, target: string): Promise<string | number | undefined> {
   const [response] = (await once(get(`${redirect}/${target}`, { headers: { host } }), 'response')) as [IncomingMessage];
@@ -24,7 +25,7 @@ async function visit({ redirect }: TestNode, host: string, target: string): Prom
 }
 
 it(
-  'a Unicode code on a custom domain can be visited, watched and searched, and survives an upload and a restart',
+  'a link with a Unicode code on a custom domain works before and after an upload and a restart',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using store = directoryStore();

@@ -19,7 +19,7 @@ function isTraced(node: TestNode): boolean {
   );
 }
 
-/** Counts the fsync and fdatasync calls of all threads of a node from now on. */
+/** Starts counting the fsync and fdatasync calls made by all threads of a node. */
 async function countSyncs(node: TestNode): Promise<{ readonly stop: () => Promise<number> }> {
   const tracer = spawn('strace', ['-f', '-q', '-e', 'trace=fsync,fdatasync', '-p', String(node.pid())], {
     stdio: ['ignore', 'ignore', 'pipe'],

@@ -11,8 +11,8 @@ import { tryFault } from '../faults/trial.ts';
 
 const lastsMs = 1000;
 /**
- * This limit is longer than the timeouts inside a test, even on a busy machine. A failure therefore reports which
- * condition timed out.
+ * This limit is longer than the timeouts inside each test, even on a busy machine. An inner timeout therefore fires
+ * first, and its error names the condition that was not met.
  */
 const limitMs = 600_000;
 
@@ -20,27 +20,30 @@ const why = whyNoFaults();
 if (why !== undefined) process.stderr.write(`no faults are injected: ${why}\n`);
 
 // `npm run -s faults` injects the same faults for longer and in random order.
-describe.skipIf(why !== undefined)('three nodes stay linearizable, keep every write and recover after a fault', () => {
-  const known = new KnownLinks();
-  let cluster: FaultyCluster;
-  beforeAll(async () => void (cluster = await FaultyCluster.start(3)), limitMs);
-  afterAll(async () => cluster[Symbol.asyncDispose](), limitMs);
+describe.skipIf(why !== undefined)(
+  'under each fault, three nodes stay linearizable, lose no writes and recover',
+  () => {
+    const known = new KnownLinks();
+    let cluster: FaultyCluster;
+    beforeAll(async () => void (cluster = await FaultyCluster.start(3)), limitMs);
+    afterAll(async () => cluster[Symbol.asyncDispose](), limitMs);
 
-  it.each(faults.map((fault, seed) => ({ fault, seed, name: fault.name })))(
-    '$name',
-    { timeout: limitMs },
-    async ({ fault, seed }) => {
-      const stage = { cluster, random: seededRandom(seed), lastsMs };
-      const { trial, histories } = await tryFault(fault, stage, known);
-      if (trial.problems.length > 0) saveEvidence(`.reports/faults/${fault.name}`, cluster, trial, histories);
-      expect(trial.problems, trial.what).toEqual([]);
-    },
-  );
+    it.each(faults.map((fault, seed) => ({ fault, seed, name: fault.name })))(
+      '$name',
+      { timeout: limitMs },
+      async ({ fault, seed }) => {
+        const stage = { cluster, random: seededRandom(seed), lastsMs };
+        const { trial, histories } = await tryFault(fault, stage, known);
+        if (trial.problems.length > 0) saveEvidence(`.reports/faults/${fault.name}`, cluster, trial, histories);
+        expect(trial.problems, trial.what).toEqual([]);
+      },
+    );
 
-  // This test must run last, because it breaks the cluster.
-  it('the checker detects lost writes when disks ignore fsync', { timeout: limitMs }, async () => {
-    const stage = { cluster, random: seededRandom(0), lastsMs };
-    const { trial } = await tryFault(lyingDisks, stage, known);
-    expect(trial.problems.join('\n')).toMatch(/was acknowledged as|cannot be placed/);
-  });
-});
+    // This test must run last, because it breaks the cluster.
+    it('the checker detects lost writes when disks ignore fsync', { timeout: limitMs }, async () => {
+      const stage = { cluster, random: seededRandom(0), lastsMs };
+      const { trial } = await tryFault(lyingDisks, stage, known);
+      expect(trial.problems.join('\n')).toMatch(/was acknowledged as|cannot be placed/);
+    });
+  },
+);

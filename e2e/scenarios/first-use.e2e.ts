@@ -65,7 +65,7 @@ test('the first requests on the live port succeed, even if the token file has be
   writeFileSync(tokenFile, token);
 });
 
-test('if a request is waiting for the live thread to start, a graceful shutdown still completes that request', async () => {
+test('a graceful shutdown completes a request that is still waiting for the live thread to start', async () => {
   await restart();
   const request = get(`${node.live}/streams/s0`, { headers, agent: false });
   const responded = once(request, 'response');

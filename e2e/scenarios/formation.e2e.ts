@@ -22,7 +22,7 @@ async function isUnformed(nodes: readonly TestNode[]): Promise<boolean> {
   return (await clusterIds(nodes)).every((id) => id === null);
 }
 
-/** Returns a cluster that must form again. Its nodes are configured, but they are stopped and have no data. */
+/** Returns a cluster that has not formed yet. Its nodes are configured, but they are stopped and have no data. */
 async function unformed(): Promise<TestCluster> {
   const cluster = await TestCluster.start({ nodes: 3 });
   await Promise.all(cluster.nodes.map(async (node) => node.kill()));
@@ -75,7 +75,9 @@ it('forms no second cluster if one node is down and the other two lose their dis
   await eventually('the wiped nodes to run', () => wiped.every((node) => node.isRunning()));
   await staysTrueFor(6000, 'no cluster forms', async () => isUnformed(cluster.nodes));
   cluster.node(2).start();
-  await eventually('the third node to know its cluster', async () => (await clusterIds(cluster.nodes)).includes(first));
+  await eventually('the third node to report the original cluster ID', async () =>
+    (await clusterIds(cluster.nodes)).includes(first),
+  );
   await staysTrueFor(6000, 'there is no other cluster', async () =>
     (await clusterIds(cluster.nodes)).every((id) => id === null || id === first),
   );
