@@ -54,10 +54,10 @@ describe('the history checker CLI', () => {
   });
 
   it.each([
-    ['text', 'hello'],
+    ['arbitrary text', 'hello'],
     ['a response without a call', UNPAIRED],
     ['nothing', ''],
-  ])('fails if a file contains %s instead of a history, but still checks the other files', (_, text) => {
+  ])('if a file contains %s instead of a history, exits with 1 but still checks the other files', (_, text) => {
     write('a.txt', text);
     const good = write('b.txt', GOOD);
     const { code, out, err } = run(directory);
@@ -65,7 +65,7 @@ describe('the history checker CLI', () => {
     expect(err).toContain('a.txt: ');
   });
 
-  it('reports a history as undecided and fails when a limit is reached', () => {
+  it('if a search limit is reached, reports the history as undecided and exits with 1', () => {
     const bad = write('bad.txt', BAD);
     const { code, out, err } = run('--max-steps', '1', bad);
     expect({ code, out }).toEqual({ code: 1, out: [`${bad} undecided (limit)`] });

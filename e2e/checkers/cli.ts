@@ -22,7 +22,7 @@ const MEBIBYTE = 1024 * 1024;
 const MAX_FILE_BYTES = 256 * MEBIBYTE;
 const MAX_FILES = 100_000;
 const MAX_DIRECTORY_DEPTH = 32;
-/** Matches the names of the non-history files that accompany a collection of histories. */
+/** Matches the names of files that are stored next to histories but are not histories, such as a README. */
 const NOT_A_HISTORY = /^(?:expected\.txt|LICEN[CS]E(?:\..*)?|README(?:\..*)?|\..*)$/;
 
 interface Options {
@@ -31,7 +31,7 @@ interface Options {
   readonly limits: SearchLimits;
 }
 
-/** Runs the command line of the checker and returns its exit code. */
+/** Runs the checker's CLI and returns its exit code. */
 export function runHistoryChecker(args: readonly string[], output: Output): number {
   const options = parseOptions(args);
   if (typeof options === 'string') {
@@ -59,7 +59,7 @@ export function runHistoryChecker(args: readonly string[], output: Output): numb
   return EXIT_USAGE;
 }
 
-/** Prints the verdict for a file. Returns false if the file is undecided or is not a history. */
+/** Prints the verdict for a file. Returns false if the verdict is "undecided" or if the file is not a history. */
 function checkFile(file: string, options: Options, output: Output): boolean {
   let text: string;
   try {

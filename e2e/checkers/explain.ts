@@ -7,8 +7,8 @@ import type { SearchLimits } from './wgl.ts';
 import { searchLinearization } from './wgl.ts';
 
 /**
- * Explains why a partition is not linearizable. The history is linearizable until just before the response of
- * `operation`, and that response makes it non-linearizable. If the search reached its limits, `prefix` may end earlier.
+ * Explains why a partition is not linearizable. The history is linearizable up to, but not including, the response of
+ * `operation`. If the search reached its limits, `prefix` may end before that point.
  */
 export interface Contradiction<Input, Output> {
   /** The operation whose response is impossible. */
@@ -19,8 +19,8 @@ export interface Contradiction<Input, Output> {
   readonly states: readonly string[];
   readonly initialState: string;
   /**
-   * The operations that were in flight when `operation` returned. Its response is impossible even if they are
-   * linearized first.
+   * The operations that were in flight when `operation` returned. The response of `operation` is impossible even if
+   * these operations are linearized before it.
    */
   readonly concurrent: readonly Operation<Input, Output>[];
 }
@@ -32,7 +32,7 @@ const SHOWN_CHARACTERS = 160;
 
 /**
  * Explains why a partition is not linearizable. The caller must already have established that verdict. Every prefix of
- * a linearizable history is linearizable, so bisection finds the first impossible response.
+ * a linearizable history is linearizable, so a binary search finds the first impossible response.
  */
 export function explainPartition<State, Input, Output>(
   partition: readonly Operation<Input, Output>[],
@@ -47,13 +47,18 @@ export function explainPartition<State, Input, Output>(
   let bad = completed.length;
   while (bad - good > 1) {
     const middle = (good + bad) >>> 1;
-    const end = returnOf(defined(completed[middle], 'operation in the middle'));
+    const end = returnOf(defined(completed[middle], 'the operation at the midpoint of the binary search'));
     const result = searchLinearization(cutBefore(partition, end), model, limits);
     if (result.outcome === 'limit') break;
     if (result.outcome === 'impossible') bad = middle;
     else [good, order] = [middle, result.order];
   }
-  return contradictionOf(model, partition, order, defined(completed[bad - 1], 'operation without explanation'));
+  return contradictionOf(
+    model,
+    partition,
+    order,
+    defined(completed[bad - 1], 'the first operation with an impossible response'),
+  );
 }
 
 function returnOf(operation: Operation<unknown, unknown>): number {
@@ -61,8 +66,8 @@ function returnOf(operation: Operation<unknown, unknown>): number {
 }
 
 /**
- * Returns the part of the history that precedes event `end`. If an operation returns later, its outcome becomes
- * unknown.
+ * Returns the part of the history that precedes event `end`. Operations that return after `end` are given an unknown
+ * outcome.
  */
 function cutBefore<Input, Output>(
   partition: readonly Operation<Input, Output>[],
@@ -84,12 +89,12 @@ function contradictionOf<State, Input, Output>(
   let state = model.init;
   const states = order.map((operation) => {
     const next = model.step(state, operation.input, operation.output);
-    assert(next !== ILLEGAL, 'the prefix is a legal sequential execution');
+    assert(next !== ILLEGAL, 'the prefix must be a legal sequential execution');
     state = next;
     return model.stateKey(state);
   });
   const byCall = new Map(partition.map((operation) => [operation.calledAt, operation]));
-  const prefix = order.map((operation) => defined(byCall.get(operation.calledAt), 'operation of the prefix'));
+  const prefix = order.map((operation) => defined(byCall.get(operation.calledAt), 'an operation in the prefix'));
   const placed = new Set(prefix);
   return {
     operation: blocked,
@@ -102,7 +107,7 @@ function contradictionOf<State, Input, Output>(
   };
 }
 
-/** Formats a contradiction as text with several lines. Events are counted from 1. */
+/** Formats a contradiction as multi-line text. Events are numbered from 1. */
 export function formatContradiction<Input, Output>(contradiction: Contradiction<Input, Output>): string {
   const { prefix, states, concurrent, operation, initialState } = contradiction;
   const hidden = Math.max(0, prefix.length - SHOWN_PREFIX);

@@ -20,28 +20,28 @@ export function isEdn(text: string): boolean {
 
 /**
  * Parses a history with one EDN map per line. Events with `:key` are put, get and append operations on a key-value
- * store. Events without it are operations on Jepsen's register.
+ * store. Events without `:key` are operations on Jepsen's register.
  */
 export function parseEdnHistory(text: string): ParsedHistory | Malformed {
   const kvEvents: KvEvent[] = [];
   const registerEvents: RegisterEvent[] = [];
   for (const [line, content] of numberedLines(text)) {
     const record = parseRecord(content);
-    if (record === undefined) return malformedLine(line, 'not an event in EDN');
+    if (record === undefined) return malformedLine(line, 'not a valid EDN event');
     if (record.key === undefined) {
       const event = registerEvent(record);
       if (event === undefined) return malformedLine(line, 'not an event of a register');
       registerEvents.push(event);
     } else {
       const event = kvEvent(record, record.key);
-      if (event === undefined) return malformedLine(line, 'not an event of a key-value store');
+      if (event === undefined) return malformedLine(line, 'not a valid key-value event');
       kvEvents.push(event);
     }
     if (kvEvents.length > 0 && registerEvents.length > 0)
       return malformedLine(line, 'the history mixes events with and without :key');
   }
   if (registerEvents.length > 0) return { kind: 'register', events: registerEvents };
-  // In these histories a key that was never written reads as the empty string.
+  // In these histories, reading a key that was never written returns the empty string.
   return { kind: 'kv', events: kvEvents, initial: '' };
 }
 

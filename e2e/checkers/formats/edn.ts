@@ -67,7 +67,10 @@ function readItems(reader: Reader, close: string): EdnValue[] | undefined {
   }
 }
 
-/** Parses a map whose keys are keywords, as in all histories. A repeated key is an error in EDN. */
+/**
+ * Builds a map from alternating keys and values. Keys must be keywords, because histories use no other key type. A
+ * repeated key is an error in EDN.
+ */
 function toMap(items: readonly EdnValue[]): ReadonlyMap<string, EdnValue> | undefined {
   const map = new Map<string, EdnValue>();
   for (let index = 0; index < items.length; index += 2) {

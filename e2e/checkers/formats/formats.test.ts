@@ -25,8 +25,8 @@ describe('EDN', () => {
   );
 });
 
-describe('a Jepsen log', () => {
-  it('is parsed as a register history', () => {
+describe('the Jepsen log parser', () => {
+  it('parses a log as a register history', () => {
     const lines = [
       '0\t:invoke\t:cas\t[3 0]',
       '1 :invoke :read nil',
@@ -51,14 +51,14 @@ describe('a Jepsen log', () => {
     });
   });
 
-  it('records a timed-out `fail` event as an operation that has no effect and no response', () => {
+  it('treats a `fail` event with the value :timed-out as a failed operation that has no response', () => {
     const text = 'INFO  jepsen.util - 1 :invoke :read nil\nINFO  jepsen.util - 1 :fail :read :timed-out';
     expect(parseHistory(text)).toMatchObject({ events: [{ type: 'invoke' }, { process: 1, type: 'fail' }] });
   });
 });
 
-describe('an EDN history', () => {
-  it('with keys is parsed as a key-value history whose initial values are empty', () => {
+describe('the EDN history parser', () => {
+  it('parses events that have keys as a key-value history with empty initial values', () => {
     const text =
       '{:process 0, :type :invoke, :f :append, :key "k", :value "x"}\n{:process 0, :type :ok, :f :append, :key "k", :value "x"}\n{:f :get :type :invoke :process 0 :key 7 :value nil}\n{:process 0, :type :ok, :f :get, :key 7, :value ""}\n';
     expect(parseHistory(text)).toEqual({
@@ -73,7 +73,7 @@ describe('an EDN history', () => {
     });
   });
 
-  it('without keys is parsed as a register history', () => {
+  it('parses events that have no keys as a register history', () => {
     const text = '{:process 3 :type :invoke :f :write :value 1}\n{:process 3 :type :info :f :write :value 1}';
     expect(parseHistory(text)).toMatchObject({
       kind: 'register',
@@ -98,15 +98,15 @@ describe('a JSONL history', () => {
   const call = '{"process":1,"type":"invoke","op":{"f":"get","key":"a"},"time":5}';
   it.each([
     ['an unsupported version', '{"history":"link","version":2}', 1],
-    ['an unknown kind', '{"history":"queue","version":1}', 1],
+    ['an unknown history kind', '{"history":"queue","version":1}', 1],
     [
-      'an operation of another kind',
+      'an operation from a different kind of history',
       `${header}\n{"process":1,"type":"invoke","op":{"f":"put","key":"a","value":"b"}}`,
       2,
     ],
     ['a response without a call', `${header}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 2],
     [
-      'a response for another key',
+      'a response whose key differs from the key of the call',
       `${header}\n${call}\n{"process":1,"type":"ok","op":{"key":"b","result":"absent"}}`,
       3,
     ],
@@ -115,10 +115,10 @@ describe('a JSONL history', () => {
       `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"conflict"}}`,
       3,
     ],
-    ['a read without its value', `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 3],
+    ['a successful read that has no value', `${header}\n${call}\n{"process":1,"type":"ok","op":{"result":"ok"}}`, 3],
     ['a decreasing timestamp', `${header}\n${call}\n{"process":1,"type":"info","time":4}`, 3],
     ['a truncated line', `${header}\n${call}\n{"process":1,"ty`, 3],
-  ])('is rejected if it contains %s, and the error includes the line number', (_, text, line) => {
+  ])('is rejected with a line number if it contains %s', (_, text, line) => {
     expect(parseHistory(text)).toMatchObject({ kind: 'malformed', message: expect.stringContaining(`line ${line}:`) });
   });
 });
