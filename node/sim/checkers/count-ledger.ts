@@ -57,7 +57,10 @@ export class CountLedger {
       const floor = isConfirmed ? (floors.get(process) ?? 0) : 0;
       if (sum < floor) this.#violations.add('counts converge', `${read}, but at least ${floor} was added`);
       if (sum + (totals.get(`down${process}`) ?? 0) !== 0)
-        this.#violations.add('counts converge', `${read}, but the paired negative sum does not cancel that value`);
+        this.#violations.add(
+          'counts converge',
+          `${read}, but the corresponding negative sum is not its exact opposite`,
+        );
     }
   }
 

@@ -39,7 +39,7 @@ describe('checkKey', () => {
     }
   });
 
-  it('rejects a read if its value had been replaced before the read began', () => {
+  it('rejects a read that returns an already overwritten value', () => {
     const history = operations('kv', [
       [0, 1, put('a'), ok],
       [2, 3, put('b'), ok],
@@ -79,7 +79,7 @@ describe('checkKey', () => {
     expect(checkKey(operations('link', [...steps, [1, 3, create('b'), ok]]))).toBe('impossible');
   });
 
-  it('never allows the code of a deleted link to be reused, but allows a deleted key to be recreated', () => {
+  it('allows a deleted key to be recreated, but not a deleted link', () => {
     const remove: OperationInput = { f: 'delete', key: 'k' };
     const link = (last: OperationOutput): RecordedOperation[] =>
       operations('link', [

@@ -2,7 +2,9 @@
 import type { HistoryKind, OperationInput, OperationOutput, RecordedOperation } from '../world/history.ts';
 import type { Violations } from './violations.ts';
 
-/** The state of one key: null if absent, `dead` for a deleted link, otherwise its value. */
+/**
+ * The state of one key. It is null if the key is absent, `dead` if it is a deleted link, and otherwise the key's value.
+ */
 type KeyState = string | null;
 /** The empty string marks a deleted link. This is unambiguous, because workloads never write an empty value. */
 const dead = '';
@@ -28,7 +30,7 @@ export function checkLinearizability(operations: readonly RecordedOperation[], v
 }
 
 /**
- * Searches for an operation order that explains all responses.
+ * Searches for an order of the operations that is consistent with all responses.
  * @internal exported for its test.
  */
 export function checkKey(all: readonly RecordedOperation[]): 'linearizable' | 'impossible' | 'undecided' {
@@ -74,8 +76,8 @@ class Search {
       if (this.explore(next)) return true;
       this.#taken[i] = false;
       if (hasResponse) this.#open++;
-      // The operation's response is valid in this state, and the operation changes nothing. Trying the operation later
-      // in the order therefore cannot help.
+      // The operation changes nothing, and its response is valid in this state. Placing the operation later in the
+      // order therefore cannot help.
       if (hasResponse && next === state) return false;
     }
     return false;
@@ -113,7 +115,7 @@ interface Effect {
   readonly next: KeyState;
 }
 
-/** The sequential specification of links and kv pairs. */
+/** The sequential specification of links and key-value pairs. */
 function effectOf(state: KeyState, kind: HistoryKind, input: OperationInput): Effect {
   const missing = state === null ? 'absent' : state === dead ? 'gone' : undefined;
   switch (input.f) {

@@ -38,7 +38,7 @@ export class OwnerChecker {
     this.#violations = violations;
   }
 
-  /** Returns the range of any shard that has ever applied an entry. */
+  /** Returns a shard's key range. This works for every shard that has ever applied an entry. */
   infoOf(shard: ShardId): ShardInfo | undefined {
     return this.#shards.get(shard)?.info;
   }

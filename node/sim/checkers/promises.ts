@@ -7,7 +7,7 @@ import type { Violations } from './violations.ts';
 
 interface Promised {
   term: number;
-  /** The replica that this replica voted for in `term`, or 0 if it has not voted. */
+  /** The candidate that this replica voted for in `term`, or 0 if it has not voted. */
   vote: number;
   /**
    * The last log index that this replica acknowledged to a leader. Entries that have since been replaced do not count.
@@ -34,8 +34,8 @@ export class PromiseChecker {
   }
 
   /**
-   * If a newer leader is replacing entries, forgets the acknowledgements of those entries. Must be called before the
-   * turn's messages are sent.
+   * Discards the recorded acknowledgements of entries that a newer leader is overwriting. Call this before the turn's
+   * messages are sent.
    */
   stepped(work: TurnWork): void {
     for (const { replica, message } of work.appends) {

@@ -22,7 +22,7 @@ export class RaftInvariants {
     this.#violations = violations;
   }
 
-  /** Number of different entries that were applied by any replica. */
+  /** The number of distinct entries that at least one replica has applied. */
   get committedCount(): number {
     return this.#committed.size;
   }

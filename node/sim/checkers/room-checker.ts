@@ -7,7 +7,7 @@ import type { NodeId } from '@shortlink/common/ids.ts';
 import type { RoomEvent } from '../../src/ports/rooms.ts';
 import type { Violations } from './violations.ts';
 
-/** One process, which publishes its messages in order. */
+/** A process that publishes messages in order. */
 export interface Publisher {
   readonly id: number;
   readonly nodeId: NodeId;

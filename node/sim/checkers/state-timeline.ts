@@ -25,7 +25,7 @@ interface Value {
 
 interface ShardTimeline {
   lastIndex: number;
-  /** The rows that each entry touches, keyed by entry index. Contains only the entries after `lastIndex`. */
+  /** The rows that each entry affects, keyed by entry index. Only entries after `lastIndex` are included. */
   readonly named: Map<number, readonly PointRow[]>;
   readonly valuesByPoint: Map<string, Value[]>;
 }
@@ -38,8 +38,8 @@ export class StateTimeline {
   readonly #shards = new Map<ShardId, ShardTimeline>();
 
   /**
-   * Call this before a turn applies its entries. The process may crash during the write, and then restart with the
-   * entries already applied.
+   * Records the rows that a turn's entries affect. Call this before the entries are applied, because the process may
+   * crash during the write and restart with the entries already applied.
    */
   applying({ applies }: Pick<TurnWork, 'applies'>): void {
     for (const { replica, entries } of applies) {
@@ -81,8 +81,8 @@ export class StateTimeline {
       }
       for (const [id, { point, from }] of changed) {
         const row = hotGet(tier, point.namespace, point.suffix);
-        // Once the shard has chunks, a delete leaves a tombstone. If a row is missing from the hot tier, it is
-        // therefore an unchanged cold row, and the command's condition must have failed.
+        // Once the shard has chunks, a delete leaves a tombstone. A row that is missing from the hot tier must
+        // therefore be an unchanged cold row. This means that the command's condition failed.
         if (row === undefined && chunkSetVersion > 0) continue;
         const values = shard.valuesByPoint.get(id) ?? [];
         values.push({ from, index: last.index, text: textOf(point, row) });
