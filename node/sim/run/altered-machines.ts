@@ -5,7 +5,7 @@ import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import type { ProcessParts } from '../process/process-parts.ts';
 import type { Mutation } from './mutant.ts';
 
-/** Wraps a turn so that a mutant can alter each replica and each state machine before their first use. */
+/** Wraps a turn so that a mutant can alter each replica and state machine before it is first used. */
 export function alteredMachines(turn: Turn, { alterMachine, alterReplica }: Mutation, process: ProcessParts): Turn {
   if (alterMachine === undefined && alterReplica === undefined) return turn;
   const altered = new WeakSet<ShardMachine | Replica>();

@@ -24,12 +24,15 @@ export async function makeBackups(cluster: Cluster, write: () => Promise<void>):
 }
 
 /**
- * Runs a backup job, with retries. A backup fails if the cluster deletes an object before the job has copied it. This
- * can happen here, because the simulated cluster deletes objects within seconds.
+ * Runs a backup job, with retries. A backup fails if the cluster deletes an object before the job has copied it. Such
+ * failures are expected, because the simulated cluster deletes objects within seconds.
  */
 async function run(cluster: Cluster, request: BackupRequest): Promise<string> {
   const { world, live } = cluster;
-  const backups = defined(world.random(`backup node ${world.nowUs}`).pick(live).process?.backups, 'backups of a node');
+  const backups = defined(
+    world.random(`backup node ${world.nowUs}`).pick(live).process?.backups,
+    'the backup service of a node',
+  );
   let problem = '';
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     try {

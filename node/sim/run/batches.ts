@@ -7,7 +7,7 @@ import type { CreateOutcome } from '../../src/services/links/propose-links.ts';
 export class Batch {
   /** This ID is unique to the batch, so the batch's links can be listed even if the request got no response. */
   readonly creatorId: string;
-  /** Every second batch has an idempotency key. */
+  /** Only the batches with odd numbers have an idempotency key. */
   readonly idempotencyKey: string | undefined;
   readonly links: readonly NewLink[];
   readonly #codeByUrl = new Map<string, string>();

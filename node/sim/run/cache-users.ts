@@ -40,7 +40,7 @@ const ttlMaxUs = ttlMs * 1020;
 export class CacheUsers {
   readonly #options: CacheUsersOptions;
   readonly #threads = new WeakMap<SimProcess, CacheThread>();
-  /** The writes to each key. Each write stores its own index in this list as the value. */
+  /** The writes to each key. The value that a write stores is the index of that write in the list. */
   readonly #writes = { changing: [] as Write[], expiring: [] as Write[] };
   #increments = 0;
   #isStopped = false;
@@ -88,7 +88,8 @@ export class CacheUsers {
   /** Each increment has its own key, so a result above 1 means that the increment was applied more than once. */
   async #increment(node: SimNode): Promise<void> {
     const [sum = 1] = (await this.#call(node, [['incr', `counter ${this.#increments++}`]])) ?? [];
-    if (sum !== 1) this.#options.violations.add('cached increments', `an increment through ${node.name} was repeated`);
+    if (sum !== 1)
+      this.#options.violations.add('cached increments', `an increment sent to ${node.name} was applied more than once`);
   }
 
   async #read(node: SimNode): Promise<void> {
@@ -108,7 +109,7 @@ export class CacheUsers {
       violations.add('cached values', `${node.name} served a value after its TTL`);
   }
 
-  /** Returns undefined if the call failed. */
+  /** Runs cache commands atomically on a node. Returns undefined if the call failed. */
   async #call({ process }: SimNode, commands: readonly CacheArgs[]): Promise<readonly CacheReply[] | undefined> {
     const thread = process && this.#threads.get(process);
     if (process === undefined || thread === undefined) return undefined;

@@ -56,8 +56,8 @@ export class ChunkFaults implements ObjectFaults {
   }
 
   /**
-   * Chooses the fault of a call. A put is corrupted only if it uploads a chunk. For other objects, a checksum would
-   * detect the corruption, and the next version would replace the object.
+   * Chooses the fault of a call. Only puts that upload a chunk are corrupted. Corrupting another object would be
+   * harmless: its checksum would reveal the corruption, and its next version would replace it.
    */
   next(operation: ObjectOperation, name: string): CallOutcome {
     const outcome = this.#rates.next(operation);

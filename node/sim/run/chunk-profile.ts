@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses a simulation's random chunk settings, such as the timing of uploads and the number of copies.
+// Randomly chooses the chunk settings of a simulation, such as the timing of uploads and the number of copies.
 import type { RetentionWindow } from '../../src/core/backup/retention-window.ts';
 import { defaultChunkFormat } from '../../src/core/lifecycle/default-format.ts';
 import type { ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';

@@ -47,7 +47,7 @@ export interface ClusterOptions {
 
 export interface Successor {
   readonly of: Cluster;
-  /** Undefined for machines that belong to no cluster yet. */
+  /** The cluster ID, or undefined if the machines do not belong to a cluster yet. */
   readonly clusterId: ClusterId | undefined;
   /** The disks of the initial nodes. */
   readonly platters: readonly FakePlatter[];
@@ -64,7 +64,7 @@ export class Cluster {
   readonly promises: PromiseChecker;
   readonly owners: OwnerChecker;
   readonly chunks: ChunkInvariants;
-  /** The bucket survives all nodes. */
+  /** The object store's bucket, which survives the loss of all nodes. */
   readonly bucket: MemoryBucket;
   /** The backup store. It is undefined for a restored cluster. */
   readonly backups: ChunkWorld['backups'];
@@ -72,7 +72,7 @@ export class Cluster {
   readonly chunkEvents: Map<ChunkEvent, number>;
   readonly coverage: Coverage;
   readonly timeline = new StateTimeline();
-  /** The initial nodes come first. */
+  /** All nodes, starting with the initial nodes of the cluster. */
   readonly nodes: readonly SimNode[];
   readonly #gateways: Map<SimProcess, Gateway>;
   readonly #options: ClusterOptions;
