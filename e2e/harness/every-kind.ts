@@ -12,12 +12,12 @@ const tickKeys = ['0-tick', 'z-tick'];
 const domain = { name: 'brand.example', aliases: [], rootUrl: url };
 const origin = { createdAt: '2020-01-02T00:00:00.000Z', clicks: 41 };
 const timeoutMs = 60_000;
-/** Large enough to be stored in parts. */
+/** This text is large enough to be split into several parts when it is stored. */
 const largeText = 'large '.repeat(150_000);
 
 /**
- * Writes every kind of data at both ends of the key space, in both the cold and the hot tier. A producer, stream
- * consumers and a watcher then stay active until `stop` is called.
+ * Writes every kind of data at both ends of the key space, in both the cold and the hot tier. After that, a producer,
+ * stream consumers and a watcher keep running until `stop` is called.
  */
 export class EveryKind {
   readonly #client: Shortlink;
@@ -34,7 +34,7 @@ export class EveryKind {
     this.#client = client;
   }
 
-  /** @param upload moves everything written so far to the cold tier */
+  /** @param upload a callback that moves all data written so far to the cold tier */
   static async write(client: Shortlink, upload: () => Promise<void>): Promise<EveryKind> {
     const data = new EveryKind(client);
     await client.api.putDomain({ domain: domain.name, body: { rootUrl: url } });
@@ -100,16 +100,16 @@ export class EveryKind {
   async expectSubscribersCurrent(): Promise<void> {
     const tick = this.#ticks + 2;
     for (const [name, received] of this.#followed) {
-      await eventually(`new messages of ${name}`, () => received.length > tick, timeoutMs);
+      await eventually(`new messages in the stream ${name}`, () => received.length > tick, timeoutMs);
       assertCounts(received);
     }
     for (const key of tickKeys)
-      await eventually(`a change of ${key}`, () => Number(this.#watched.get(key)) >= tick, timeoutMs);
+      await eventually(`a change to the key ${key}`, () => Number(this.#watched.get(key)) >= tick, timeoutMs);
   }
 
   /**
-   * Sends buffered additions to several series while `work` runs, and checks that each addition is counted exactly
-   * once. `work` must not kill a node, because the node would lose its buffered additions.
+   * While `work` runs, repeatedly increments several series, and then checks that each increment was counted exactly
+   * once. `work` must not kill a node, because the node would lose the increments that it has buffered.
    */
   async countDuring(work: () => Promise<void>): Promise<void> {
     const { api } = this.#client;

@@ -23,8 +23,8 @@ export class KeepAliveClient {
   }
 
   /**
-   * Sends a GET request. The request is retried only if it races with the server's closing of the idle connection (RFC
-   * 9112, section 9.3.1).
+   * Sends a GET request. The request is retried only if the server closes the idle connection just as the request is
+   * sent (RFC 9112, section 9.3.1).
    */
   async get(): Promise<{ readonly status: number | undefined; readonly closes: boolean }> {
     const request = get(this.url, {

@@ -54,7 +54,9 @@ export class KeyWorkload implements AsyncDisposable {
   problems(): readonly string[] {
     const verdict = checkHistory(this.history, kvModel(null));
     if (verdict.verdict === 'not linearizable') return [formatContradiction(verdict.firstImpossible)];
-    return verdict.verdict === 'undecided' ? [`the history of the key ${verdict.key} could not be decided`] : [];
+    return verdict.verdict === 'undecided'
+      ? [`the checker could not decide whether the history of the key ${verdict.key} is linearizable`]
+      : [];
   }
 
   async #run(client: number): Promise<void> {

@@ -9,7 +9,7 @@ import type { KvInput, KvOutput } from '../checkers/models/kv.ts';
 
 const callTimeoutMs = 10_000;
 
-/** The gRPC service supports these operations of the key-value model. It has no append operation. */
+/** The operations of the key-value model that the gRPC service supports. The service has no append operation. */
 export type KeyInput = Extract<KvInput, { readonly f: 'get' | 'put' | 'delete' }>;
 
 /** Reads and writes keys through one node, over gRPC. */

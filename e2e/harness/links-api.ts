@@ -5,7 +5,7 @@ import { eventually } from './wait.ts';
 const callTimeoutMs = 10_000;
 const retryTimeoutMs = 60_000;
 
-/** If a node marks its redirect as stale, the outcome is unknown, and this string is reported as the reason. */
+/** The reason that is reported for an unknown outcome when a node marks its redirect as stale. */
 export const staleRedirectReason = 'a redirect that is marked as stale';
 
 /** The endpoints for writing and visiting links: a node, or a proxy in front of several nodes. */

@@ -9,7 +9,7 @@ interface CommonFlags {
 }
 
 export interface LoadHooks {
-  /** Reports progress: `done` of `total`, which is 0 when the total is unknown. */
+  /** Reports that `done` of `total` steps are complete. `total` is 0 if the number of steps is unknown. */
   readonly progress: (label: string, done: number, total: number) => void;
   readonly note: (text: string) => void;
   /** Registers a cleanup function, which is called if a signal interrupts the load test. */

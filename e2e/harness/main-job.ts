@@ -6,7 +6,10 @@ import { metric } from './metric.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { eventually } from './wait.ts';
 
-/** Creates and follows links on three new nodes, kills the leader, and reads from a chunk. */
+/**
+ * Tests the main use case on a new three-node cluster: creates and visits links, kills the leader, and serves a
+ * redirect from a chunk.
+ */
 export async function runMainJob(cluster: TestCluster): Promise<void> {
   const codes: string[] = [];
   const create = async (code: string): Promise<void> => {

@@ -37,13 +37,13 @@ export async function s3Store(): Promise<TestStore> {
       `objectStore.region=${region}`,
       `objectStore.credentialsFile=${credentialsFile}`,
     ],
-    // The location of buckets within the directory depends on the server.
+    // Search for the bucket's path, because each server has its own directory layout.
     names: () => filesBelow(server.folder).flatMap((name) => name.split(`${bucket}/${prefix}/`)[1] ?? []),
     [Symbol.asyncDispose]: async () => server.stop(),
   };
 }
 
-/** Lists the paths of the chunks in the object store. `shortlink dev` keeps that store in its data directory. */
+/** Lists the paths of the chunks in the object store that `shortlink dev` keeps in its data directory. */
 export function chunkObjectsOf({ data }: { readonly data: string }): string[] {
   const directory = join(data, 'objects');
   const names = filesBelow(directory).filter((name) => name.endsWith('.chunk') && name.includes('chunks/'));
@@ -55,7 +55,10 @@ function filesBelow(directory: string): string[] {
   return below(directory, '').toSorted();
 }
 
-/** Lists a directory, treating a missing one as empty. Directories may be removed and recreated during a listing. */
+/**
+ * Lists a directory. A missing directory is treated as empty, because directories may be removed and recreated during a
+ * listing.
+ */
 function entriesOf(directory: string): Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true });

@@ -35,7 +35,7 @@ exec { $ARGV[0] } @ARGV or die "$ARGV[0]: $!";`;
 
 /**
  * Returns the script that sets up the namespace. The script mounts the file $E2E_HOSTS as /etc/hosts. It also mounts a
- * private /run, where `ip netns` stores its namespaces.
+ * private /run directory, because `ip netns` stores its namespaces there.
  */
 function script(family: Family): string {
   const { other, bridge, length } = podNet[family];

@@ -26,7 +26,7 @@ export async function freeBasePort(nodes: number): Promise<number> {
     given += i + 1;
     return base;
   }
-  throw new Error('no range of free ports on the loopback');
+  throw new Error('could not find a range of free ports on the loopback interface');
 }
 
 async function isFree(port: number): Promise<boolean> {

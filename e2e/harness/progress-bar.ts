@@ -2,7 +2,10 @@
 
 const barWidth = 30;
 
-/** Returns a function that draws a progress bar, only on a terminal and at most ten times a second. */
+/**
+ * Returns a function that draws a progress bar at most ten times a second. It draws nothing unless stderr is a
+ * terminal.
+ */
 export function progressBar(): (label: string, done: number, total: number) => void {
   let shownAtMs = 0;
   let shownLabel = '';

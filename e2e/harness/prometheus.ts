@@ -93,12 +93,12 @@ export class PrometheusServer implements AsyncDisposable {
    * the start of this call. `targets` is the number of scrape targets, and `meanwhile` is called repeatedly during the
    * wait.
    *
-   * A scrape fails if it takes longer than the scrape interval, and the target's series are then missing until the next
-   * scrape.
+   * The wait is needed because a scrape fails if it takes longer than the scrape interval. The target's series are then
+   * missing until the next scrape.
    */
   async wellScrapedInstant(targets: number, meanwhile: () => Promise<unknown>): Promise<Date> {
-    // Successful scrapes in the 4 s before the instant ensure that the rules have seen the data. Successful scrapes in
-    // the 2 s after the instant prove that no failing scrape was in progress.
+    // Require successful scrapes during the 4 s before the instant, so that the rules have seen the data. Also require
+    // them during the 2 s after the instant, to prove that no failing scrape was in progress.
     const afterMs = 2000;
     const expression = 'min_over_time(up[6s]) == 1 and count_over_time(up[6s]) >= 5';
     const earliestMs = Date.now() + 4000;

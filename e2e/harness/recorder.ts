@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { HistoryEvent } from '../checkers/models/history.ts';
 
-/** After an unknown outcome, a client gets a new process number, because its open operation may still take effect. */
+/**
+ * If the outcome of an operation is unknown, the operation may still take effect. The client therefore continues under
+ * a new process number, which is its previous number plus this constant.
+ */
 const numbersPerGeneration = 1000;
 
 /** Records client requests and responses in chronological order for the linearizability checker. */

@@ -14,7 +14,8 @@ export interface RedisServer extends AsyncDisposable {
 export async function startRedis(program: string): Promise<RedisServer> {
   const port = await freePort();
   const args = ['--bind', '127.0.0.1', '--port', String(port), '--save', '', '--dir', tmpdir()];
-  // Run Redis in its own session, so that it gets the same share of a busy CPU as a node of `shortlink dev`.
+  // Run Redis in its own session. On a busy machine, Redis then gets the same CPU share as a node started by `shortlink
+  // dev`.
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'], detached: true });
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);

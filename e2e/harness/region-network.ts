@@ -81,7 +81,7 @@ export class RegionNetwork implements Disposable {
   #forward(from: Socket, to: Socket, line: DelayLine): void {
     const pass = (action: () => void): void => line.push(this.#lines.has(line) ? this.#oneWayMs : 0, action);
     from.on('data', (bytes: Buffer) => pass(() => to.write(bytes)));
-    // An error is followed by 'close'.
+    // Errors can be ignored, because a 'close' event always follows.
     from.on('error', () => {});
     from.on('close', () =>
       pass(() => {
