@@ -59,7 +59,7 @@ async function watching(nodes: readonly string[], ...responses: Response[]) {
   };
 }
 
-it('if no bookmark follows a change, delivers the change after a delay and keeps the connection open', async () => {
+it('if no bookmark follows a change, a watch delivers the change after a delay and keeps its connection open', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(1000);
@@ -69,7 +69,7 @@ it('if no bookmark follows a change, delivers the change after a delay and keeps
   expect(watch.requests).toHaveLength(1);
 });
 
-it('delivers changes together with their bookmark after an idle period', async () => {
+it('after an idle period, a watch delivers changes together with their bookmark', async () => {
   const watch = await watching([one]);
   await vi.advanceTimersByTimeAsync(1000);
   await watch.send(change('a') + change('b') + mark('1'));
@@ -77,7 +77,7 @@ it('delivers changes together with their bookmark after an idle period', async (
 });
 
 it.each(['close', 'fail'] as const)(
-  'delivers buffered changes when the connection ends (%s), and resumes from the last delivered change',
+  'when its connection ends (%s), a watch delivers the buffered changes and resumes after the last of them',
   async (how) => {
     const watch = await watching([one]);
     await watch.send(change('a'));
@@ -88,27 +88,27 @@ it.each(['close', 'fail'] as const)(
   },
 );
 
-it('discards buffered changes when it receives a reset', async () => {
+it('a watch discards buffered changes when it receives a reset event', async () => {
   const watch = await watching([one]);
   await watch.send(`${change('a')}event: reset\ndata: {}\n\n${change('b')}${mark('1')}`);
   expect(watch.received).toEqual([{ ...part(['b'], '1'), isReset: true }]);
 });
 
-it('delivers nothing after it is aborted, and leaves no timer running', async () => {
+it('an aborted watch delivers no more changes and leaves no timer running', async () => {
   const watch = await watching([one]);
   await watch.send(change('a'));
   await watch.end();
   expect([watch.received, vi.getTimerCount()]).toEqual([[], 0]);
 });
 
-it('fails over if a node sends a change and then becomes unresponsive', async () => {
+it('a watch fails over if its node sends a change and then becomes unresponsive', async () => {
   const watch = await watching([one, two]);
   await watch.send(change('a'));
   await vi.advanceTimersByTimeAsync(30_000);
   expect(watch.requests.at(-1)).toEqual({ node: two, from: 'a' });
 });
 
-it.each([408, 429])('reconnects after a proxy responds with status %i', async (status) => {
+it.each([408, 429])('a watch reconnects after a proxy responds with status %i', async (status) => {
   const watch = await watching([one], new Response('later', { status }), new Response(mark('1')));
   await vi.advanceTimersByTimeAsync(1000);
   expect(watch.received).toEqual([part([], '1')]);
@@ -117,15 +117,18 @@ it.each([408, 429])('reconnects after a proxy responds with status %i', async (s
 it.each([
   ['retry:', new Response(': full\nretry: 10000\n\n')],
   ['Retry-After', new Response('', { status: 503, headers: { 'retry-after': '10' } })],
-])('if a node requests a delay with %s, waits for that delay before reconnecting to the node', async (_, response) => {
-  const watch = await watching([one], response);
-  await vi.advanceTimersByTimeAsync(9000);
-  expect(watch.requests).toHaveLength(1);
-  await vi.advanceTimersByTimeAsync(2000);
-  expect(watch.requests).toHaveLength(2);
-});
+])(
+  'if a node uses "%s" to request a delay, a watch waits that long before it reconnects to the node',
+  async (_, response) => {
+    const watch = await watching([one], response);
+    await vi.advanceTimersByTimeAsync(9000);
+    expect(watch.requests).toHaveLength(1);
+    await vi.advanceTimersByTimeAsync(2000);
+    expect(watch.requests).toHaveLength(2);
+  },
+);
 
-it("connects to other nodes while one node's retry delay is pending", async () => {
+it("a watch connects to other nodes while it waits for one node's retry delay to expire", async () => {
   const watch = await watching([one, two], new Response('retry: 10000\n\n'), new Response('retry: soon\n\n'));
   await vi.advanceTimersByTimeAsync(1000);
   expect(watch.requests.map(({ node }) => node)).toEqual([one, two, two]);

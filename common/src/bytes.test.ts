@@ -8,7 +8,7 @@ import { compareBytes, concatBytes, fromHex, fromUtf8, newBytes, prefixEnd, toHe
 const safeInteger = fc.maxSafeNat();
 
 describe('byte utilities', () => {
-  it('round-trip any text through UTF-8', () => {
+  it('any text round-trips through UTF-8', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.string({ unit: 'grapheme' })), (text) => {
         expect(utf8(text)).toEqual(new Uint8Array(new TextEncoder().encode(text)));
@@ -17,7 +17,7 @@ describe('byte utilities', () => {
     );
   });
 
-  it('compare byte arrays in the same order as RocksDB', () => {
+  it('compareBytes orders byte arrays as RocksDB does', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (a, b) => {
         expect(Math.sign(compareBytes(a, b))).toBe(Math.sign(Buffer.compare(a, b)));
@@ -42,7 +42,7 @@ describe('byte utilities', () => {
     expect(prefix.toString()).toBe('ab');
   });
 
-  it('round-trip bytes through hex, and reject invalid hex', () => {
+  it('bytes round-trip through hex, and fromHex rejects invalid input', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(fromHex(toHex(bytes))).toEqual(new Uint8Array(bytes));
@@ -54,7 +54,7 @@ describe('byte utilities', () => {
 });
 
 describe('ByteWriter and ByteReader', () => {
-  it('round-trip every field type', () => {
+  it('every field type round-trips', () => {
     fc.assert(
       fc.property(
         safeInteger,
@@ -86,7 +86,7 @@ describe('ByteWriter and ByteReader', () => {
     );
   });
 
-  it('encode uint64 values so that their byte order matches their numeric order', () => {
+  it('the byte order of encoded uint64 values matches their numeric order', () => {
     fc.assert(
       fc.property(safeInteger, safeInteger, (a, b) => {
         const order = compareBytes(new ByteWriter().uint64(a).finish(), new ByteWriter().uint64(b).finish());
@@ -95,7 +95,7 @@ describe('ByteWriter and ByteReader', () => {
     );
   });
 
-  it('reject a record truncated at any point', () => {
+  it('the reader rejects a record that is truncated at any point', () => {
     const written = new ByteWriter().varint(300).text('héllo').uint64(7).finish();
     for (let cut = 0; cut < written.length; cut++) {
       const reader = new ByteReader(written.subarray(0, cut));
@@ -108,7 +108,7 @@ describe('ByteWriter and ByteReader', () => {
     expect(() => new ByteReader(written).end()).toThrow(DecodeError);
   });
 
-  it('reject numbers that are not safe integers', () => {
+  it('both classes reject numbers that are not safe integers', () => {
     expect(() => new ByteWriter().varint(-1)).toThrow('out of range');
     expect(() => new ByteWriter().uint64(2 ** 53)).toThrow('out of range');
     expect(() => new ByteReader(new Uint8Array(8).fill(0xff)).uint64()).toThrow(DecodeError);
@@ -132,8 +132,8 @@ describe('newBytes', () => {
   });
 });
 
-describe('writers', () => {
-  it('do not interfere with each other when nested or resized', () => {
+describe('ByteWriter', () => {
+  it('writers do not interfere with each other when they are nested or resized', () => {
     const text = (i: number): string => `${i}`.repeat(1 + i * 400);
     const open = Array.from({ length: 20 }, (_, i) => new ByteWriter().text(text(i)));
     const more = open.map((writer, i) => writer.bytes(new ByteWriter().text(text(i)).finish()));
@@ -146,18 +146,18 @@ describe('writers', () => {
     }
   });
 
-  it('return a dedicated buffer from finishOwned', () => {
+  it('finishOwned returns a buffer that is not shared', () => {
     expect(new ByteWriter().uint8(7).finishOwned().buffer.byteLength).toBe(1);
   });
 
-  it('can be finished only once', () => {
+  it('a writer can be finished only once', () => {
     const writer = new ByteWriter().uint8(1);
     writer.finish();
     expect(() => writer.finish()).toThrow('twice');
   });
 });
 
-it('ByteReader does not confuse strings of equal length, and rejects a truncated copy of an earlier string', () => {
+it('ByteReader distinguishes strings of equal length, and rejects a truncated copy of a string that it has read', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'é', 'Ã', '©'), maxLength: 3 });
   fc.assert(
     fc.property(fc.array(text), (texts) => {

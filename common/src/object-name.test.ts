@@ -5,11 +5,14 @@ import { checkNameStart, checkObjectName, checkObjectPrefix } from './object-nam
 
 const longSegment = 'x'.repeat(limits.objectSegmentMaxBytes);
 
-describe('an object name', () => {
-  test.each(['a', 'a/b', 'A0._=-/9', '-', '=x', 'a..b', `${longSegment}/${longSegment}`])('may be %s', (name) => {
-    expect(checkObjectName(name)).toBeUndefined();
-    expect(checkObjectPrefix(name.slice(0, limits.objectPrefixMaxBytes))).toBeUndefined();
-  });
+describe('object names', () => {
+  test.each(['a', 'a/b', 'A0._=-/9', '-', '=x', 'a..b', `${longSegment}/${longSegment}`])(
+    'the name %s is valid',
+    (name) => {
+      expect(checkObjectName(name)).toBeUndefined();
+      expect(checkObjectPrefix(name.slice(0, limits.objectPrefixMaxBytes))).toBeUndefined();
+    },
+  );
 
   test.each([
     '',
@@ -31,12 +34,12 @@ describe('an object name', () => {
     'a+b',
     `${longSegment}x`,
     'x/'.repeat(limits.objectNameMaxBytes / 2) + 'x',
-  ])('may not be %j', (name) => {
+  ])('the name %j is invalid', (name) => {
     expect(checkObjectName(name)).toMatch(/^(?:not|longer|empty)/);
   });
 });
 
-test('a prefix plus a name fits the 1,024-byte key limit', () => {
+test('the longest prefix and the longest name together fit within the 1,024-byte key limit', () => {
   expect(limits.objectPrefixMaxBytes + 1 + limits.objectNameMaxBytes).toBeLessThanOrEqual(1024);
   expect(checkObjectPrefix('')).toBeUndefined();
   expect(checkObjectPrefix('x/'.repeat(127) + 'xx')).toBe('longer than 255 bytes');

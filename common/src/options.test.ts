@@ -39,7 +39,7 @@ describe('values', () => {
     expect(problemOf(spec, raw)).toContain('must be an integer');
   });
 
-  test('strips the byte-order mark and line ending of a value from a Windows file', () => {
+  test('strips the byte-order mark and the Windows line ending from a value', () => {
     expect(parseOption(size, '64KiB\r')).toEqual({ value: 65_536 });
     expect(parseOption(quiet, 'true\r\n')).toEqual({ value: true });
     expect(parseOption(names, 'a,b\r')).toEqual({ value: ['a', 'b'] });
@@ -93,13 +93,13 @@ describe('values', () => {
 describe('flags', () => {
   const table = { size, names, pairs, quiet };
 
-  test('flags with values, boolean flags and positional arguments may be mixed, and -- ends flag parsing', () => {
+  test('flags and positional arguments may appear in any order, and "--" ends flag parsing', () => {
     const flags = parseFlags(table, ['x', '--size', '1KiB', '--quiet', 'y', '--', '--z']);
     expect(flags.positionals).toEqual(['x', 'y', '--z']);
     expect(resolveOptions(table, [flags.layer]).values).toMatchObject({ size: 1024, quiet: true });
   });
 
-  test('a boolean flag does not consume the next argument, and is reported if it is specified twice', () => {
+  test('a boolean flag does not consume the next argument, and repeating the flag is an error', () => {
     const flags = parseFlags(table, ['--quiet', 'false', '--quiet=maybe']);
     expect(flags.problems.map((one) => one.message)).toEqual(['is specified more than once']);
     expect(flags.layer.raw.get('quiet')).toBe('maybe');
@@ -127,7 +127,7 @@ describe('flags', () => {
     expect(parseFlags(letters, ['-n', '--all']).problems.map(({ option }) => option)).toEqual(['name']);
   });
 
-  test('a flag with a missing value is reported, and does not consume the next flag', () => {
+  test("if a flag's value is missing, the parser reports an error and does not use the next flag as the value", () => {
     const flags = parseFlags(table, ['--size', '--quiet']);
     expect(flags.problems).toHaveLength(1);
     expect(flags.layer.raw.get('quiet')).toBe('true');

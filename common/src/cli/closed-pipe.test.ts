@@ -18,10 +18,10 @@ function processWith(code: string) {
 }
 
 it.each([
-  ['reports that the reader has exited', processWith('EBADF'), 1],
-  ['reports nothing if Node.js refuses to poll the pipe', processWith('ENOTCONN'), 0],
-  ['reports nothing without process.binding', { ...processWith('EBADF'), binding: undefined }, 0],
-])('%s', (_, process, calls) => {
+  ['calls the listener when the reading process has exited', processWith('EBADF'), 1],
+  ['does not call the listener if Node.js cannot poll the pipe', processWith('ENOTCONN'), 0],
+  ['does not call the listener if process.binding is unavailable', { ...processWith('EBADF'), binding: undefined }, 0],
+])('onStdoutPipeClosed %s', (_, process, calls) => {
   const listener = vi.fn<() => void>();
   onStdoutPipeClosed(process, listener);
   expect(listener).toHaveBeenCalledTimes(calls);

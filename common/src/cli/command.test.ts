@@ -5,7 +5,7 @@ import { command } from './command.ts';
 it.each([
   ['', 'default'],
   ['given', 'given'],
-])('SHORTLINK_API="%s" selects the %s value', async (value, expected) => {
+])('with SHORTLINK_API="%s", the --api flag has the value "%s"', async (value, expected) => {
   const lines: string[] = [];
   const unused = { outBytes: () => {}, isOutputGone: () => false, err: () => {}, rewrite: undefined };
   const { invoke } = command({

@@ -9,7 +9,7 @@ test('columns are as wide as their widest cell, even in a table of 400,000 rows'
   expect([lines[0], lines[1], lines.at(-1)]).toEqual(['KEY      REVISION', 'k        1', 'longest  2']);
 });
 
-test('a long cell in the last column does not pad the other rows', () => {
+test('a long cell in the last column does not add padding to the other rows', () => {
   const long = 'x'.repeat(1000);
   const padEnd = vi.spyOn(String.prototype, 'padEnd');
   const table = renderTable(
