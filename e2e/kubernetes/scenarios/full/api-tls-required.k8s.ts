@@ -4,7 +4,7 @@ import { visit } from '../../../harness/links-api.ts';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'spec.tls.api: Required closes the plaintext ports, and the operator still reaches every node',
+  'if spec.tls.api is Required, the plaintext ports are closed, but the operator still reaches every node',
   { limitMs: 600_000, needs: ['tls'] },
   async (world) => {
     const cluster = await world.cluster();

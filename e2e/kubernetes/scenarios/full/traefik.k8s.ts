@@ -50,7 +50,7 @@ scenario(
     const sale = async (proxy: typeof gateway) => visitThrough(proxy, 'https://brand.example/sale');
     await expect.poll(async () => sale(gateway), { timeout: stepMs }).toEqual({ status: 302, location: url });
 
-    // Delete the Gateway, because Traefik would otherwise serve the Gateway's certificates for the Ingresses.
+    // Delete the Gateway. Otherwise, Traefik would present the Gateway's certificates on connections to the Ingresses.
     await provider.kubectl('delete', '-n', namespace, 'gateway', 'public');
     const controller = await serveWith('ingress', ingress, traefik.ports.ingress);
     expect(await sale(controller)).toEqual({ status: 302, location: url });

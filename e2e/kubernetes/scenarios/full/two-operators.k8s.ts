@@ -14,7 +14,8 @@ scenario(
     await operator.scale(2);
     try {
       await cluster.apply({ replicas: 4 });
-      // The second operator acquires a new lease, while the first operator still believes that it is the leader.
+      // After the lease is deleted, the second operator acquires a new one while the first operator still believes that
+      // it is the leader.
       await world.objects.delete(kinds.leases, { namespace: 'shortlink-system', name: 'shortlink-operator' });
       await cluster.untilConverged(300_000);
       const { operatorEpoch = 0 } = (await cluster.read())?.status ?? {};

@@ -19,7 +19,7 @@ const storageClasses: ResourceOf<StorageClass> = {
 };
 
 scenario(
-  'if the storage size is increased, the volumes grow online or the status reports that they cannot grow',
+  'if the storage size is increased, either the volumes expand online or the status reports that they cannot',
   { limitMs: 420_000 },
   async (world) => {
     const cluster = await world.cluster();
@@ -32,12 +32,12 @@ scenario(
     if (storageClass?.allowVolumeExpansion === true) {
       const haveGrown = async (): Promise<boolean> =>
         (await claims()).every(({ status }) => status?.capacity?.storage === '2Gi');
-      await eventually('the volumes to have grown', haveGrown, 180_000);
+      await eventually('the volumes to be expanded', haveGrown, 180_000);
       await cluster.untilConverged(120_000);
       world.measure('volumes', 'grown');
     } else {
       await cluster.until(
-        'the status to report that the storage class cannot grow volumes',
+        'the status to report that the storage class does not allow expansion',
         (seen) => /storage class does not allow expansion/.test(condition(seen, 'Degraded')?.message ?? ''),
         120_000,
       );

@@ -6,7 +6,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 const stepMs = 300_000;
 
 scenario(
-  'if five pods share three machines without zones, every shard survives the loss of a machine with two pods',
+  'with five pods on three machines and no zones, every shard keeps quorum when a machine with two pods fails',
   { limitMs: 1_200_000, needs: ['power'] },
   async (world) => {
     const cluster = await world.cluster({ shards: { initial: 4 }, scheduling: { zoneLabel: 'example.com/no-zone' } });
@@ -29,7 +29,7 @@ scenario(
     await world.provider.machines.off(machine);
     try {
       await cluster.until(
-        'a leader for every shard with two nodes down',
+        'two nodes to be DOWN and every shard to have a leader',
         (seen) =>
           (seen.status?.nodes?.filter(({ state }) => state === 'DOWN').length ?? 0) >= 2 &&
           condition(seen, 'Ready')?.status === 'True',

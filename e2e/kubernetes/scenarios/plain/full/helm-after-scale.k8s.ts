@@ -29,7 +29,7 @@ scenario(
     await chart.install(release, spec, ['--force-conflicts']);
     await cluster.untilConverged(convergenceTimeoutMs);
     expect(await cluster.pods()).toHaveLength(3);
-    // The release is now the field's only owner again.
+    // The Helm release is again the only owner of `spec.replicas`, so this upgrade causes no conflict.
     await chart.install(release, { ...spec, replicas: 4 });
   },
 );

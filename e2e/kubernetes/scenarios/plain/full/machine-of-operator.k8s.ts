@@ -11,7 +11,7 @@ const returnMs = 300_000;
 const convergenceTimeoutMs = 300_000;
 
 scenario(
-  'if the operator loses its machine, links are still served and the status warns that the operator is missing',
+  'if the machine that runs the operator fails, links are still served and the status shows a warning',
   { limitMs: 1_200_000, needs: ['kubectl', 'power'] },
   async (world) => {
     const { namespace, provider } = world;
@@ -23,14 +23,14 @@ scenario(
     await provider.machines.off(machine);
     try {
       await load.waitForProgress(silenceMs);
-      await world.timed('until the status warns about the missing operator', async () =>
+      await world.timed('detection of the operator failure', async () =>
         eventually(
-          'the missing operator warning',
+          'a warning that the operator has stopped reporting',
           async () => /has not reported since \d{4}-/.test(await status()),
           silenceMs,
         ),
       );
-      await world.timed('until a new operator updates the status', async () =>
+      await world.timed('first status update by the new operator', async () =>
         cluster.until('two ready pods', ({ status: seen }) => seen?.readyReplicas === 2, returnMs),
       );
       expect(await machineOfOperator(world)).not.toBe(machine);

@@ -10,7 +10,7 @@ const goneMs = 120_000;
 const advice = /delete the ShortLinkCluster and re-create it with bootstrap\.fromObjectStore: \{\} in its spec/;
 
 scenario(
-  'if a cluster is recreated without its volumes, its status gives working instructions to restore the links',
+  'if a cluster is recreated without its volumes, following the instructions in its status restores the links',
   { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;
@@ -36,7 +36,8 @@ scenario(
         advice.test(condition(seen, 'Degraded')?.message ?? '') && advice.test(seen.status?.plan?.waitingFor ?? ''),
       240_000,
     );
-    // Follow the advice literally: recreate the cluster immediately, keeping the volumes of the previous attempt.
+    // Follow the instructions literally: recreate the cluster immediately, and keep the volumes of the previous
+    // attempt.
     await deleteCluster();
     await world.timed('restore from the object store', async () => {
       await again.apply({ bootstrap: { fromObjectStore: {} } });

@@ -11,7 +11,7 @@ const fetchScript =
   'fetch(process.argv[1]).then((got) => console.log(got.status), (error) => console.log(error.cause.code))';
 
 scenario(
-  'spec.tls.api: Required closes the plaintext ports, and the operator, kubectl plugin and helm test still work',
+  'if spec.tls.api is Required, the plaintext ports are closed, but the kubectl plugin and helm test still work',
   { limitMs: 600_000, needs: ['helm', 'kubectl'] },
   async (world) => {
     const { namespace, provider } = world;

@@ -5,7 +5,7 @@ import { condition } from '../../../world/tested-cluster.ts';
 import { quotaName } from '../../../world/world.ts';
 
 scenario(
-  'the status reports a quota that blocks the third pod, and the pod starts once the quota is raised',
+  'if a quota blocks the third pod, the status names the quota, and raising the quota lets the pod start',
   { limitMs: 420_000 },
   async (world) => {
     const { quota = {} } = world.provider;
@@ -20,7 +20,7 @@ scenario(
       120_000,
     );
     expect(await cluster.condition('Degraded')).toMatchObject({ status: 'True', reason: 'PodRefused' });
-    await world.timed('third pod after the quota was raised', async () => {
+    await world.timed('startup of the third pod after the quota is raised', async () => {
       await world.limit(quota);
       await cluster.untilConverged(180_000);
     });

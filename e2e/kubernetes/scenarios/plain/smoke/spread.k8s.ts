@@ -14,7 +14,7 @@ scenario(
     expect(await cluster.condition('PodsSpread')).toMatchObject({ status: 'True', reason: 'Apart' });
 
     const uid = (await cluster.pod(0))?.metadata.uid;
-    await world.timed('return of a deleted pod', async () => {
+    await world.timed('replacement of a deleted pod', async () => {
       await cluster.deletePod(0);
       await cluster.untilPodIsBack(0, uid, convergenceTimeoutMs);
     });
