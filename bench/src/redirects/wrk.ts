@@ -22,7 +22,7 @@ export interface WrkResult {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly requests: number;
-  /** Number of socket errors plus responses that are neither 2xx nor 3xx. */
+  /** The sum of the socket errors and the responses whose status is neither 2xx nor 3xx. */
   readonly failures: number;
 }
 
@@ -49,10 +49,7 @@ function request()
 end
 `;
 
-/**
- * Writes the script and the code list for wrk. With these files, wrk requests the codes in order and sends browser
- * headers.
- */
+/** Writes the script and the code list for wrk. The script requests the codes in order and sends browser headers. */
 export function writeWrkFiles(directory: string, codes: readonly string[]): Pick<WrkPlan, 'script' | 'codes'> {
   const files = { script: join(directory, 'codes.lua'), codes: join(directory, 'codes.txt') };
   writeFileSync(files.script, wrkScript);

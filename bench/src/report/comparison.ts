@@ -31,7 +31,7 @@ export interface Comparison {
   readonly ours: Contender;
   /** Undefined when the other system is not installed. */
   readonly peer: Contender | undefined;
-  /** The target ratio. It is informational; a lower ratio is not a failure. */
+  /** The target for the throughput ratio. It is informational; a lower ratio is not a failure. */
   readonly aim: number | undefined;
 }
 
@@ -57,14 +57,14 @@ export function ratioOf(comparison: Comparison): number | undefined {
   return pairedRatio(comparison, ({ opsPerSecond }) => opsPerSecond);
 }
 
-/** Returns the ratio of the servers' CPU time per operation. */
+/** Returns shortlink's server CPU time per operation divided by that of the reference system. */
 export function cpuRatioOf(comparison: Comparison): number | undefined {
   return pairedRatio(comparison, ({ serverCores = Number.NaN, opsPerSecond }) => serverCores / opsPerSecond);
 }
 
 /**
- * Computes the ratio between the two systems for each round, and returns the median. This is insensitive to changes in
- * the machine's speed between rounds.
+ * Computes the ratio between the two systems for each round, and returns the median. The result is insensitive to
+ * changes in the machine's speed between rounds.
  */
 function pairedRatio({ ours, peer }: Comparison, figureOf: (round: Round) => number): number | undefined {
   const ratios = ours.rounds

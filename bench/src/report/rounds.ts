@@ -6,8 +6,8 @@ export function median(values: readonly number[]): number {
   assert(values.length > 0, 'the median needs at least one value');
   const sorted = values.toSorted((a, b) => a - b);
   const half = Math.floor(sorted.length / 2);
-  const upper = defined(sorted[half], 'the upper middle');
-  return sorted.length % 2 === 1 ? upper : (defined(sorted[half - 1], 'the lower middle') + upper) / 2;
+  const upper = defined(sorted[half], 'the upper middle value');
+  return sorted.length % 2 === 1 ? upper : (defined(sorted[half - 1], 'the lower middle value') + upper) / 2;
 }
 
 /** Returns half the range of the values, as a fraction of their median. */

@@ -59,8 +59,8 @@ export function renderComparisons(comparisons: readonly Comparison[], machine: M
     renderTable(head, rows),
     '',
     ...notes,
-    'server µs/op: server CPU time per response; unlike rates, it hardly depends on other load on the machine',
-    'CPU ratio, ratio: server µs/op and ops/s divided by those of the next line, as the median over pairs of rounds',
+    'server µs/op: server CPU time per response; unlike ops/s, it is barely affected by other load on the machine',
+    'ratio: ops/s of this row divided by ops/s of the next row (median over the rounds); CPU ratio: the same for server µs/op',
   ].join('\n');
 }
 

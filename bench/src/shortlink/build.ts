@@ -18,8 +18,8 @@ const inputs = ['{api,bin,client,common,console,node,proto,tools}/**', 'package.
 let current: Build | undefined;
 
 /**
- * Returns `E2E_PROGRAM` if that variable is set. Otherwise, returns the npm package, and first rebuilds it if a source
- * file has changed.
+ * Returns the program in `E2E_PROGRAM` if that variable is set. Otherwise, returns the bundled build for npm, which is
+ * first rebuilt if a source file has changed.
  */
 export function defaultBuild(): Build {
   current ??= process.env['E2E_PROGRAM'] === undefined ? bundledBuild() : { program: shortlink, name: shortlink };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Nodes commit clicks up to 20 seconds after the redirect. A workload waits for these commits, so that their cost is
-// not attributed to the next system that it measures.
+// Nodes commit clicks up to 20 seconds after the redirect. Workloads wait for these commits, so that the cost of
+// committing is not attributed to the next system under test.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { metric } from '../../../e2e/harness/metric.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
@@ -18,7 +18,7 @@ export interface ClickCounts {
   readonly dropped: number;
 }
 
-/** Returns the totals of these nodes since they started. */
+/** Returns the counts since startup, summed over the given nodes. */
 export async function clickCounts(nodes: readonly TestNode[]): Promise<ClickCounts> {
   const total = async (...names: string[]): Promise<number> => {
     const values = nodes.flatMap((node) => names.map(async (name) => metric(node, `shortlink_node_${name}`)));

@@ -48,7 +48,7 @@ export async function timeHistoryReads(node: TestNode, code: string, reads: numb
   return durationsMs;
 }
 
-/** Returns the number of clicks since `from`, for the link `code` or, if no code is given, for all links. */
+/** Returns the number of clicks on the link `code` since `from`. Without `code`, counts the clicks on all links. */
 export async function clicksSince(node: TestNode, query: { code?: string; from?: string }): Promise<number> {
   const response = await fetch(`${node.api}/api/v1/clicks?${new URLSearchParams(query).toString()}`);
   if (!response.ok) throw new Error(`reading clicks failed: ${await response.text()}`);

@@ -62,7 +62,10 @@ async function withAdmin<T>(node: TestNode, use: (admin: Admin) => Promise<T>): 
   }
 }
 
-/** Moves the leader to the front of `cluster.nodes`, so that a single client connects to it. Returns the leader. */
+/**
+ * Moves the leader to the front of `cluster.nodes`, so that a run with only one client connects to the leader. Returns
+ * the leader.
+ */
 export async function putLeaderFirst(cluster: TestCluster): Promise<TestNode> {
   const { leader, followers } = await rolesOf(cluster);
   cluster.nodes.splice(0, Infinity, leader, ...followers);

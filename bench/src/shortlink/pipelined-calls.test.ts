@@ -38,7 +38,7 @@ describe('pipelined calls', () => {
     expect(stream.written.map((message) => message.requestId)).toEqual([0n, 1n, 2n]);
   });
 
-  test('are rejected if the stream is already closed, or if it closes while they are in flight', async () => {
+  test('are rejected if the stream is already closed, or closes before the response arrives', async () => {
     const stream = fakeStream();
     const inFlight = stream.calls.call(1n, request(1));
     stream.end('connection lost');
