@@ -40,7 +40,7 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
       `auth.tokensFile=${directory}/tokens`,
     ];
     cluster = stack.use(await TestCluster.start({ nodes: 1, shards: 1, set }));
-    await eventually('a stream', async () =>
+    await eventually('the first stream to be created', async () =>
       shell('"$SL" stream append log first --create').then(
         () => true,
         () => false,
@@ -64,13 +64,13 @@ describe.skipIf(!hasOpenssl())('gRPC commands', () => {
   });
 
   it.runIf(process.platform === 'linux').each(['watch --stream log', 'stream follow log --from 1'])(
-    '%s exits when its output is piped to head -1, even if no new messages arrive',
+    '`%s` exits when its output is piped to `head -1`, even if no new messages arrive',
     async (command) => {
       expect((await shell(`timeout 60 "$SL" ${command} ${tls} | head -1`)).stdout).toMatch(/log|first/);
     },
   );
 
-  it('stream append warns if it receives piped input without --file -', async () => {
+  it('`stream append` warns if it receives piped input without `--file -`', async () => {
     const { stdout, stderr } = await shell('echo hello | { "$SL" stream append piped --create; cat; }');
     expect(stderr).toContain('use --file -');
     expect(stdout).toContain('hello');

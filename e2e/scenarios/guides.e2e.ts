@@ -44,7 +44,7 @@ async function open(browser: Browser, address = '') {
 
 it('a worker in the order queue example waits for the first order', { timeout }, async () => {
   using worker = start('order-queue', 'work');
-  await eventually('the worker', () => worker.lines.length + worker.errors.length > 0);
+  await eventually('the first output from the worker', () => worker.lines.length + worker.errors.length > 0);
   expect(worker.errors).toEqual([]);
   await run('order-queue', 'add', 'tea', 'coffee');
   await eventually('the orders', () => worker.lines.length === 3);
@@ -56,7 +56,7 @@ it('two competing workers skip the completed orders and never process an order t
   using second = start('order-queue', 'work');
   const lines = (): string[] => [...first.lines, ...second.lines];
   const expected: string[] = [];
-  await eventually('a worker to give way', async () => {
+  await eventually('one worker to take over from the other', async () => {
     const order = `bread ${expected.length}`;
     expected.push(`making ${order}`);
     await run('order-queue', 'add', order);
@@ -87,7 +87,7 @@ it('the shared document example rejects a change that is based on a stale revisi
 });
 
 it(
-  'the example page of links hides expired and deleted links, and keeps updating after a node crash',
+  'the links-page example hides expired and deleted links, and keeps updating after a node crash',
   { timeout },
   async ({ skip }) => {
     await using browser = await startBrowser(skip);

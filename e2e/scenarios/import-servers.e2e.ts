@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates redirect configurations whose rules overlap on a few paths. nginx and Apache serve these configurations,
-// and the test also imports them. For every visitor, an imported link must redirect to the same URL as the server does.
-// Each rule must either be imported or be listed in the import report.
+// Generates redirect configurations whose rules overlap on a few paths. The test runs each configuration on nginx or
+// Apache, and also imports it. For every visitor, an imported link must redirect to the same URL as the original server
+// does. Each rule must either be imported or be listed in the import report.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ function filesOf(templates: readonly Template[]): readonly (readonly string[])[]
     .map((rules) => rules.map(([render, path, ending, start], i) => render(path, `${start}${i}${ending}`)));
 }
 
-/** Returns the redirect location, or the status if there is none. */
+/** Returns the redirect location, or the status code if the response is not a redirect. */
 async function visit(port: number, host: string, path: string, headers = {}): Promise<string> {
   return new Promise((resolve, reject) => {
     get({ host: '127.0.0.1', port, path, headers: { ...headers, host }, agent: false }, (response) => {
@@ -128,8 +128,8 @@ test('imported links match the redirects of nginx', async ({ skip }) => {
 });
 
 /**
- * In these templates, `^` marks the start of a RewriteRule's pattern. For a virtual host, the test replaces `^` with
- * `^/`, because Apache matches paths with a leading slash in a virtual host but not in .htaccess.
+ * In these templates, `^` marks the start of a RewriteRule's pattern. Apache matches paths with a leading slash in a
+ * virtual host, but without one in .htaccess. The test therefore replaces `^` with `^/` for a virtual host.
  */
 const apacheRules: readonly Template[] = [
   (path, url) => `Redirect 301 /${path} ${url}`,

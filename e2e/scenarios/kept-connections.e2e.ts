@@ -9,7 +9,7 @@ import { RespClient } from '../harness/resp-client.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { eventually } from '../harness/wait.ts';
 
-it('a node closes the keep-alive connections on all its ports while it is being removed', async () => {
+it('while a node is being removed, it closes the keep-alive connections on all its ports', async () => {
   // The test cancels the first removal during this notice period.
   const set = ['cluster.removalNoticeMs=30000'];
   await using cluster = await TestCluster.start({ nodes: 2, replicas: 1, shards: 1, hasResp: true, set });
@@ -32,14 +32,14 @@ it('a node closes the keep-alive connections on all its ports while it is being 
   expect(watch.status).toBe(200);
 
   await remove('--wait=false');
-  await eventually('responses to close their connections', async () => allClose(true));
+  await eventually('the node to close each connection after its response', async () => allClose(true));
   await eventually('idle connections to be closed', async () => idle.every(({ isOpen }) => !isOpen));
   await goAway;
   expect(await getAll(active)).toEqual(responses(true));
   expect(await redis.call('PING')).toBe('+PONG');
 
   await remove('--cancel');
-  await eventually('connections to be kept again', async () => allClose(false));
+  await eventually('the node to keep connections open again', async () => allClose(false));
 
   await remove();
   await redis.closed;

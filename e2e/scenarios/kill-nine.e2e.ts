@@ -5,8 +5,8 @@ import { eventually } from '../harness/wait.ts';
 import { Workload } from '../harness/workload.ts';
 
 /**
- * This limit is longer than the timeouts inside a test, even on a busy machine. A failure therefore reports which
- * condition timed out.
+ * This limit is longer than the timeouts inside each test, even on a busy machine. An inner timeout therefore fires
+ * first, and its error names the condition that was not met.
  */
 const limit = { timeout: 600_000 };
 

@@ -76,7 +76,10 @@ async function changeLinks(cluster: TestCluster): Promise<void> {
   for (let i = 0; i < 120; i++) await links.update('b', { title: `${i}` });
   const { revision } = await links.update('y', { expiresAt: new Date(Date.now() + 5000).toISOString() });
   await cluster.node(2).startUntilReady();
-  await eventually('the expiry to be collected', async () => (await links.history('y'))[0]?.revision !== revision);
+  await eventually(
+    'the expired link to be garbage-collected',
+    async () => (await links.history('y'))[0]?.revision !== revision,
+  );
 }
 
 it('link attributes, history and the trash survive an upload to chunks, kill -9 and a cluster restore', async () => {
