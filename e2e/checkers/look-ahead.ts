@@ -13,9 +13,9 @@ const MAX_ANSWERS = 8;
 const MAX_BASES = 16;
 
 /**
- * Returns true if some unplaced operation can no longer produce its recorded response from `state`. Another operation
- * can precede it only if that operation was called before the response. If some of those preceding operations overwrite
- * the state, later operations build on the last overwrite. It is therefore enough to check `state` and the result of
+ * Returns true if some operation that is not yet linearized can no longer produce its recorded response from `state`.
+ * Only operations that were called before that response can still affect it. Some of them may overwrite the state, in
+ * which case later operations build on the last overwrite. It is therefore enough to check `state` and the result of
  * each overwrite.
  */
 export function hasUnreachableResponse<State, Input, Output>(

@@ -4,7 +4,7 @@ import { isHistoryJsonl, parseHistoryJsonl } from './history-jsonl.ts';
 import { isJepsenLog, parseJepsenLog } from './jepsen-log.ts';
 import type { Malformed, ParsedHistory } from './parsed-history.ts';
 
-/** Parses a history and detects its format by its content. */
+/** Detects the format of a history from its content, and parses the history. */
 export function parseHistory(text: string): ParsedHistory | Malformed {
   if (isHistoryJsonl(text)) return parseHistoryJsonl(text);
   if (isEdn(text)) return parseEdnHistory(text);

@@ -8,7 +8,7 @@ export type RegisterEvent = HistoryEvent<RegisterInput, RegisterOutput>;
 export type KvEvent = HistoryEvent<KvInput, KvOutput>;
 export type LinkEvent = HistoryEvent<LinkInput, LinkOutput>;
 
-/** A history and a tag that selects the model for checking it. */
+/** A parsed history. `kind` selects the model that the history is checked against. */
 export type ParsedHistory =
   | { readonly kind: 'register'; readonly events: readonly RegisterEvent[] }
   | { readonly kind: 'kv'; readonly events: readonly KvEvent[]; readonly initial: KvValue }
@@ -24,7 +24,7 @@ export function malformedLine(line: number, message: string): Malformed {
   return { kind: 'malformed', message: `line ${line}: ${message}` };
 }
 
-/** Returns the lines that are not blank, with their numbers. */
+/** Returns the non-blank lines with their line numbers. */
 export function* numberedLines(text: string): Generator<readonly [line: number, text: string]> {
   let line = 0;
   for (const content of text.split('\n')) {

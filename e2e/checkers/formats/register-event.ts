@@ -13,10 +13,9 @@ export interface RegisterRecord {
 }
 
 /**
- * Converts a record into an event, or returns undefined if the record is invalid. If a compare-and-swap fails and the
- * record's value is the pair of arguments, the event is a mismatch. In that case, the server responded that the
- * register held a different value. Any other failure, such as `:timed-out`, means only that the operation had no
- * effect.
+ * Converts a record into an event, or returns undefined if the record is invalid. A failed compare-and-swap becomes a
+ * mismatch if its value is the `[from to]` pair. A mismatch means that the server found a different value in the
+ * register. Any other failure, such as `:timed-out`, means only that the operation had no effect.
  */
 export function registerEvent(record: RegisterRecord): RegisterEvent | undefined {
   const { process, type, f, value } = record;

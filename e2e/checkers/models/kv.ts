@@ -2,7 +2,7 @@
 import type { Model } from './model.ts';
 import { ILLEGAL } from './model.ts';
 
-/** The value of a key; null when it has none. */
+/** The value of a key, or null if the key is absent. */
 export type KvValue = string | null;
 
 export type KvInput =
@@ -15,10 +15,9 @@ export type KvInput =
 
 /**
  * The response to an operation:
- *
- * - 'ok' has a value only for get. For delete, it means that a value was removed.
- * - 'absent' means that get or delete found no value.
- * - 'conflict' means that cas found a value other than `from`.
+ * - 'ok' has a value only for `get`. For `delete`, 'ok' means that a value was removed.
+ * - 'absent' means that `get` or `delete` found no value.
+ * - 'conflict' means that `cas` found a value other than `from`.
  */
 export type KvOutput =
   | { readonly result: 'ok'; readonly value?: string | undefined }

@@ -6,17 +6,17 @@ export type LinkState = { readonly kind: 'absent' | 'gone' } | { readonly kind: 
 
 export type LinkInput =
   | { readonly f: 'create'; readonly key: string; readonly value: string }
-  /** `through` records how the link was read. The model ignores it; it is only for debugging a history. */
+  /** `through` records how the link was read. The field is only for debugging, and the model ignores it. */
   | { readonly f: 'get'; readonly key: string; readonly through?: 'api' | 'redirect' }
   | { readonly f: 'update'; readonly key: string; readonly value: string }
   | { readonly f: 'delete'; readonly key: string };
 
 /**
  * The response to an operation:
- * - 'ok' has a value only for get.
- * - 'conflict' means that create found an existing or deleted code.
- * - 'absent' means that an operation other than create found an unused code.
- * - 'gone' means that an operation other than create found a deleted code.
+ * - 'ok' has a value only for `get`.
+ * - 'conflict' means that `create` found an existing or deleted code.
+ * - 'absent' means that an operation other than `create` found an unused code.
+ * - 'gone' means that an operation other than `create` found a deleted code.
  */
 export type LinkOutput =
   | { readonly result: 'ok'; readonly value?: string | undefined }

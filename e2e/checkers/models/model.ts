@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** The result of `step` when the output is impossible for the input in that state. */
+/** `step` returns this symbol if the operation cannot produce the given output in the given state. */
 export const ILLEGAL: unique symbol = Symbol('illegal');
 
 /**
@@ -26,10 +26,7 @@ export interface Model<State, Input, Output> {
    * the first legal position and tries no other position, so an incorrect `true` causes wrong verdicts.
    */
   readOnly(input: Input, output: Output | undefined): boolean;
-  /**
-   * Returns a string that identifies the state. Two states have the same string only if they are equal, and equal
-   * states always have the same string.
-   */
+  /** Returns a string that identifies the state. Two states have the same string if and only if they are equal. */
   stateKey(state: State): string;
   /** Speeds up the search when later responses depend on the order of writes. */
   readonly lookAhead?: LookAhead<State, Input, Output>;
@@ -44,8 +41,8 @@ export interface LookAhead<State, Input, Output> {
   /** Returns the state that an overwrite produces if it takes effect, or undefined for other operations. */
   overwritesWith(input: Input): { readonly state: State } | undefined;
   /**
-   * Returns false if incremental operations cannot turn `state` into any state in which the output is legal. An
-   * incorrect `false` causes wrong verdicts, whereas `true` is always safe.
+   * Returns false if the output is illegal in `state` and in every state that incremental operations can reach from
+   * `state`. An incorrect `false` causes wrong verdicts, whereas `true` is always safe.
    */
   canBecome(state: State, input: Input, output: Output): boolean;
 }

@@ -15,7 +15,7 @@ export type RegisterOutput =
   | { readonly result: 'ok'; readonly value?: RegisterValue | undefined }
   | { readonly result: 'mismatch' };
 
-/** The model of one register with read, write and compare-and-swap. */
+/** The model of a single register that supports read, write and compare-and-swap operations. */
 export const registerModel: Model<RegisterValue, RegisterInput, RegisterOutput> = {
   name: 'register',
   init: null,
