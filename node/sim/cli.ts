@@ -22,7 +22,10 @@ const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seco
 npm run -s sim:mutants -- [PART] [--seeds A..B]   injects the known bugs whose names contain PART, and checks that each is caught
 `;
 
-/** With the recovery phase, each seed takes about four simulated minutes. */
+/**
+ * The duration of fault injection with `--production`. Including the recovery phase, each seed takes about four
+ * simulated minutes.
+ */
 const productionSeconds = 200;
 
 interface Arguments extends SeedSettings {
@@ -37,7 +40,7 @@ interface Arguments extends SeedSettings {
 
 /**
  * Runs the simulator from the command line (`npm run -s sim`). Prints the violations and a command that replays them.
- * @returns the exit code: 1 after a violation, 2 for invalid arguments.
+ * @returns the exit code: 1 if a violation was found, or 2 if the arguments are invalid.
  */
 export async function runCli(args: readonly string[], print: (text: string) => void): Promise<number> {
   const [first, ...rest] = args;

@@ -9,10 +9,7 @@ import { orderProblem } from './stream-order.ts';
 import type { SentBatch } from './stream-order.ts';
 import type { Violations } from './violations.ts';
 
-/**
- * What the clients knew about a stream when a request started. The response must be at least as recent as this
- * knowledge.
- */
+/** What the clients knew about a stream when a request started. The response must not reflect an older state. */
 export interface Observation {
   readonly tail: number;
   readonly first: number;
@@ -40,11 +37,11 @@ export class StreamChecker {
   readonly #texts = new Map<number, string>();
   readonly #numbers = new Map<string, number>();
   /**
-   * The time at which a client first observed each sequence number. This gives a lower bound on the message's age. The
-   * send time cannot be used for that, because a message may be accepted long after it was sent.
+   * The time at which a client first observed each sequence number. It gives a lower bound on the message's age. The
+   * send time gives no such bound, because a message may be accepted long after it was sent.
    */
   readonly #knownSinceUs = new Map<number, number>();
-  /** The highest next sequence number that a client has observed. */
+  /** The highest tail that a client has observed. The tail is the sequence number of the next message. */
   #tail = 1;
   #first = 1;
   readonly #cuts: Cut[] = [];
@@ -63,7 +60,7 @@ export class StreamChecker {
     return this.#tail;
   }
 
-  /** Call this before a request if the response must not be stale. */
+  /** Captures what the clients currently know. Call this before any request whose response must not be stale. */
   observe(): Observation {
     return { tail: this.#tail, first: this.#first, erased: this.#erased.length, atUs: this.#nowUs() };
   }
@@ -128,8 +125,8 @@ export class StreamChecker {
   }
 
   /**
-   * Forgets the messages that may have been lost when the cluster was destroyed. Only the messages known in
-   * `observation` must survive.
+   * Forgets the messages that may have been lost when the cluster was destroyed. A message must survive only if it was
+   * already known when `observation` was taken.
    */
   rewound(observation: Observation): void {
     this.#tail = observation.tail;
@@ -140,7 +137,7 @@ export class StreamChecker {
     this.#knownSinceUs.clear();
   }
 
-  /** Checks a response that reports the stream as nonexistent. */
+  /** Checks a response that says that the stream does not exist. */
   isMissing(observation: Observation): void {
     if (observation.tail > 1 && this.#cuts.every(({ number }) => number < observation.tail))
       this.#report('retained messages', 'a read reported that the stream does not exist');
@@ -173,7 +170,7 @@ export class StreamChecker {
     this.#tail = Math.max(this.#tail, head.next);
   }
 
-  /** Checks the properties that need the whole stream. */
+  /** Checks the properties that can be verified only on the whole stream. */
   verify(): void {
     const messages = [...this.#texts]
       .sort(([a], [b]) => a - b)

@@ -2,7 +2,7 @@
 import type { StreamHead } from '../../src/core/statemachine/rows/stream-head.ts';
 import type { Retention } from '../../src/core/statemachine/rows/stream-retention.ts';
 
-/** The maximum error of a shard's time: twice the allowed clock error (`clock.maxJumpMs`). */
+/** The maximum error in a shard's time. It is twice the allowed clock error (`clock.maxJumpMs`). */
 const errorUs = 20_000_000;
 const second = 1_000_000;
 /** A message may outlive its retention period by this fraction of the period (`docs/spec/streams.md`). */
@@ -13,7 +13,7 @@ export class StreamLimits {
   #requested: Partial<Retention> = {};
   #set: Partial<Retention> = {};
 
-  /** Call once per stream, before the limit is set. */
+  /** Records the requested retention limits. Call this once per stream, before the limits are set. */
   requested(retention: Partial<Retention>): void {
     this.#requested = retention;
   }
@@ -33,8 +33,8 @@ export class StreamLimits {
   }
 
   /**
-   * If the first message should have been removed by `atUs`, returns the reason. Returns undefined if the retention
-   * limits allow that message to exist. `knownUs` is the time at which the message was first observed.
+   * If a retention limit should have removed the first message by `atUs`, returns the reason. Otherwise, returns
+   * undefined. `knownUs` is the time at which the message was first observed.
    */
   overdue({ first, next, rewinds }: StreamHead, knownUs: number | undefined, atUs: number): string | undefined {
     const { messages = Infinity, seconds = Infinity } = this.#set;

@@ -92,7 +92,7 @@ describe('FakeDisk after a crash', () => {
     expect(keys(new FakeDisk(platter))).toEqual(['b', 'c']);
   });
 
-  it('does not lose data in a second crash if that data survived the first', () => {
+  it('keeps the data that survived the crash, even after a second crash', () => {
     const platter = new FakePlatter();
     const first = new FakeDisk(platter);
     put(first, 'a');
@@ -144,7 +144,7 @@ describe('FakeDisk with a failing write', () => {
     expect(keys(new FakeDisk(platter))).toEqual([]);
   });
 
-  it('throws on open if the platter is corrupt, instead of opening an empty store', () => {
+  it('throws if a corrupt platter is opened, instead of returning an empty store', () => {
     const platter = new FakePlatter();
     const disk = new FakeDisk(platter);
     put(disk, 'a', true);
