@@ -29,7 +29,8 @@ const toMs = fromMs + 4 * bucketMs.minute;
 const readAttemptsMax = 10;
 
 /**
- * Simulates clients that add to series and read those series. The clients use any node, even a node without a quorum.
+ * Simulates clients that add to series and read them. The clients send requests to any node, even to a node that cannot
+ * reach a quorum.
  */
 export class CounterUsers {
   readonly #options: CounterUsersOptions;
@@ -65,7 +66,7 @@ export class CounterUsers {
 
   /**
    * Checks that reads through `node` count each addition exactly once. Additions from crashed processes may be missing.
-   * Call this after healing.
+   * Call this after the faults are healed.
    */
   async readThrough(node: SimNode): Promise<void> {
     const members = this.#members();

@@ -35,8 +35,8 @@ interface Step {
 }
 
 /**
- * Simulates a consumer of the audit log, and clients that change their own links. Each change is retried until its
- * outcome is known. The simulator therefore knows exactly which events the log must contain.
+ * Simulates an audit log consumer and several clients that each change their own links. The clients retry each change
+ * until they know its outcome, so the simulator knows exactly which events the log must contain.
  */
 export class EventUsers {
   readonly #options: EventUsersOptions;
@@ -66,7 +66,10 @@ export class EventUsers {
     this.#isStopped = true;
   }
 
-  /** Checks that both the consumer and a new reader get exactly one event for each change. Call this after healing. */
+  /**
+   * Checks that both the consumer and a new reader get exactly one event for each change. Call this after the faults
+   * are healed.
+   */
   async readThrough(node: SimNode): Promise<void> {
     if (!this.#options.isWanted || this.#ledger.isEmpty) return;
     const query = { creatorId: batchCreator, limit: limits.listMaxLinks };
@@ -119,7 +122,7 @@ export class EventUsers {
         const attempt = async (gateway: Gateway) => change(gateway, type, step).catch(rejectionText);
         outcome = (await callNode(this.#options, random.pick(nodes), attempt)) ?? outcome;
       }
-      // A retry is rejected if its idempotency key has expired early because of clock errors.
+      // A retry is rejected if clock errors have caused its idempotency key to expire early.
       if (typeof outcome === 'string') return this.#ledger.abandon(code);
       this.#ledger.expect(code, type, (ifRevision = outcome));
       const others = ['link.updated', 'link.updated', 'link.transferred', 'link.deleted'] as const;

@@ -76,7 +76,9 @@ export class ExpiringLinks {
   }
 }
 
-/** Returns undefined if the node fails to resolve the link. */
+/**
+ * Returns true if the link redirects, false if it is gone or not found, and undefined if the node fails to resolve it.
+ */
 async function isFound(gateway: Gateway, code: string): Promise<boolean | undefined> {
   try {
     await gateway.follow(code);

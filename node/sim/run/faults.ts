@@ -85,7 +85,7 @@ export class Faults {
     this.#cluster.world.note('fault', name);
   }
 
-  /** Repairs all faults and injects no more. */
+  /** Repairs all faults and stops injecting new ones. */
   stop(): void {
     this.#isStopped = true;
     for (const repair of [...this.#repairs]) repair();
@@ -159,7 +159,9 @@ export class Faults {
     }
   }
 
-  /** Prefers leaders, because their failure is more likely to lose data. */
+  /**
+   * Picks the node that suffers a fault. Leaders are preferred, because a leader failure is more likely to lose data.
+   */
   #pickVictim(live: readonly SimNode[]): SimNode {
     const leading = live.filter(({ process }) =>
       [...(process?.engine.host.replicasByShard.values() ?? [])].some((replica) => replica.isLeader),
@@ -216,7 +218,7 @@ export class Faults {
         return this.#block(between(left, right));
       }
       case 'bridge': {
-        // Partitions the other nodes into two halves, so that only `node` can reach both.
+        // Partitions the other nodes into two halves. Only `node` can reach both halves.
         const shuffled = random.shuffle(others);
         const half = shuffled.length >> 1;
         return this.#block(between(shuffled.slice(0, half), shuffled.slice(half)));
@@ -279,8 +281,8 @@ export class Faults {
 
   #restartOnceDead(node: SimNode): void {
     void node.process?.death.then(() => {
-      // Do not restart after fault injection has stopped. The planned crash may never have happened, and a later phase
-      // may crash the node on purpose.
+      // Do not restart the node after fault injection has stopped. If the planned crash never happened, this exit may
+      // be a deliberate crash in a later phase.
       if (!this.#isStopped) this.#restartLater(node, this.#random.between(second, 8 * second));
     });
   }
@@ -330,7 +332,7 @@ export class Faults {
   }
 }
 
-/** Returns all directions between two groups of nodes. */
+/** Returns every sender and receiver pair between two groups of nodes, in both directions. */
 function between(left: readonly SimNode[], right: readonly SimNode[]): readonly Direction[] {
   return left.flatMap((a) =>
     right.flatMap((b): readonly Direction[] => [
