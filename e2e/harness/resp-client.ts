@@ -35,7 +35,10 @@ export class RespClient implements Disposable {
     return new RespClient(socket);
   }
 
-  /** Sends a command without waiting for earlier replies. A single string is split at spaces. */
+  /**
+   * Sends a command without waiting for earlier replies. If the command is a string, it is split into arguments at
+   * spaces.
+   */
   async call(command: string | readonly string[]): Promise<RawReply> {
     const args = typeof command === 'string' ? command.split(' ') : command;
     this.socket.write(`*${args.length}\r\n${args.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`, 'latin1');

@@ -34,8 +34,8 @@ export async function stateOf(cluster: TestCluster, node: TestNode): Promise<str
 }
 
 /**
- * Returns true if the number of chunks is `atLeast` or more, and each chunk has two copies. The counts in a response
- * are sampled at different times, so they may be temporarily inconsistent.
+ * Returns true if there are at least `atLeast` chunks and each chunk has two copies. The counts in a response are
+ * sampled at different times, so they may be temporarily inconsistent.
  */
 export function hasTwoCopies({ nodes, chunks }: RingView, atLeast: number): boolean {
   const copies = nodes.reduce((sum, node) => sum + node.chunksHeld, 0);
@@ -43,8 +43,8 @@ export function hasTwoCopies({ nodes, chunks }: RingView, atLeast: number): bool
 }
 
 /**
- * Runs `ring hasten` for a dead node, and retries while the command reports that the node is ALIVE. After an election
- * or a pause, the meta group leader initially considers every node ALIVE.
+ * Runs `ring hasten` for a dead node, and retries while the command reports that the node is ALIVE. The retries are
+ * needed because the meta group leader initially considers every node ALIVE after an election or a pause.
  */
 export async function hasten(cluster: CommandTarget, node: TestNode): Promise<CommandResult | undefined> {
   let result: CommandResult | undefined;

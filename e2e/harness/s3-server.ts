@@ -16,15 +16,15 @@ const region = 'us-east-1';
 const credentials = { AWS_ACCESS_KEY_ID: 'shortlink-tests', AWS_SECRET_ACCESS_KEY: 'for-tests-only' } as const;
 const startTimeoutMs = 120_000;
 /**
- * A shell script that runs the server and stops it when standard input closes. Standard input also closes if the tests
- * are killed.
+ * A shell script that runs the server and stops it when standard input closes. The server therefore stops even if the
+ * test process is killed.
  */
 const supervisor = '"$@" & read -r _; kill $!; wait';
 
 /** Returns the reason why an S3 server cannot be started on this machine, or undefined if it can be started. */
 export function whyNoS3Servers(): string | undefined {
   const hasGo = spawnSync('go', ['version'], { stdio: 'ignore' }).status === 0;
-  return hasGo ? undefined : 'the Go toolchain, which builds S3 servers, is not on the PATH';
+  return hasGo ? undefined : 'Go is required to build the S3 servers, but it is not on the PATH';
 }
 
 /** The settings that a client needs to access a prefix in the server's bucket. */
@@ -55,7 +55,7 @@ export async function startS3Server(kind: S3ServerKind): Promise<S3Server> {
   const program = await buildS3Server(kind);
   const data = mkdtempSync(join(tmpdir(), `${kind}-`));
   const directory = join(data, 'objects');
-  // Both servers treat a directory as a bucket.
+  // Create the bucket. Both MinIO and versitygw treat a subdirectory as a bucket.
   mkdirSync(join(directory, bucket), { recursive: true });
   const credentialsFile = join(data, 'credentials');
   const lines = Object.entries(credentials).map(([name, value]) => `${name.toLowerCase()} = ${value}\n`);
@@ -114,7 +114,7 @@ function invocationOf(kind: S3ServerKind, address: string, directory: string): I
       args: ['--port', address, '--region', region, '--quiet', '--iam-dir', dirname(directory), 'posix', directory],
       env: { ROOT_ACCESS_KEY: user, ROOT_SECRET_KEY: password },
     };
-  // MINIO_CI_CD allows a directory on the root file system.
+  // MINIO_CI_CD allows MinIO to store its data on the root file system.
   const switches = { MINIO_BROWSER: 'off', MINIO_UPDATE: 'off', MINIO_CI_CD: '1' };
   return {
     args: ['server', '--quiet', '--address', address, directory],
@@ -122,7 +122,7 @@ function invocationOf(kind: S3ServerKind, address: string, directory: string): I
   };
 }
 
-/** Waits until the server responds, and returns the function that stops it. */
+/** Starts the server and waits until it responds. Returns a function that stops the server. */
 async function start(launch: Invocation & { readonly program: string; readonly address: string }) {
   const { program, address, args, env } = launch;
   const child = spawn('/bin/sh', ['-c', supervisor, 'sh', program, ...args], {

@@ -47,7 +47,7 @@ it('forwards bytes in order after the delay, and passes them to the observer', a
   socket.destroy();
 });
 
-it('closes both existing and new connections between cut() and heal()', async () => {
+it('after cut(), the proxy closes existing connections and rejects new ones until heal() is called', async () => {
   using server = await echoServer();
   await using proxy = await TcpProxy.open({ host: '127.0.0.1', port: server.port });
   const socket = await connect(proxy.port);
@@ -81,7 +81,7 @@ it('forwards all data to a slow reader, even after the server has closed its con
   expect(got).toBe(bytes.length);
 });
 
-it('buffers all bytes between hold() and heal(), and preserves their order when the delay changes', async () => {
+it('after hold(), the proxy buffers bytes until heal() is called, and keeps them in order if the delay changes', async () => {
   using server = await echoServer();
   await using proxy = await TcpProxy.open({ host: '127.0.0.1', port: server.port, delayMs: 30 });
   const socket = await connect(proxy.port);
@@ -97,7 +97,7 @@ it('buffers all bytes between hold() and heal(), and preserves their order when 
   socket.write('2');
   proxy.heal();
   socket.write('3');
-  await eventually('all bytes', () => got.length === 3 && late.bytesRead === 1);
+  await eventually('all bytes to arrive', () => got.length === 3 && late.bytesRead === 1);
   expect(got).toBe('123');
   for (const one of [socket, late]) one.destroy();
 });

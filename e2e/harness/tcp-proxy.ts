@@ -9,7 +9,10 @@ export interface ProxyTarget {
   readonly port: number;
   /** The delay in each direction, so a round trip is delayed by twice this value. */
   readonly delayMs?: number;
-  /** Called with the bytes of each direction, in order. */
+  /**
+   * Callbacks that receive the forwarded bytes in order. `up` receives the client's bytes, and `down` receives the
+   * server's bytes.
+   */
   readonly observe?: { readonly up: (socket: number, bytes: Buffer) => void; readonly down: (bytes: Buffer) => void };
 }
 
