@@ -8,7 +8,10 @@ import { Workload } from '../../harness/workload.ts';
 import type { Unanswered } from '../../harness/workload.ts';
 
 const visitTimeoutMs = 10_000;
-/** Longer than any planned interruption, such as an election, a pod shutdown or an endpoint update. */
+/**
+ * How long clients keep retrying. This is longer than any planned interruption, such as an election, a pod shutdown or
+ * an endpoint update.
+ */
 const retryMs = 30_000;
 const patienceMs = 60_000;
 const reachLimitMs = 30_000;
@@ -31,7 +34,8 @@ export class Load implements AsyncDisposable {
   readonly #failed: Unanswered[] = [];
   readonly #end = new AbortController();
   readonly #visitors: Promise<void>[];
-  // Keep-alive is disabled because a request on a closing connection would fail even though the cluster is healthy.
+  // Keep-alive is disabled. A request that reuses a connection while the server is closing it would fail, even though
+  // the cluster is healthy.
   readonly #agent = new Agent({ keepAlive: false });
   #visits = 0;
 

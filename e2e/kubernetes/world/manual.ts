@@ -8,13 +8,13 @@ import { root } from '../../harness/program.ts';
 import type { Fields } from './tested-cluster.ts';
 import type { World } from './world.ts';
 
-/** Runs the commands from a documentation page verbatim. They run in the scenario's namespace. */
+/** Runs the commands of a documentation page verbatim, in the scenario's namespace. */
 export class Manual implements Disposable {
   /** Maps the page's example values to the values that replace them. */
   readonly values = new Map<string, string>();
   /**
-   * A callback that replaces the page's `helm` commands. It is needed because only the provider knows the chart
-   * location and the image values.
+   * Called instead of the page's `helm` commands, because only the provider knows the chart's location and which images
+   * to use.
    */
   helm: (() => Promise<void>) | undefined;
   readonly #world: World;
@@ -37,7 +37,7 @@ export class Manual implements Disposable {
     this.values.set(name, join(this.#directory, name));
   }
 
-  /** Runs a shell block under a heading, and returns the output of each command. */
+  /** Runs one of the shell code blocks under a heading, and returns the output of each kubectl command. */
   async run(heading: string, block = 0): Promise<string[]> {
     const outputs: string[] = [];
     for (const line of this.#block(heading, 'sh', block).trim().split('\n')) {

@@ -14,7 +14,7 @@ export interface ScenarioOptions {
   readonly needs?: readonly Capability[];
 }
 
-/** Time for saving artifacts and deleting objects. */
+/** The extra time allowed for saving artifacts and deleting objects. */
 const cleanUpMs = 180_000;
 const providerLimitMs = 120_000;
 export const reports = join(root, '.reports', 'kubernetes');
@@ -31,7 +31,7 @@ export function scenario(title: string, options: ScenarioOptions, body: (world: 
   afterAll(async () => provider?.[Symbol.asyncDispose](), providerLimitMs);
 
   test(title, { timeout: options.limitMs + cleanUpMs }, async ({ skip, task }) => {
-    if (provider === undefined) throw new Error('there is no Kubernetes');
+    if (provider === undefined) throw new Error('the Kubernetes provider was not initialized');
     const name = basename(task.file.name).replace(/\.k8s\.ts$/, '');
     for (const ability of options.needs ?? []) {
       const why = provider.whyNot(ability);

@@ -7,7 +7,7 @@ import { clusterName } from './world.ts';
 import type { World } from './world.ts';
 
 /**
- * Applies a ShortLink, using `name` as both its name and its code. The ShortLink refers to the cluster in the same
+ * Applies a ShortLink whose object name and code are both `name`. The ShortLink refers to the cluster in the same
  * namespace, unless `spec` names another cluster.
  */
 export async function applyShortLink({ objects, namespace }: World, name: string, spec: Fields): Promise<void> {

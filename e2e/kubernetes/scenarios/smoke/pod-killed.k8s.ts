@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
 
 scenario(
-  'if a pod is killed under load, it returns as the same node and no link is lost',
+  'if a pod is killed under load, its replacement keeps the node ID and no link is lost',
   { limitMs: 240_000 },
   async (world) => {
     const cluster = await world.cluster();
@@ -13,7 +13,7 @@ scenario(
     // Kill a shard leader, so that the crash also causes an election.
     const victim = Number(shards[0]?.leader?.split('-').at(-1) ?? 0);
     const uid = (await cluster.pod(victim))?.metadata.uid;
-    await world.timed('return of the pod', async () => {
+    await world.timed('replacement of the pod', async () => {
       await cluster.deletePod(victim, 0);
       await cluster.untilPodIsBack(victim, uid, 120_000);
     });

@@ -25,13 +25,13 @@ scenario(
     expect(await cluster.nodeIds()).toEqual(ids);
     // The operator deletes the volumes of removed nodes before its plan is complete.
     await cluster.until('the operator to have no plan', ({ status }) => status?.plan === undefined, 60_000);
-    // Kubernetes keeps listing a deleted claim until its finalizer is removed.
+    // Kubernetes keeps listing a deleted PVC until its finalizer is removed.
     let claims: readonly KubeObject[] = [];
     const areGone = async (): Promise<boolean> => {
       claims = await world.objects.list(kinds.claims, world.namespace, cluster.selector);
       return claims.every(({ metadata }) => metadata.deletionTimestamp === undefined);
     };
-    await eventually('the claims to be deleted', areGone, 60_000);
+    await eventually('the PVCs of the removed nodes to be deleted', areGone, 60_000);
     expect(claims.map(({ metadata }) => metadata.name).toSorted()).toEqual([
       'data-links-0',
       'data-links-1',

@@ -17,10 +17,12 @@ type Event = (world: World, cluster: TestedCluster) => Promise<void>;
 const events: Readonly<Record<string, Event>> = {
   'a pod is killed': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3), 0),
   'a pod shuts down gracefully': async (_world, cluster) => cluster.deletePod(Math.floor(Math.random() * 3)),
-  'update to the next image': async (world, cluster) => cluster.apply({ image: world.provider.images.next }),
-  'roll back to the first image': async (world, cluster) => cluster.apply({ image: world.provider.images.node }),
-  'scale to five nodes': async (_world, cluster) => cluster.apply({ replicas: 5 }),
-  'scale to three nodes': async (_world, cluster) => cluster.apply({ replicas: 3 }),
+  'the nodes are updated to the next image': async (world, cluster) =>
+    cluster.apply({ image: world.provider.images.next }),
+  'the nodes are rolled back to the first image': async (world, cluster) =>
+    cluster.apply({ image: world.provider.images.node }),
+  'the cluster is scaled to five nodes': async (_world, cluster) => cluster.apply({ replicas: 5 }),
+  'the cluster is scaled to three nodes': async (_world, cluster) => cluster.apply({ replicas: 3 }),
   'an upload is requested': async (_world, cluster) => cluster.requestUpload(),
   'the operator is killed': async (world) => world.provider.operator.kill(),
   'the operator is temporarily down': async ({ provider: { operator } }, cluster) => {
