@@ -18,7 +18,7 @@ const token = 'admin-token-of-the-mixed-cluster';
 const problem = 'users require feature level 5';
 
 it(
-  'a release 0.3 node receives no user records, but it accepts the sessions that this version creates',
+  'a release 0.3 node is never sent user records, but it accepts sessions that the current version creates',
   { timeout: 20 * 60_000, tags: ['slow'] },
   async ({ skip }) => {
     const tree = await releasedTree(commitOf('0.3.0'));
@@ -73,10 +73,13 @@ it(
 
     for (const node of cluster.nodes.slice(1)) await upgrade(node);
     await eventually(
-      'level 5',
+      'the feature level to be raised to 5',
       async () => (await cli(cluster, 'level', '--raise', '5', '--token', token)).exitCode === 0,
       60_000,
     );
-    await eventually('a sign-in', async () => (await new SignInClient(publicUrl).signIn('ann')).status === 303);
+    await eventually(
+      'a successful sign-in',
+      async () => (await new SignInClient(publicUrl).signIn('ann')).status === 303,
+    );
   },
 );

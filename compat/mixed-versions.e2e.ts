@@ -24,7 +24,7 @@ import type { ReleasedVersion } from './tools/releases.ts';
 
 /** Nodes are upgraded and rolled back repeatedly for this many minutes. The default of 0 runs one cycle. */
 const minutes = Number(process.env['MIXED_MINUTES'] ?? 0);
-/** The timeout allows for installing the release on the first run. */
+/** The timeout includes time to install the release on the first run. */
 const timeout = (minutes + 20) * 60_000;
 const retryMs = 60_000;
 const pace = { retryMs, pauseMs: 30, createPauseMs: 50 };
@@ -52,11 +52,11 @@ interface Scene {
   readonly workload: Workload;
 }
 
-describe.for(releases)('release $version and this version', ({ version, tags, rejection }) => {
+describe.for(releases)('compatibility with release $version', ({ version, tags, rejection }) => {
   const level = levelOf(version);
 
   it(
-    'support rolling upgrades under load, and support rollbacks until the feature level is raised',
+    'a cluster under load can be upgraded node by node, and can be rolled back until the feature level is raised',
     { timeout, tags: [...tags] },
     async (context) => {
       await using cluster = await startReleased(context, version, 1);
@@ -96,24 +96,28 @@ describe.for(releases)('release $version and this version', ({ version, tags, re
     },
   );
 
-  it('form a mixed cluster in which new nodes replace released nodes', { timeout, tags: ['slow'] }, async (context) => {
-    await using cluster = await startReleased(context, version, 2);
-    await using workload = new Workload(
-      [0, 1].map((first) => roundRobin(cluster, first)),
-      pace,
-    );
-    await workload.awaitWrites(50);
-    for (const program of [shortlink, cluster.node(0).program]) {
-      await start(cluster, await cluster.addNode(program));
-      await cluster.removeNode(cluster.node(0), program);
-      await workload.awaitWrites(20);
-    }
-    await expectNoLoss({ cluster, workload });
-  });
+  it(
+    'nodes of either version can join a mixed cluster and replace its original nodes',
+    { timeout, tags: ['slow'] },
+    async (context) => {
+      await using cluster = await startReleased(context, version, 2);
+      await using workload = new Workload(
+        [0, 1].map((first) => roundRobin(cluster, first)),
+        pace,
+      );
+      await workload.awaitWrites(50);
+      for (const program of [shortlink, cluster.node(0).program]) {
+        await start(cluster, await cluster.addNode(program));
+        await cluster.removeNode(cluster.node(0), program);
+        await workload.awaitWrites(20);
+      }
+      await expectNoLoss({ cluster, workload });
+    },
+  );
 });
 
 it(
-  'if a read would crash a release 0.1 node, a node without a replica does not forward it',
+  'a node without a replica does not forward a read that would crash a release 0.1 node',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.1.0', 1);
@@ -124,7 +128,7 @@ it(
         const response = await fetch(`${gateway.api}/api/v1/${path}`);
         return (await response.text()).includes(words) && response.status === status;
       };
-      await eventually(`${status} for ${path}`, matches, retryMs);
+      await eventually(`status ${status} from ${path}`, matches, retryMs);
     };
     await responds(503, 'streams/orders', '0.2');
     await responds(404, 'links/absent');
@@ -138,7 +142,7 @@ it(
 );
 
 it(
-  'while the cluster has 0.3 nodes, changes succeed but produce no audit events (state belowLevel)',
+  'while the cluster has release 0.3 nodes, changes succeed without audit events and the audit state is belowLevel',
   { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, '0.3.0', 1);
@@ -194,7 +198,7 @@ it(
 );
 
 it(
-  'teams, contributors, transfers and blocks require feature level 5',
+  'teams, the contributor role, link transfers and link blocking require feature level 5',
   { timeout, tags: ['slow'] },
   async (context) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-mixed-'));
@@ -240,7 +244,7 @@ async function startReleased(
   });
 }
 
-/** Starts a stopped node, and waits until every node accepts writes and reaches the meta leader. */
+/** Starts a stopped node, and waits until every node accepts writes and can reach the leader of the meta group. */
 async function start(cluster: TestCluster, node: TestNode, program = node.program): Promise<void> {
   node.program = program;
   node.start();
@@ -250,9 +254,9 @@ async function start(cluster: TestCluster, node: TestNode, program = node.progra
 }
 
 /**
- * Restarts one node at a time with `program`. If a restart leaves the cluster with mixed versions, the function calls
- * `whileMixed` and then kills the leader. It first kills a leader that runs the new program, and next a leader that
- * runs the old program.
+ * Restarts the nodes with `program`, one at a time. After each restart that leaves the cluster with mixed versions, the
+ * function calls `whileMixed` and then kills the leader. The first leader that it kills runs `program`, and the second
+ * runs the previous program.
  */
 async function rollTo(program: string, { cluster, workload }: Scene, whileMixed: () => Promise<void>): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {

@@ -11,7 +11,7 @@ import { releasedTree } from './tools/released-tree.ts';
 import { commitOf, levelOf } from './tools/releases.ts';
 import type { ReleasedVersion } from './tools/releases.ts';
 
-/** The timeout allows for installing the release on the first run. */
+/** The timeout includes time to install the release on the first run. */
 const options = { timeout: 10 * 60_000 };
 const url = 'https://example.com/';
 /** Release 0.1 has no client. */
@@ -186,8 +186,8 @@ const levelFourRequests: readonly Request[] = [
 ];
 
 /**
- * Sends a request and returns the parts of the response that programs rely on: the status, the error kind and field,
- * and the names and types of all fields.
+ * Sends a request and returns the parts of the response that programs rely on. These are the status, the `type` and
+ * `field` values of an error, and the names and types of all other fields.
  */
 async function outcome(api: string, [line, body]: Request): Promise<unknown> {
   const [method = '', path = ''] = line.split(' ');

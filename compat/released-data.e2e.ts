@@ -48,8 +48,8 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
     onTestFinished(() => rmSync(data, { recursive: true }));
     await using cluster = await restoreBackup(data, clockMs, shortlink);
     expect(restored).not.toEqual([]);
-    // When release 0.3 restores a backup, it omits the cache definitions. Therefore, expect the cache list of the
-    // source cluster, and ignore the list that was recorded after the restore.
+    // When release 0.3 restores a backup, it omits the cache definitions. The cache list that was recorded after that
+    // restore is therefore wrong, so compare with the source cluster's list instead.
     const isCacheList = ({ question }: QueryResult): boolean =>
       'path' in question && question.path === '/api/v1/caches';
     await expectAnswers(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);

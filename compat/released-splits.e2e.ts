@@ -12,7 +12,7 @@ import { unpackVolumes } from './tools/recorded-volumes.ts';
 import { levelOf, releasedVersions } from './tools/releases.ts';
 
 it.each(releasedVersions)(
-  'a %s cluster returns the recorded responses after shard merges and splits',
+  'a cluster with the data of release %s returns the recorded responses after its shards are merged and split',
   { timeout: 10 * 60_000 },
   async (version) => {
     const { data, nodes, env, clockMs, answers: all } = unpackVolumes(version);

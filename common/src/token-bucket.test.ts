@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { TokenBucket } from './token-bucket.ts';
 
-test('allows a burst immediately, then one token per period', () => {
+test('a bucket allows an initial burst, and then issues tokens at its configured rate', () => {
   const bucket = new TokenBucket({ perSecond: 10, burst: 2 });
   expect([bucket.reserve(0), bucket.reserve(0), bucket.reserve(0), bucket.reserve(0)]).toEqual([0, 0, 100, 200]);
   expect(bucket.reserve(1000)).toBe(0);

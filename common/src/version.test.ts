@@ -13,28 +13,28 @@ function versionWith(texts: Readonly<Record<string, string>>, number = '0.2.0-de
   return buildVersion({ readFileSync }, '/app', number);
 }
 
-describe('the version of a build', () => {
-  test('is the plain version number for a release', () => {
+describe('buildVersion', () => {
+  test('returns the plain version number for a release', () => {
     expect(versionWith({ '/app/REVISION': commit }, '0.1.0')).toBe('0.1.0');
   });
 
-  test('includes the commit and the builder suffix if the image is not a release', () => {
+  test('for an image that is not a release, includes the commit and any suffix from the REVISION file', () => {
     expect(versionWith({ '/app/REVISION': `${commit}\n` })).toBe('0.2.0-dev+27d88bf07ed0');
     expect(versionWith({ '/app/REVISION': `${commit}.changed-123` })).toBe('0.2.0-dev+27d88bf07ed0.changed-123');
   });
 
   test.each([
-    ['a branch', { '/app/.git/HEAD': 'ref: refs/heads/main\n', '/app/.git/./refs/heads/main': `${commit}\n` }],
+    ['on a branch', { '/app/.git/HEAD': 'ref: refs/heads/main\n', '/app/.git/./refs/heads/main': `${commit}\n` }],
     [
-      'a branch whose reference is packed',
+      'on a branch listed in packed-refs',
       {
         '/app/.git/HEAD': 'ref: refs/heads/main\n',
         '/app/.git/./packed-refs': `# pack-refs\n${commit} refs/heads/main\n`,
       },
     ],
-    ['a commit', { '/app/.git/HEAD': `${commit}\n` }],
+    ['detached HEAD', { '/app/.git/HEAD': `${commit}\n` }],
     [
-      'a linked worktree',
+      'linked worktree',
       {
         '/app/.git': 'gitdir: /main/.git/worktrees/app\n',
         '/main/.git/worktrees/app/HEAD': 'ref: refs/heads/work\n',
@@ -42,7 +42,7 @@ describe('the version of a build', () => {
         '/main/.git/worktrees/app/../../refs/heads/work': `${commit}\n`,
       },
     ],
-  ])('includes the commit if the program runs from a Git checkout of %s', (_, files) => {
+  ])('includes the commit if the program runs from a Git checkout (%s)', (_, files) => {
     expect(versionWith(files)).toBe('0.2.0-dev+27d88bf07ed0');
   });
 

@@ -26,8 +26,7 @@ function storeUrl(data: string): string {
 }
 
 /**
- * Restores the backup from the directory `recorded` onto one new node, and starts that node. The source is not
- * modified.
+ * Restores the backup in the directory `recorded` onto one new node, and starts that node. The backup is not modified.
  */
 export async function restoreBackup(recorded: string, clockMs: number, program: string): Promise<TestCluster> {
   const data = mkdtempSync(join(tmpdir(), 'shortlink-restored-'));

@@ -23,7 +23,7 @@ export function withExtension(release: Release, command: Command, n: number): Co
   return { ...command, ...(fields as Partial<Record<string, object>>)[command.type], history: historySettings(n) };
 }
 
-/** Returns one step's commands for links, records and series. `n` selects their values. */
+/** Returns the link, record and series commands for one step. `n` selects their values. */
 export function featureCommands(release: Release, shard: Shard, n: number): Command[] {
   const keys = ['one', 'two'].map((id) => release.recordSuffix('session', id));
   const record = {

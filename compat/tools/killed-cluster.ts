@@ -20,8 +20,8 @@ const leaving = 3;
 const nodeCount = leaving + 1;
 
 /**
- * Chunk I/O is throttled so that a kill can interrupt any step of a chunk's lifecycle. Every second chunk of a shard
- * starts a merge.
+ * Chunk I/O is throttled so that killing a node can interrupt any step of a chunk's lifecycle. Each shard starts a
+ * chunk merge after every second chunk.
  */
 const settings = [
   'chunks.bytesPerSecond=65536',
@@ -80,19 +80,20 @@ export async function killWhileMerging(location: ClusterLocation): Promise<reado
 }
 
 /**
- * Splits the upper shard at `u`. Codes that begin with `n` and codes that begin with `z` are then in different shards.
+ * Splits the upper shard at `u`, so that codes that begin with `n` are in a different shard from codes that begin with
+ * `z`.
  */
 async function splitShard(node: TestNode): Promise<void> {
   await post(node, 'shards/2:split', { atHex: Buffer.from('u').toString('hex'), force: true });
   const isSplit = async (): Promise<boolean> => (await clusterOf(node)).shards.map(({ id }) => id).join() === '1,3,4';
-  await eventually('the split', isSplit, chunkTimeoutMs);
+  await eventually('the split to complete', isSplit, chunkTimeoutMs);
 }
 
 async function createBackup(node: TestNode): Promise<void> {
   await post(node, 'backups', { name: backupName });
   const isComplete = async (): Promise<boolean> =>
     'last' in ((await send(node, { method: 'GET', path: '/api/v1/admin/backups:status' })) as object);
-  await eventually('the backup', isComplete, chunkTimeoutMs);
+  await eventually('the backup to complete', isComplete, chunkTimeoutMs);
 }
 
 async function writeUntilMerging(node: TestNode, writer: Writer): Promise<void> {
@@ -122,14 +123,14 @@ async function writeUntilMerging(node: TestNode, writer: Writer): Promise<void> 
 }
 
 /**
- * Restarts the nodes, starts to replace the replicas on the leaving node, and kills all nodes while Raft groups are in
- * a joint configuration. The object store is disabled so that no other work progresses.
+ * Restarts the nodes and starts to replace the replicas of the node that is being removed. Then kills all nodes while
+ * Raft groups are in a joint configuration. The object store is disabled so that no other work progresses.
  *
- * Two nodes are paused once the new replicas are learners. The old configuration still has a quorum, so the group
- * enters the joint configuration. The joint configuration has no quorum, so the change cannot complete.
+ * Once the new replicas are learners, two nodes are paused. The old configuration still has a quorum, so the group
+ * enters the joint configuration. The joint configuration has no quorum, so the membership change cannot complete.
  *
- * These nodes require authentication, so this function also issues the signed tokens. It returns the queries that use
- * those tokens.
+ * The restarted nodes require authentication, so this function also issues the signed tokens. It returns the queries
+ * that use those tokens.
  */
 export async function killWhileJoint(location: ClusterLocation): Promise<readonly Query[]> {
   const configs = Array.from({ length: nodeCount }, (_, i) => join(location.data, `node${i}`, 'config.yaml'));
@@ -161,8 +162,8 @@ export async function killWhileJoint(location: ClusterLocation): Promise<readonl
 }
 
 /**
- * Chooses a shard that has a replica on the leaving node. Then makes one node the leader of both that shard and the
- * meta group.
+ * Chooses a shard that has a replica on the node that is being removed. Then makes another node the leader of both that
+ * shard and the meta group.
  */
 async function leadBoth(nodes: readonly TestNode[]): Promise<{ readonly leader: TestNode; readonly shard: number }> {
   const view = await clusterOf(nodeAt(nodes, 0));

@@ -65,7 +65,7 @@ describe('runSalvage', () => {
     expect((await salvage({}, undefined, known).report).shards).toMatchObject([{ source: 'b', isComplete: false }]);
   });
 
-  it('leaves all survivors in Raft if the salvage is a dry run or if any survivor fails its checks (SV-I3)', async () => {
+  it('no survivor leaves Raft during a dry run, or if any survivor fails its checks (SV-I3)', async () => {
     const dry = salvage({ dryRun: true });
     await dry.report;
     const failed = salvage({}, 'b');

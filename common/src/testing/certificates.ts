@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// If openssl is installed, generates certificates for TLS tests.
+// Generates certificates for TLS tests. Requires openssl.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
