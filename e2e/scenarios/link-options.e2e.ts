@@ -77,8 +77,8 @@ it('link options, visit counts and purges survive an upload to chunks, a shard s
   const soon = new Date(Date.now() + 4000).toISOString();
   await links.create({ url, code: 'ended', expiresAt: soon, expiredUrl });
   await links.create({ url, code: 'started', validFrom: soon });
-  await eventually('the link to start', async () => (await visit(lost.node(1), 'started')).location === url);
-  await eventually('the expiry to be collected', async () => {
+  await eventually('the link to become valid', async () => (await visit(lost.node(1), 'started')).location === url);
+  await eventually('the expired link to be garbage-collected', async () => {
     const [expired, created] = await links.history('ended');
     return expired?.revision !== created?.revision && created !== undefined;
   });
@@ -122,7 +122,7 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   for (const code of ['a-once', 'z-seven', 'ended', 'purged'])
     expect((await visitWithRetry(lost.node(0), code)).location).toBe(url);
   expect(await run(lost, 'link', 'purge', 'purged')).toMatch(/Backups keep its data until 20/);
-  await eventually('the link to leave the index', async () => (await matches()) === 0);
+  await eventually('the link to be removed from the search index', async () => (await matches()) === 0);
   for (let i = 0; i < 200; i++) await links.create({ url });
   await survivor.startUntilReady();
   await eventually(
@@ -205,6 +205,6 @@ it('link passwords, country rules and the rate limit on unknown codes work behin
   expect(await send('/a', '192.0.2.1')).toBe(200);
   expect(await send('/a', '192.0.2.1', 'password=p')).toBe(`${url}/ch`);
   expect(await send('/a', '198.51.100.1', 'password=p')).toBe(url);
-  await eventually('the network to be blocked', async () => (await send('/unknown', '192.0.2.1')) === 429);
+  await eventually('the client to be rate-limited', async () => (await send('/unknown', '192.0.2.1')) === 429);
   expect(await send('/a', '198.51.100.1')).toBe(200);
 });

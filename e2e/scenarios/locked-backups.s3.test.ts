@@ -27,7 +27,7 @@ async function retainFor(Days: number): Promise<void> {
   await s3.putObjectLockConfiguration({ Bucket, ObjectLockConfiguration: { ObjectLockEnabled: 'Enabled', Rule } });
 }
 
-/** Saves credentials that allow the actions in the documented policy, plus `actions`. */
+/** Saves credentials that allow the actions in the documented policy, plus the additional `actions`. */
 async function credentialsWith(...actions: readonly string[]): Promise<string> {
   const usual = [
     'GetObject',
@@ -79,7 +79,7 @@ describe.skipIf(whyNoS3Servers() !== undefined)('backups in a bucket with Object
     await eventually('the link', async () => (await createLink(cluster.node(0), { url: 'https://example.com/' })).ok);
     expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
 
-    // A longer retention period simulates an interval of one day between the two backups.
+    // Raising the retention period by one day simulates the passing of a day between the two backups.
     await retainFor(1);
     const warning = expect.stringContaining('could not be locked, which requires s3:PutObjectRetention');
     expect(await backup('create', 'first', '--wait')).toMatchObject({ exitCode: 0 });

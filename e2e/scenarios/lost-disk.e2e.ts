@@ -37,7 +37,7 @@ async function healed(cluster: TestCluster, lostId: string): Promise<void> {
 async function idOf(cluster: TestCluster, node: TestNode): Promise<string> {
   const status = await clusterStatus(cluster.node(0));
   const id = status?.nodes.find((n) => n.name === `node${node.index}`)?.id;
-  if (id === undefined) throw new Error('the cluster does not know the node');
+  if (id === undefined) throw new Error('the cluster status does not list the node');
   return id;
 }
 

@@ -20,7 +20,7 @@ it('adds a node and removes another under load without losing a write', async ()
   const removed = await cli(cluster, 'remove-node', 'node0');
   expect(removed, removed.err).toMatchObject({ exitCode: 0 });
   await eventually(
-    'the node to be no member',
+    'node0 to leave the cluster',
     async () => (await clusterStatus(cluster.node(1)))?.nodes.every((node) => node.name !== 'node0') === true,
     90_000,
   );
@@ -33,7 +33,7 @@ it('adds a node and removes another under load without losing a write', async ()
   for (const node of cluster.nodes.slice(1)) expect(await workload.problems(node)).toEqual([]);
 });
 
-it('each of five nodes serves requests for every shard, even without a replica of that shard', async () => {
+it('in a five-node cluster, every node serves requests for every shard, even if it has no replica of the shard', async () => {
   await using cluster = await TestCluster.start({ nodes: 5, shards: 4 });
   for (const [i, node] of cluster.nodes.entries()) {
     for (const first of ['0', 'a', 'k', 'z']) {

@@ -33,8 +33,8 @@ async function load(cluster: TestCluster, prefix: string, count: number): Promis
 }
 
 /**
- * Uploads all rows, then waits for two conditions: no key lookup has to consider more than `candidates` chunks, and the
- * object store contains only live chunks. Returns the number of chunks.
+ * Uploads all rows, then waits until no key lookup has to consider more than `candidates` chunks and the object store
+ * contains only live chunks. Returns the number of chunks.
  */
 async function settled(cluster: TestCluster, candidates: number): Promise<number> {
   let chunks = 0;
