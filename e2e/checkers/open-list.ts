@@ -6,12 +6,12 @@ import type { Operation } from './models/history.ts';
 export const NONE = -1;
 
 /**
- * The operations that the search has not placed yet, in two doubly linked lists. One list holds the call and return
- * events of completed operations in history order. The other holds the call events of pending operations. It takes O(1)
- * time to remove or restore an operation (Wing & Gong's algorithm, as described in Lowe, "Testing for linearizability",
- * 2017).
+ * The operations that the search has not yet placed in the linearization. They are stored in two doubly linked lists.
+ * One list holds the call and return events of completed operations in history order. The other holds the call events
+ * of pending operations. It takes O(1) time to remove or restore an operation (Wing & Gong's algorithm, as described in
+ * Lowe, "Testing for linearizability", 2017).
  *
- * Node 2·o is the call of operation o, and node 2·o + 1 is its return. The last two nodes are the list heads.
+ * Node 2·i is the call of operation i, and node 2·i + 1 is its return. The last two nodes are the list heads.
  */
 export interface OpenList {
   readonly completedCount: number;
@@ -24,7 +24,9 @@ export interface OpenList {
   readonly pendingHead: number;
 }
 
-/** @param operations The completed operations followed by the pending ones, each group in invocation order. */
+/**
+ * @param operations The completed operations, followed by the pending operations. Each group is in invocation order.
+ */
 export function createOpenList(operations: readonly Operation<unknown, unknown>[], completedCount: number): OpenList {
   const nodeCount = operations.length * 2 + 2;
   const list: OpenList = {
@@ -94,9 +96,9 @@ export function firstToReturn(list: OpenList): number {
 }
 
 /**
- * Returns the next candidate after `tried`, or the first candidate if `tried` is `NONE`. An operation is a candidate if
- * it was called before the operation with index `deadline` returned. Completed operations come first, because they must
- * all be placed. A pending operation is needed only when no completed operation is legal.
+ * Returns the next candidate after `tried`, or the first candidate if `tried` is `NONE`. `deadline` is the index of an
+ * operation. Any operation whose call precedes the return of `deadline` is a candidate. Completed operations come
+ * first, because they must all be placed. A pending operation is needed only when no completed operation is legal.
  */
 export function nextCandidate(list: OpenList, tried: number, deadline: number): number {
   if (tried < list.completedCount) {

@@ -4,10 +4,10 @@ import { defined } from '@shortlink/common/assert.ts';
 const FULL_WORD = 0xffffffff;
 
 /**
- * The set of operations that the search has placed, as two bitsets: one for completed operations, numbered in
- * invocation order, and one for pending operations. In `completed`, every bit is set in the words before `lowWord`, and
- * no bit is set in `endWord` or any later word. The visited set stores only the words in between, so an entry's size
- * depends on the concurrency rather than on the length of the history.
+ * The set of operations that the search has placed in the linearization. One bitset holds the completed operations,
+ * numbered in invocation order, and another holds the pending operations. In `completed`, the words before `lowWord`
+ * are all ones, and the words from `endWord` onward are all zeros. The visited set stores only the words in between, so
+ * an entry's size depends on the concurrency rather than on the length of the history.
  */
 export interface PlacedSet {
   readonly completedCount: number;

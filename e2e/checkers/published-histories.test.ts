@@ -45,8 +45,8 @@ function registerVerdict(events: readonly RegisterEvent[]): string {
 }
 
 /**
- * For each `get` that returned a non-empty value, returns a copy of the history in which `change` is applied to that
- * value.
+ * Returns one copy of the history for each `get` that returned a non-empty value. In each copy, `change` is applied to
+ * the value of that `get`.
  */
 function withChangedGet(events: readonly KvEvent[], change: (value: string) => string): KvEvent[][] {
   return events.flatMap((event, index) => {
@@ -83,7 +83,7 @@ function sample<T>(items: readonly T[], count: number): T[] {
 const verdicts = expectedVerdicts();
 const accepted = verdicts.filter(([name, verdict]) => name.startsWith('jepsen/') && verdict === 'linearizable');
 
-// The published histories are third-party data outside the repository, so these tests are skipped if they are missing.
+// The published histories are third-party data outside the repository. If the data is missing, these tests are skipped.
 describe.skipIf(!hasPublishedHistories)('the published histories', () => {
   it('are all present', () => {
     expect(verdicts.length).toBeGreaterThanOrEqual(56);

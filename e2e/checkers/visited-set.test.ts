@@ -14,7 +14,10 @@ function placedSet(operations: Iterable<number>): PlacedSet {
   return set;
 }
 
-/** Generates sets like those in a real search: a prefix of the operations, with a few operations added or removed. */
+/**
+ * Generates sets like those in a real search. Each set starts as the first n operations, and then a few operations are
+ * added or removed.
+ */
 const operationSets = fc
   .record({
     prefix: fc.integer({ min: 0, max: COMPLETED }),
@@ -27,7 +30,7 @@ const operationSets = fc
   });
 
 describe('the visited set', () => {
-  it('treats a configuration as seen if it only adds pending operations to a visited configuration', () => {
+  it('reports a configuration as seen if it equals a visited configuration plus extra pending operations', () => {
     const small = fc.array(fc.tuple(operationSets, fc.integer({ min: 0, max: 2 })), { maxLength: 60 });
     fc.assert(
       fc.property(small, (configurations) => {

@@ -19,7 +19,10 @@ export interface Workload<State, Input, Output> {
 interface Interval {
   readonly before: number;
   readonly after: number;
-  /** The outcome that the recorder sees, and whether an operation with an unknown outcome took effect. */
+  /**
+   * What happens to the operation. The recorder sees an unknown outcome for both 'lost response' and 'lost request',
+   * but the operation takes effect only in the first of these two cases.
+   */
   readonly fate: 'answered' | 'lost response' | 'lost request' | 'failed';
 }
 
@@ -33,8 +36,8 @@ const intervals: fc.Arbitrary<Interval> = fc.record({
 });
 
 /**
- * Generates histories that are linearizable by construction. The model executes the operations sequentially, and each
- * is recorded with a slightly earlier call and a slightly later return.
+ * Generates histories that are linearizable by construction. The model executes the operations sequentially. Each
+ * operation's call is recorded slightly before its execution, and its return slightly after.
  */
 export function linearizableHistories<State, Input, Output>(
   workload: Workload<State, Input, Output>,
