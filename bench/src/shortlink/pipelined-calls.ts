@@ -49,7 +49,7 @@ export interface Outcome {
   readonly value?: unknown;
 }
 
-/** @throws Error if the outcome is not of the wanted kind. */
+/** @throws Error if the outcome's case is not `wanted`. */
 export function expectOutcome(outcome: Outcome, wanted: string): void {
   if (outcome.case === wanted) return;
   const { value } = outcome;

@@ -46,7 +46,7 @@ export function unaryCreateTarget(cluster: TestCluster, seed: number): Target {
 
 /**
  * Creates links by sending `POST /api/v1/links` to the first node. If `hasKeys` is true, each request has an
- * idempotency key of 32 random hex digits, as the requests of the typed client do.
+ * idempotency key of 32 random hex digits. The typed client sends keys of the same form.
  */
 export function httpCreateTarget(
   cluster: Pick<TestCluster, 'nodes' | 'pids'>,

@@ -13,7 +13,7 @@ export interface SeededLink {
 
 const batchLinks = 1000;
 
-/** The input for a link. */
+/** The fields needed to create a link. */
 export interface LinkRow {
   readonly url: string;
   readonly creatorId: string;

@@ -6,7 +6,7 @@ import { ChangeRequestSchema, ChangeService } from '@shortlink/proto/changes.ts'
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
-/** Streams created per request. Their names share a routing key. */
+/** The number of streams that each request creates. Their names have the same routing key. */
 const together = 100;
 const atOnce = 16;
 const message = { headers: [], value: utf8('a message in a stream that has long been idle.') };

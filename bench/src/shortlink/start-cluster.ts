@@ -17,7 +17,10 @@ interface ClusterPlan extends Omit<Launch, 'program'> {
   readonly build?: Build;
 }
 
-/** `shortlink dev` would enable the audit log, which is off by default in `shortlink node` and in the operator. */
+/**
+ * Turns off the audit log, to match the default of `shortlink node` and the operator. `shortlink dev` would otherwise
+ * enable it.
+ */
 const auditLogOff = 'events.keepDays=0';
 
 /**

@@ -17,7 +17,7 @@ const common = {
   name: 'shortlink',
   durable: 'fsync of the log on 2 of 3 nodes',
   clients:
-    'one link or key-value pair per message, one pipelined stream per node, clients assigned round-robin starting at the leader',
+    'one link or key-value pair per message, over one pipelined stream per node; clients are assigned to nodes round-robin, leader first',
 } as const;
 
 interface Servers {
@@ -25,7 +25,7 @@ interface Servers {
   readonly pids: () => readonly number[];
 }
 
-/** Sends one row of one client over an open stream. */
+/** Writes one row over an open stream, on behalf of the client `id`. */
 type Write = (id: bigint, row: Row) => Promise<void>;
 
 /** Creates links with generated codes, one in each message. */
@@ -42,7 +42,7 @@ export function createTarget(cluster: Servers, seed: number): Target {
   });
 }
 
-/** Updates the URL of the same link with each message. */
+/** Each message updates the same link with a new URL. */
 export function updateTarget(cluster: Servers, code: string, seed: number): Target {
   return target(cluster, seed, (connection) => {
     const calls = new PipelinedCalls<MutateRequest, MutateResponse>(

@@ -73,8 +73,8 @@ export async function untilRetired(node: TestNode): Promise<void> {
 }
 
 /**
- * Returns the sum of all series of a node's metric. If `label` is given, such as `result="ok"`, only series with that
- * label are included.
+ * Returns the sum of all series of a node's metric. If `label` is given (for example, `result="ok"`), only series with
+ * that label are included.
  */
 export async function gauge(node: TestNode, name: string, label = ''): Promise<number> {
   const text = await (await fetch(`${node.ops}/metrics`)).text();

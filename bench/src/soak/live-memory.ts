@@ -7,7 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Bytes in use after a full garbage collection. */
 export interface LiveBytes {
   readonly heapBytes: number;
-  /** RocksDB, SQLite, buffers and the runtime. Excludes free memory that the allocator keeps. */
+  /**
+   * The memory allocated by RocksDB, SQLite, buffers and the runtime. It excludes free memory that the allocator
+   * retains.
+   */
   readonly mallocBytes: number;
 }
 
@@ -21,7 +24,7 @@ const timeoutMs = 60_000;
 
 /** Measures the nodes' live allocations, so that neither garbage nor fragmentation is mistaken for a leak. */
 export class LiveMemory {
-  /** Environment of the nodes. */
+  /** The environment variables with which the nodes must be started. */
   readonly env: Readonly<Record<string, string>>;
   readonly #directory: string;
 
@@ -58,7 +61,7 @@ export class LiveMemory {
       const threads = this.#read(pid).slice(0, before.length);
       if (threads.every(({ collections }, i) => collections > (before[i]?.collections ?? 0))) return threads;
     }
-    throw new Error(`a thread of process ${pid} did not collect its heap`);
+    throw new Error(`a thread of process ${pid} did not report a garbage collection in time`);
   }
 
   #read(pid: number): readonly ThreadReport[] {

@@ -20,7 +20,7 @@ const turn = [
 const seed = 8_000_000;
 const limitMs = 10_000;
 
-/** Sends creates, changes, deletes, reads and redirects of links, spread over all nodes. */
+/** Creates, updates, deletes, reads and visits links. The requests are spread over all nodes. */
 export class MixedLoad {
   readonly #nodes: readonly TestNode[];
   /** Links that no in-flight request is using. */
@@ -38,7 +38,7 @@ export class MixedLoad {
     const node = this.#nodes[Math.floor(number / turn.length) % this.#nodes.length];
     if (node === undefined) throw new Error('there are no nodes');
     if (kind === 'create') return this.#create(node);
-    // Remove the link from the pool while it is in use, so that no other request sees it change.
+    // Remove the link from the pool while this request uses it, so that no concurrent request uses the same link.
     const [link] = this.#links.splice((number * 7919) % Math.max(1, this.#links.length), 1);
     if (link === undefined) throw new Error('all links are in use');
     const kept = await this.#useLink(node, kind, link);

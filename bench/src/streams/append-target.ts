@@ -13,13 +13,13 @@ import { Http2Connection } from '../wire/http2-connection.ts';
 const retryMs = 200;
 const startTimeoutMs = 60_000;
 
-/** Appends one message in each request, all to the same stream. */
+/** Each request appends one message. All requests use the same stream. */
 export function appendTarget(cluster: TestCluster, stream: string, value: Buffer): Target {
   return {
     name: 'shortlink',
     durable: 'fsync of the log on 2 of 3 nodes',
     clients:
-      'one message per request, one pipelined call per node, clients assigned round-robin starting at the leader',
+      'one message per request, over one pipelined call per node; clients are assigned to nodes round-robin, leader first',
     pids: cluster.pids,
     open: async () => {
       const connections = await Promise.all(cluster.nodes.map(async (node) => Http2Connection.open(node.grpc)));

@@ -7,7 +7,7 @@ const control = (number: number): string =>
 const text = `event: data\ndata:"streamNextOffset"\n\n${control(11)}data: x\n\n${control(21)}${'y'.repeat(99)}`;
 
 test.each([1, 7, 40, 100, 150, 500])(
-  'finds the latest stream offset when the input arrives in pieces of %i bytes',
+  'finds the latest stream offset when the input arrives in %i-byte pieces',
   (size) => {
     const reader = new OffsetReader();
     const found = [];

@@ -13,7 +13,7 @@ export class OffsetReader {
 
   /** Returns the last sequence number in these bytes, or undefined if there is none. */
   push(bytes: Buffer): number | undefined {
-    // Keep the text around the boundary between two pieces, because an offset may span both.
+    // An offset may be split between two pieces of input, so keep the text around their boundary.
     const border = this.#end + bytes.toString('latin1', 0, offsetLength);
     this.#end = (this.#end + bytes.toString('latin1', Math.max(0, bytes.length - offsetLength))).slice(
       1 - offsetLength,
