@@ -11,15 +11,15 @@ import { Summary } from './summary.ts';
 const usage = `npm run -s sim -- [--seeds A..B | --seed N | --minutes N] [--seconds N] [--production] [--splits] [--regions] [--marks] [--verbose] [--history FILE]
   --seeds A..B    runs these seeds (default 1..40)
   --seed N        runs one seed
-  --minutes N     runs seeds on all cores for N minutes, with --production
+  --minutes N     runs seeds on all cores for N minutes; implies --production
   --seconds N     simulated seconds of fault injection per seed (default 120; 200 with --production)
-  --production    uses production ticks, timeouts and leases, and about 100 operations per minute instead of a dense workload
-  --splits        splits and merges shards in every seed; otherwise only some seeds with --production do
-  --regions       spreads the cluster of every seed over two regions
+  --production    uses production ticks, timeouts and leases, and lowers the load to about 100 operations per minute
+  --splits        splits and merges shards in every run (by default, this happens only in some --production runs)
+  --regions       spreads the cluster over two regions in every run
   --marks         fails if a marked branch was never reached
   --verbose       prints every event
-  --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (one seed)
-npm run -s sim:mutants -- [PART] [--seeds A..B]   injects the known bugs whose names contain PART, and checks that each is caught
+  --history FILE  writes the clients' history to FILE.link.jsonl and FILE.kv.jsonl (use with --seed)
+npm run -s sim:mutants -- [PART] [--seeds A..B]   injects the known bugs whose names contain PART, and checks that each bug is caught
 `;
 
 /**

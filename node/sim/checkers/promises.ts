@@ -61,7 +61,7 @@ export class PromiseChecker {
     if (hardState.term === promised.term && promised.vote !== 0 && hardState.vote !== promised.vote) {
       this.#violations.add(
         'durable vote',
-        `${name} voted for ${promised.vote} in term ${promised.term} but has the vote ${hardState.vote} after a restart`,
+        `${name} voted for ${promised.vote} in term ${promised.term} but its stored vote is ${hardState.vote} after a restart`,
       );
     }
     if (lastIndex < promised.index) {

@@ -77,7 +77,7 @@ export class StreamChecker {
     const { texts, expected } = batch;
     for (const [i, text] of texts.entries()) this.#place(first + i, text);
     if (expected !== undefined && first !== expected)
-      this.#report('stream conditions', `a message with the expected number ${expected} was assigned ${first}`);
+      this.#report('stream conditions', `an append expected the number ${expected}, but was assigned ${first}`);
     if (observation !== undefined && first < observation.tail)
       this.#report(
         'stream order',
@@ -163,7 +163,7 @@ export class StreamChecker {
       else if (!numbers.has(number) && !this.#erasing.has(number))
         this.#report(
           'retained messages',
-          `${number} (${this.#texts.get(number)}) is missing in the page from ${start} to ${next}`,
+          `${number} (${this.#texts.get(number)}) is missing from the page from ${start} to ${next}`,
         );
     }
     for (const { number, value } of messages) this.#place(number, fromUtf8(value));
@@ -196,7 +196,7 @@ export class StreamChecker {
     if (head.next < observation.tail)
       this.#report(
         'stream order',
-        `a read reported ${head.next} as the next number, after an earlier one reported ${observation.tail}`,
+        `a read reported ${head.next} as the next number, but an earlier response had already reported ${observation.tail}`,
       );
     const deleted = new Set(this.#erased.slice(0, observation.erased));
     const late = messages.find(({ number }) => number < observation.first || deleted.has(number));

@@ -20,7 +20,7 @@ type Operation =
   | { readonly type: 'delete'; readonly column: Column; readonly key: Uint8Array }
   | { readonly type: 'deleteRange'; readonly column: Column; readonly range: KeyRange };
 
-/** One record of the write-ahead log. It survives a crash completely or not at all. */
+/** One record of the write-ahead log. A crash either keeps or loses the whole record. */
 type LogRecord = readonly Operation[];
 
 type Maps = Readonly<Record<Column, SortedBytesMap>>;
@@ -77,7 +77,7 @@ export class FakePlatter {
 
   /**
    * Connects an engine to the platter.
-   * @throws StoreCorruptError after `corrupt`, and StoreFailedError if another engine uses the platter.
+   * @throws StoreCorruptError if `corrupt` has been called, or StoreFailedError if another engine is using the platter.
    */
   attach(owner: FakeDisk): Maps {
     if (this.#owner !== undefined) throw new StoreFailedError('another process uses the store');
@@ -88,7 +88,7 @@ export class FakePlatter {
   }
 
   detach(owner: FakeDisk): void {
-    assert(this.#owner === owner, 'only its owner can release a platter');
+    assert(this.#owner === owner, 'a platter can be released only by its owner');
     this.#owner = undefined;
   }
 

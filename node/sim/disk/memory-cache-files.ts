@@ -5,7 +5,7 @@ import type { CacheFileProblem, CacheFiles } from '../../src/ports/cache-files.t
 /** Keeps the disk cache's files in memory, and simulates a full disk. The files are lost when the process exits. */
 export class MemoryCacheFiles implements CacheFiles {
   readonly files = new Map<number, Uint8Array>();
-  /** The maximum size of all files together. */
+  /** The maximum total size of the files. */
   maxBytes = Number.POSITIVE_INFINITY;
   /** The free space that the operating system reports, which may be wrong. */
   free: number | undefined;

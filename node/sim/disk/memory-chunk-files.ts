@@ -9,7 +9,7 @@ import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chu
  */
 export class MemoryChunkFiles implements ChunkFiles {
   readonly files = new Map<string, Uint8Array>();
-  /** The maximum size of all copies together. */
+  /** The maximum total size of the copies. */
   maxBytes = Number.POSITIVE_INFINITY;
 
   async list(): Promise<readonly ChunkFile[]> {
@@ -46,7 +46,7 @@ export class MemoryChunkFiles implements ChunkFiles {
 
   /**
    * Simulates bit rot by changing one byte of a stored copy.
-   * @returns false if the copy has no such byte.
+   * @returns false if the copy does not exist or `offset` is out of range.
    */
   corrupt(name: string, offset: number): boolean {
     const bytes = this.files.get(name);

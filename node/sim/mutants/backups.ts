@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants of scrubs, backups and restores, and mutants of the object store check that precedes cluster formation.
+// Mutants that break scrubs, backups, restores or the formation guard. The guard checks the object store before a
+// cluster forms.
 import type { Mutant, Mutation } from '../run/mutant.ts';
 import { quietChunks } from './base/profiles.ts';
 

@@ -46,7 +46,10 @@ export async function simulatorWith(changes: readonly SourceChange[]): Promise<S
   }
 }
 
-/** Returns a file's text with the change applied. Pass `text` to build on an earlier change. */
+/**
+ * Returns a file's text with the change applied. If an earlier change has already modified the file, pass the result as
+ * `text`.
+ */
 export function changedText(change: SourceChange, text = readFileSync(fileURLToPath(urlOf(change)), 'utf8')): string {
   const [before, after, ...more] = text.split(change.from);
   if (before === undefined || after === undefined || more.length > 0)
