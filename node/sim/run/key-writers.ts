@@ -26,9 +26,9 @@ const keysPerSet = 4;
 const requestsPerKeySet = 4;
 
 /**
- * Simulates clients that write several keys in one request. The writes to one shard share a log command, and the node
- * generates that command's idempotency key. If a write gets no response, the client therefore cannot learn its outcome
- * by retrying.
+ * Simulates clients that write several keys in one request. The node combines all writes to a shard into one log
+ * command, and generates the command's idempotency key itself. A client therefore cannot learn the outcome of a write
+ * by retrying it.
  */
 export class KeyWriters {
   readonly #options: KeyWritersOptions;

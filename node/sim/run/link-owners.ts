@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Simulates an administrator who transfers and blocks links, one change at a time. Meanwhile, each owner has a watch on
-// their own links.
+// Simulates an administrator who transfers and blocks links, one change at a time. Meanwhile, the owners watch their
+// own links.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../src/core/cluster/cluster-map.ts';
@@ -56,7 +56,9 @@ export class LinkOwners {
     this.#isStopped = true;
   }
 
-  /** Checks that each owner's watch eventually reports exactly that owner's links, and closes the watches. */
+  /**
+   * Checks that each owner's watch eventually reports all of that owner's links and no others. Then closes the watches.
+   */
   async checkWatches(): Promise<void> {
     const { world, violations } = this.#options;
     const fault = (): string | undefined =>
@@ -66,7 +68,7 @@ export class LinkOwners {
     if (fault() !== undefined) violations.add('link owners', `the watch of ${fault()}`);
   }
 
-  /** Checks the listings of both owners on one node. */
+  /** Checks that `node` lists the correct links for both owners. */
   async readThrough(node: SimNode): Promise<void> {
     if (this.#links.size === 0) return;
     for (const owner of owners) {

@@ -15,7 +15,7 @@ const retryUs = 1_500_000;
 export class Membership {
   readonly #cluster: Cluster;
   readonly #removed = new Set<SimNode>();
-  /** True while a change is in progress; only one runs at a time. */
+  /** True while a membership change is in progress. Only one change runs at a time. */
   #isBusy = false;
 
   constructor(cluster: Cluster) {

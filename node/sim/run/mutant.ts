@@ -21,7 +21,7 @@ export interface Mutation {
   readonly turn?: Turn | undefined;
   readonly honoursSync?: boolean | undefined;
   readonly linkVersionsFor?: (() => LinkVersions) | undefined;
-  /** Replaces the engine for the serving threads. */
+  /** Replaces the engine that the serving threads call. */
   readonly engineFor?: ((process: ProcessParts) => EngineApi) | undefined;
   /** Called with the state machine of each opened replica. The hook may replace the machine's methods. */
   readonly alterMachine?: ((machine: ShardMachine, shard: ShardId, process: ProcessParts) => void) | undefined;
@@ -32,7 +32,7 @@ export interface Mutation {
   readonly chunkPorts?: ((ports: ChunkWorkPorts, process: ProcessParts) => ChunkWorkPorts) | undefined;
   /** Wraps the object store below the retry layer, so that the wrapper affects individual attempts. */
   readonly objectStore?: ((store: ObjectStore) => ObjectStore) | undefined;
-  /** Wraps the cold tier for the engine and the serving threads. */
+  /** Wraps the cold tier client that the engine and the serving threads use. */
   readonly coldTier?: ((tier: ColdTier, process: ProcessParts) => ColdTier) | undefined;
   /** Wraps the shard client that is used by watches. */
   readonly watchedShards?: ((shards: Shards) => Shards) | undefined;
@@ -52,7 +52,7 @@ export interface SourceChange {
 export interface Mutant {
   /** Describes the bug. */
   readonly name: string;
-  /** The origin of the bug: another system that had it, or the rule that it violates. */
+  /** The origin of the bug: another system that had the bug, or the rule that the bug violates. */
   readonly knownFrom: string;
   /** The invariant that the mutant violates. */
   readonly breaks: Invariant;

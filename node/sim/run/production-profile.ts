@@ -41,8 +41,8 @@ export function productionProfileOf(random: SimRandom): Profile {
 }
 
 /**
- * Keeps rows hot for longer than the dense workload profile does. The time is still short enough for each run to cover
- * complete chunk lifecycles.
+ * Keeps rows in the hot tier for longer than the dense workload profile does. Chunks still complete their whole
+ * lifecycle within a run.
  */
 function withRareChunks(chunks: ChunkProfile, random: SimRandom): ChunkProfile {
   const policy = { ...chunks.settings.policy, sealAfterBytes: 8_000, sealAfterMs: random.pick([25_000, 50_000]) };
