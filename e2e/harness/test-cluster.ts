@@ -15,7 +15,7 @@ import { eventually } from './wait.ts';
 export interface ClusterOptions extends Launch {
   readonly nodes: number;
   readonly shards?: number;
-  /** The value of --regions. It must list as many nodes as the `nodes` option specifies. */
+  /** The value of --regions. The node counts of the regions must add up to `nodes`. */
   readonly regions?: string;
   readonly regionDelayMs?: number;
   /** Passes --demo. */
@@ -29,7 +29,7 @@ export interface ClusterOptions extends Launch {
   readonly basePort?: number;
 }
 
-/** A cluster whose data directory is in the layout of `shortlink dev`. */
+/** A cluster whose data directory has the layout that `shortlink dev` creates. */
 export interface ExistingCluster extends Launch {
   readonly data: string;
   readonly basePort: number;
@@ -38,7 +38,7 @@ export interface ExistingCluster extends Launch {
 
 const run = promisify(execFile);
 const startTimeoutMs = 120_000;
-/** Ports are reserved for this many extra nodes, so that `addNode` can create those nodes later. */
+/** The number of extra nodes for which ports are reserved, so that `addNode` can add nodes later. */
 const spareNodes = 2;
 
 /** Real node processes on the loopback interface. */
@@ -53,7 +53,7 @@ export class TestCluster implements AsyncDisposable {
   #hasStarted = false;
   readonly #killNow = (): void => {
     for (const node of this.nodes) node.stopIfRunning();
-    // Also signal `shortlink dev`, because it can stop the nodes that have not yet written their pid file.
+    // Also signal `shortlink dev`, so that it stops any nodes that have not yet written their pid files.
     this.#dev?.kill('SIGTERM');
   };
 
@@ -77,8 +77,8 @@ export class TestCluster implements AsyncDisposable {
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     if (options.hasResp === true) args.push('--resp');
-    // Tests count rows and chunks, so the audit log is disabled unless a test enables it. Earlier releases do not have
-    // this option.
+    // Disable the audit log by default, because tests count rows and chunks. Skip this default when another program is
+    // specified, because earlier releases do not have the option.
     const defaults = options.program === undefined ? ['events.keepDays=0'] : [];
     for (const setting of new Set([...defaults, ...(options.set ?? [])])) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });
@@ -113,8 +113,8 @@ export class TestCluster implements AsyncDisposable {
    */
   async ready(nodes: readonly TestNode[] = this.nodes, timeoutMs = this.#startTimeoutMs): Promise<void> {
     const areWritable = async (): Promise<boolean> => {
-      // Ignore the exit code after startup. A test may kill all nodes before `shortlink dev` has seen them become
-      // ready, and the command then exits with an error.
+      // After startup, ignore the exit code of `shortlink dev`. That command exits with an error if a test kills all
+      // nodes before the command has seen them become ready.
       if (!this.#hasStarted && (this.#dev?.exitCode ?? 0) !== 0) throw new Error('shortlink dev failed');
       return (await Promise.all(nodes.map(async (node) => node.isWritable()))).every(Boolean);
     };
@@ -125,7 +125,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Creates the volume of another node, which joins the cluster when it is started. */
+  /** Creates the volume for an additional node. The node joins the cluster when it is started. */
   async addNode(program = shortlink): Promise<TestNode> {
     await run(program, ['add-node', '--data', this.data, '--api', this.node(0).api]);
     const index = Math.max(...this.nodes.map((node) => node.index)) + 1;

@@ -68,7 +68,7 @@ export class TestNode {
   /** Reads the process ID from the node's pid file. */
   pid(): number {
     const pid = Number(readFileSync(join(this.folder, 'pid'), 'utf8'));
-    // The file may still be empty, and process ID 0 would signal the whole process group.
+    // An empty file would yield process ID 0, and a signal to that ID would reach the whole process group.
     if (!(pid > 0)) throw new Error(`${this.name} has not written its process ID`);
     return pid;
   }
@@ -123,7 +123,7 @@ export class TestNode {
     this.#started?.kill(name);
   }
 
-  /** Waits for the exit of the process that `start` spawned, and returns its exit code. */
+  /** Waits until the process spawned by `start` has exited, and returns its exit code. */
   async exitCode(): Promise<number | null> {
     const child = this.#started;
     if (child === undefined) throw new Error('the node was not started by the test');
@@ -178,7 +178,7 @@ export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     if (process.platform !== 'linux') return true;
-    // A zombie process still has its pid.
+    // A zombie process still has a pid, but does not count as alive.
     return !/^\d+ \(.*\) Z/.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
     return false;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * Polls until `check` returns true.
- * @throws after `timeoutMs`, which is deliberately generous and is not a performance assertion
+ * @throws if `timeoutMs` elapses first. The timeout is deliberately generous and is not a performance assertion.
  */
 export async function eventually(
   what: string,

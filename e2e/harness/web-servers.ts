@@ -13,7 +13,7 @@ export interface WebServer extends AsyncDisposable {
   readonly port: number;
 }
 
-/** Returns the configuration, and may write files to `directory`. */
+/** Returns the server's configuration. The function may also write files to `directory`. */
 type Configure = (directory: string, port: number) => string;
 
 /** Finds Apache. The returned `root` is the directory in which its package is unpacked. */
