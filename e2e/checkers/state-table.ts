@@ -33,6 +33,6 @@ export function stateId<State, Input, Output>(
 }
 
 export function stateOf<State>(table: StateTable<State>, id: number): State {
-  assert(id < table.states.length, `state ${id} is known`);
+  assert(id < table.states.length, `state ${id} is not in the state table`);
   return table.states[id] as State;
 }

@@ -18,7 +18,10 @@ const INITIAL_BUCKETS = 1 << 8;
  * (Knuth, multiplicative hashing).
  */
 export const STATE_FACTOR = 0x9e3779b1;
-/** A typed array's byte length must stay within what every supported engine can allocate. */
+/**
+ * The maximum size of the arena. It keeps the typed array small enough for every supported JavaScript engine to
+ * allocate.
+ */
 const MAX_ARENA_WORDS = 1 << 29;
 
 /**
@@ -52,7 +55,7 @@ export function createVisitedSet(maxBytes: number): VisitedSet {
  * pending operations. A pending operation need not take effect, so any linearization that continues from the new
  * configuration can also continue from the visited configuration.
  *
- * Returns 'full', without recording the configuration, if its entry would exceed `maxBytes`.
+ * Returns 'full' if recording the configuration would exceed `maxBytes`. In that case, nothing is recorded.
  */
 export function visit(set: VisitedSet, placed: PlacedSet, stateId: number): 'new' | 'seen' | 'full' {
   const hash = scramble(placed.hash ^ Math.imul(stateId + 1, STATE_FACTOR)) >>> 0;

@@ -65,7 +65,7 @@ function describeWorkload<State, Input, Output>(name: string, workload: Workload
       expect(Math.min(seen.linearizable, seen.wrong)).toBeGreaterThan(100);
     });
 
-    it('returns a witness that respects real time and the model', () => {
+    it('returns an operation order that respects real time and the model', () => {
       fc.assert(
         fc.property(linearizableHistories(workload, 60), (events) => {
           for (const operations of Map.groupBy(paired(events), (one) => model.partition(one.input)).values()) {
@@ -77,7 +77,7 @@ function describeWorkload<State, Input, Output>(name: string, workload: Workload
       );
     });
 
-    it('reports the first impossible response and a linearizable prefix before it', () => {
+    it('reports the first impossible response and the linearizable prefix that precedes it', () => {
       fc.assert(
         fc.property(arbitraryHistories(workload, 7), (events) => {
           const verdict = checkHistory(events, model, LIMITS);

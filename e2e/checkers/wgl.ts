@@ -14,7 +14,10 @@ import type { VisitedSet } from './visited-set.ts';
 import { createVisitedSet, visit } from './visited-set.ts';
 
 export interface SearchLimits {
-  /** The limit on steps. Trying an operation and comparing a configuration each count as one step. */
+  /**
+   * The maximum number of steps. One step is either an attempt to place an operation or a comparison of two
+   * configurations.
+   */
   readonly maxSteps: number;
   /** The memory limit for visited configurations and interned states. */
   readonly maxBytes: number;
@@ -62,12 +65,12 @@ interface Search<State, Input, Output> {
  *
  * Besides the model's look-ahead, four rules prune the search:
  * - Skip a configuration that was already visited with fewer pending operations placed (see `visit`).
- * - Do not place a pending operation whose effect the next operation overwrites.
+ * - Do not place a pending operation if the next operation overwrites its effect.
  * - Among pending operations with the same input, place the oldest first.
  * - Place a read as soon as it is legal.
  *
- * These rules never change the verdict: if any linearization exists, the search can still find the shortest
- * linearization that places pending operations as late as possible.
+ * These rules never change the verdict. If any linearization exists, the search can still find one of them: the
+ * shortest linearization, with its pending operations placed as late as possible.
  */
 export function searchLinearization<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
@@ -172,9 +175,9 @@ function isTwinPlaced<State, Input, Output>(search: Search<State, Input, Output>
 }
 
 /**
- * Returns true if the last placed operation is pending, and `candidate` would reach the same state without that
- * operation. The search also tries leaving that pending operation unplaced, which is at least as good. Without this
- * check, the search would try every sequence of writes with unknown outcomes.
+ * Returns true if the last placed operation is pending and is unnecessary, because `candidate` reaches the same state
+ * without it. The search also explores the branch that leaves the pending operation unplaced, and that branch is at
+ * least as good. Without this check, the search would try every sequence of writes with unknown outcomes.
  */
 function isLastPendingWasted<State, Input, Output>(
   search: Search<State, Input, Output>,

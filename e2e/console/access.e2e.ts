@@ -15,7 +15,7 @@ async function openAs(role: 'viewer' | 'member' | 'editor' | 'admin', route?: st
   return { page, id };
 }
 
-test('a user signs in and out, and no credential is stored where scripts can read it', async () => {
+test('a user can sign in and out, and scripts cannot read any stored credential', async () => {
   const page = await site.open();
   await field(page, 'API key or token').fill('wrong');
   await press(page, 'Sign in');
@@ -87,7 +87,7 @@ test('a viewer has no controls that change links', async () => {
   expect(await controls.count()).toBe(0);
 });
 
-test("an editor can change another user's link, and an unsaved edit is kept when the editor signs in again", async () => {
+test("an editor's unsaved change to another user's link is kept after the editor signs in again", async () => {
   await site.api.createLink({ body: { url, code: 'edited' } });
   const { page, id } = await openAs('editor', '/links/edited?tab=settings');
   await field(page, 'Title').fill('Unsaved');
@@ -104,7 +104,7 @@ test("an editor can change another user's link, and an unsaved edit is kept when
   await expectText(page, 'No matching links');
 });
 
-test('signing in again clears the form error that an ended session caused', async () => {
+test('if a form shows an error because the session has ended, signing in again clears the error', async () => {
   const { page, id } = await openAs('editor');
   await field(page, 'Long URL').fill(url);
   // Revoke the key during the POST request, so that a background poll cannot detect the revocation first.
@@ -141,7 +141,7 @@ test('a page on another port can neither use the session nor embed the console i
     <form method="post" action="${api}/api/v1/admin/shards:upload"><button>Send</button></form>`);
   expect(forger.frames()[1]?.url()).toMatch(/^chrome-error:/);
   const [response] = await Promise.all([forger.waitForResponse(/upload/), press(forger, 'Send')]);
-  // Cookies ignore ports, so the browser does send the session.
+  // Cookies are not isolated by port, so the browser does send the session cookie.
   expect(await response.request().headerValue('cookie')).toContain('session');
   expect(response.status()).toBe(401);
 });

@@ -73,7 +73,7 @@ function execute<State, Input, Output>(
     if (interval.fate !== 'lost request' && interval.fate !== 'failed') states.set(key, next);
     return { input, output };
   }
-  assert(false, `a response to ${JSON.stringify(input)} is legal in every state`);
+  assert(false, `the workload has no legal response to ${JSON.stringify(input)} in this state`);
 }
 
 function record<Input, Output>(
