@@ -11,7 +11,10 @@ it('with nearly full disks, stream writes are rejected immediately but links can
   // No disk has this much free space, so every disk counts as nearly full.
   await using cluster = await TestCluster.start({ nodes: 3, set: ['streams.minFreeBytes=1024TiB'] });
   const creation = async () => fetch(`${cluster.node(0).live}/streams/log`, { method: 'PUT' });
-  await eventually('the level of streams', async () => (await creation()).headers.get('retry-after') === '10');
+  await eventually(
+    'the cluster to reach the feature level for streams',
+    async () => (await creation()).headers.get('retry-after') === '10',
+  );
   const rejection = await creation();
   expect(rejection.status).toBe(503);
   const detail = expect.stringMatching(/streams\.minFreeBytes.*retry after 10 seconds/);

@@ -34,7 +34,7 @@ async function move(cluster: TestCluster, moved: readonly number[], informed: re
   }
 }
 
-/** Checks that a link can be created, and that every node serves both it and the original link. */
+/** Creates a new link, and checks that every node serves both the new link and the original link. */
 async function expectHealthy(cluster: TestCluster, code: string): Promise<void> {
   await cluster.ready();
   expect((await createLink(cluster.node(1), { url, code })).status).toBe(201);
@@ -43,7 +43,7 @@ async function expectHealthy(cluster: TestCluster, code: string): Promise<void> 
   }
 }
 
-it('a cluster still serves its links after two or all of its three nodes restart with new ports', async () => {
+it('a three-node cluster still serves its links after two or three nodes restart with new ports', async () => {
   await using cluster = await clusterWithLink();
   const all = [0, 1, 2];
   for (const [round, moved] of [all, [0, 1]].entries()) {

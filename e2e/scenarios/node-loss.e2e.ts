@@ -11,7 +11,7 @@ import { Workload } from '../harness/workload.ts';
 /** Short timeouts that still tolerate a two-second stall on a busy machine. */
 const shortTimes = ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=8000'];
 const waitTimeoutMs = 120_000;
-/** Generous, because the machine may be busy. */
+/** The timeout is generous because the machine may be busy. */
 const limit = { timeout: 600_000 };
 
 /** Returns true if every group has three voters, all on surviving nodes. */
@@ -41,10 +41,14 @@ it(
       await victim.kill();
       lost.push(victim);
       const survivors = cluster.nodes.filter((node) => !lost.includes(node));
-      await eventually('three living voters in every group', async () => isFullyReplicated(survivors), waitTimeoutMs);
+      await eventually(
+        'every group to have three voters on surviving nodes',
+        async () => isFullyReplicated(survivors),
+        waitTimeoutMs,
+      );
       await workload.awaitWrites(20);
-      // Wait for the OUT state separately, because rebalancing may have moved the node's replicas before it was marked
-      // OUT.
+      // Wait separately for the node to be marked OUT, because rebalancing may have moved its replicas before that
+      // happens.
       await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
     }
     const survivors = cluster.nodes.filter((node) => !lost.includes(node));
@@ -93,35 +97,31 @@ it('changes the ring when a node is marked OUT, but not when a node is only brie
   await response.arrayBuffer();
 });
 
-it(
-  'suspends ring changes while two of five nodes are DOWN, until the "ring hasten" command is run',
-  limit,
-  async () => {
-    // With one shard, two nodes have no replicas, so every group keeps its quorum when they are killed.
-    await using cluster = await TestCluster.start({ nodes: 5, shards: 1, set: shortTimes });
-    const status = await clusterStatus(cluster.node(0));
-    const busy = new Set([...(status?.meta ?? []), ...(status?.shards[0]?.replicas ?? [])].map(({ nodeId }) => nodeId));
-    const isBusy = (node: TestNode): boolean =>
-      status?.nodes.some(({ id, name }) => name === `node${node.index}` && busy.has(id)) === true;
-    const through = cluster.nodes.find(isBusy);
-    const idle = cluster.nodes.filter((node) => !isBusy(node));
-    const [first, second] = idle;
-    if (through === undefined || first === undefined || second === undefined)
-      throw new Error('expected two nodes without replicas');
-    expect((await cli(cluster, 'ring', 'hasten', `node${first.index}`)).err).toMatch(/is ALIVE/);
-    await Promise.all([first.kill(), second.kill()]);
-    await eventually(
-      'the ring to report why it moves nothing',
-      async () => (await ringStatus(cluster))?.brake?.startsWith('2 of 5 nodes are DOWN') === true,
-      waitTimeoutMs,
-    );
-    await staysTrueFor(12_000, 'the ring does not change', async () => {
-      const ring = await ringStatus(cluster);
-      return ring === undefined || ring.epoch === 1;
-    });
-    expect((await ringStatus(cluster))?.epoch).toBe(1);
-    expect(await hasten(cluster, first)).toMatchObject({ exitCode: 0 });
-    await eventually('the other node to be OUT', async () => (await stateOf(cluster, second)) === 'OUT', waitTimeoutMs);
-    expect(await ringStatus(cluster)).toMatchObject({ epoch: 3, brake: null });
-  },
-);
+it('while two of five nodes are DOWN, ring changes are suspended until "ring hasten" is run', limit, async () => {
+  // With one shard, two nodes have no replicas, so every group keeps its quorum when they are killed.
+  await using cluster = await TestCluster.start({ nodes: 5, shards: 1, set: shortTimes });
+  const status = await clusterStatus(cluster.node(0));
+  const busy = new Set([...(status?.meta ?? []), ...(status?.shards[0]?.replicas ?? [])].map(({ nodeId }) => nodeId));
+  const isBusy = (node: TestNode): boolean =>
+    status?.nodes.some(({ id, name }) => name === `node${node.index}` && busy.has(id)) === true;
+  const through = cluster.nodes.find(isBusy);
+  const idle = cluster.nodes.filter((node) => !isBusy(node));
+  const [first, second] = idle;
+  if (through === undefined || first === undefined || second === undefined)
+    throw new Error('expected two nodes without replicas');
+  expect((await cli(cluster, 'ring', 'hasten', `node${first.index}`)).err).toMatch(/is ALIVE/);
+  await Promise.all([first.kill(), second.kill()]);
+  await eventually(
+    'the ring status to report why changes are suspended',
+    async () => (await ringStatus(cluster))?.brake?.startsWith('2 of 5 nodes are DOWN') === true,
+    waitTimeoutMs,
+  );
+  await staysTrueFor(12_000, 'the ring does not change', async () => {
+    const ring = await ringStatus(cluster);
+    return ring === undefined || ring.epoch === 1;
+  });
+  expect((await ringStatus(cluster))?.epoch).toBe(1);
+  expect(await hasten(cluster, first)).toMatchObject({ exitCode: 0 });
+  await eventually('the other node to be OUT', async () => (await stateOf(cluster, second)) === 'OUT', waitTimeoutMs);
+  expect(await ringStatus(cluster)).toMatchObject({ epoch: 3, brake: null });
+});

@@ -16,7 +16,7 @@ it('if 1,000 clients create the same code concurrently through three nodes, exac
   expect(statuses.filter((status) => status === 409)).toHaveLength(999);
 });
 
-it('if a create request is retried with the same idempotency key, every node returns the same generated code', async () => {
+it('retrying a create request with the same idempotency key returns the same generated code on every node', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 4 });
   const responses = [];
   for (const node of cluster.nodes) {

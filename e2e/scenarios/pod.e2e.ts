@@ -62,7 +62,7 @@ async function startup(): Promise<number> {
 it('while a node waits for its zone file, it reports the reason and exits immediately on SIGTERM', async () => {
   node.start();
   await eventually(
-    'the node to wait',
+    'the node to report that its zone file is missing',
     async () => (await node.health())?.waitingFor?.includes('zone to appear') === true,
   );
   expect(await startup()).toBe(503);
@@ -74,7 +74,7 @@ it('while a node waits for its zone file, it reports the reason and exits immedi
 it('a node loads a changed zone and changed tokens without a restart', async () => {
   node.start();
   await eventually(
-    'the node to wait',
+    'the node to report that its zone file is missing',
     async () => (await node.health())?.waitingFor?.includes('zone to appear') === true,
   );
   replace('zone', 'east');
@@ -84,10 +84,10 @@ it('a node loads a changed zone and changed tokens without a restart', async () 
   expect(await cluster('first')).toEqual({ status: 200, zones: ['east'] });
 
   replace('zone', 'west');
-  await eventually('the other zone', async () => (await cluster('first')).zones[0] === 'west');
+  await eventually('the new zone to be loaded', async () => (await cluster('first')).zones[0] === 'west');
 
   replace('token', 'second\n');
-  await eventually('the other token', async () => (await cluster('second')).status === 200);
+  await eventually('the new token to be accepted', async () => (await cluster('second')).status === 200);
   expect((await cluster('first')).status).toBe(401);
   // If the token file is malformed, the old tokens remain valid.
   replace('tokens', 'nonsense\n');
@@ -101,12 +101,12 @@ it('a fenced node exits after a notice period, and does not start again until th
   node.start();
   await eventually('readiness', async () => node.isWritable());
   replace('fenced', 'true');
-  await eventually('the node to be not ready', async () => (await fetch(`${node.ops}/readyz`)).status === 503);
+  await eventually('the readiness probe to fail', async () => (await fetch(`${node.ops}/readyz`)).status === 503);
   expect((await cluster('first')).status).toBe(200);
   expect(await node.exitCode()).toBe(0);
   node.start();
   await eventually(
-    'the node to wait for the fence',
+    'the node to report that it is fenced',
     async () => (await node.health())?.waitingFor?.includes('fence') === true,
   );
   expect(node.isRunning()).toBe(false);

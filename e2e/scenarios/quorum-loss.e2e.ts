@@ -21,7 +21,7 @@ async function readiness({ ops, redirect, api, live }: TestNode): Promise<string
   return [...statuses].join(' ');
 }
 
-it('if two of three nodes are frozen or killed, the third node still redirects every visit to a known link', async ({
+it('if two of three nodes are frozen or killed, the remaining node still serves redirects for known links', async ({
   annotate,
 }) => {
   await using cluster = await TestCluster.start({ nodes: 3 });
@@ -52,7 +52,10 @@ it('if two of three nodes are frozen or killed, the third node still redirects e
     const [unknown] = await Promise.all([visit('unknown'), eventually('a stale redirect', isStale)]);
     await staysTrueFor(2000, 'redirects are stale', isStale);
     expect([unknown.status, ...statuses]).toEqual([503, 302]);
-    await eventually('readiness for stale redirects only', async () => (await readiness(survivor)) === '503,200');
+    await eventually(
+      'the node to be ready only for stale redirects',
+      async () => (await readiness(survivor)) === '503,200',
+    );
     await annotate(`${signal}: the longest wait was ${Math.round(longestMs)} ms`);
   };
 
@@ -60,13 +63,13 @@ it('if two of three nodes are frozen or killed, the third node still redirects e
   for (const node of cluster.nodes) node.signal('SIGCONT');
   await cluster.ready();
   const follower = cluster.node(((await cluster.leader()).index + 1) % 3);
-  await eventually('a confirmed redirect', async () => !(await follow(follower, 'known')).isStale);
+  await eventually('a redirect that is not stale', async () => !(await follow(follower, 'known')).isStale);
   await loseQuorum(follower, 'SIGKILL');
 
   await follower.kill();
   follower.start();
   await eventually(
-    'the restarted survivor',
+    'the restarted node to be ready for stale redirects',
     async () => (await readiness(follower).catch(String)) === '503,200',
     60_000,
   );

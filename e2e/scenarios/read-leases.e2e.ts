@@ -16,7 +16,7 @@ async function followEverywhere(nodes: readonly TestNode[], code: string): Promi
   return Promise.all(nodes.map(async (node) => (await visit(node, code)).status));
 }
 
-it('redirects are served from memory under a read lease, and are marked with an Age header after quorum loss', async () => {
+it('nodes serve redirects from memory under a read lease, and add an Age header after losing quorum', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: ['expiry.collectIntervalMs=1000'] });
   const [first, second, last] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   for (const code of ['known', 'deleted']) expect((await createLink(first, { url, code })).status).toBe(201);
@@ -27,7 +27,7 @@ it('redirects are served from memory under a read lease, and are marked with an 
   expect(await followEverywhere(cluster.nodes, 'known')).toEqual([302, 302, 302]);
   await followEverywhere(cluster.nodes, 'known');
   await eventually(
-    'redirects by leases',
+    'a redirect to be served under a read lease',
     async () => (await metric(last, 'shortlink_node_leased_redirects_total')) > 0,
   );
   const leased = await fetch(`${last.api}/api/v1/links/known`, { headers: { 'x-shortlink-consistency': 'lease' } });
@@ -61,7 +61,7 @@ it('redirects are served from memory under a read lease, and are marked with an 
   const old = await fetch(link, { headers: { 'x-shortlink-consistency': 'stale' } });
   expect(old.status).toBe(200);
   expect(Number(old.headers.get('age'))).toBeGreaterThanOrEqual(1);
-  await eventually('the metric', async () => {
+  await eventually('the metrics to count a stale redirect', async () => {
     const text = await (await fetch(`${last.ops}/metrics`)).text();
     return /^shortlink_node_redirects_total\{result="stale"\} [1-9]/m.test(text);
   });

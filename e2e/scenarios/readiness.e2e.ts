@@ -13,8 +13,8 @@ import type { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
 
 /**
- * Returns the distinct readiness results from /readyz, /~ready on each port, the gRPC health service and the
- * `shortlink_node_ready` gauge.
+ * Checks readiness through /readyz, /~ready on each port, the gRPC health service and the `shortlink_node_ready` gauge.
+ * Returns the distinct results.
  */
 async function verdicts(node: TestNode): Promise<readonly boolean[]> {
   const client = new Client(node.grpc, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
@@ -36,11 +36,11 @@ it('as soon as a node receives SIGTERM, every probe reports that it is not ready
   const node = cluster.node(0);
   expect(await verdicts(node)).toEqual([true]);
   node.signal('SIGTERM');
-  await eventually('the node not to be ready', async () => !(await node.isReady()));
+  await eventually('the readiness probe to fail', async () => !(await node.isReady()));
   expect(await verdicts(node)).toEqual([false]);
 });
 
-it('while its storage engine hangs, a node returns 503 and reports that it is not ready, but it recovers afterwards', async () => {
+it('while its storage engine is stalled, a node returns 503 and is not ready; afterwards, it recovers', async () => {
   const set = ['node.zone=z', 'node.zoneFile=zone', 'request.timeoutMs=1s'];
   await using cluster = await TestCluster.start({ nodes: 1, set });
   const node = cluster.node(0);
@@ -50,7 +50,7 @@ it('while its storage engine hangs, a node returns 503 and reports that it is no
   const [zone, pipe] = [join(node.folder, 'zone'), join(node.folder, 'pipe')];
   execFileSync('mkfifo', [zone]);
   await eventually(
-    'the node to notice',
+    'the node to report the stalled storage engine',
     async () => (await node.health())?.waitingFor?.includes('stalled storage engine') === true,
     60_000,
   );
