@@ -88,8 +88,8 @@ export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad)
 }
 
 /**
- * Returns a function that takes a batch number, and either appends that batch or creates its stream. A producer's
- * batches are applied in order.
+ * Returns a function that takes a batch number and either appends the batch or creates the batch's stream. The appends
+ * have a producer ID, so they are applied in order.
  */
 function producerOf(
   connection: Http2Connection,

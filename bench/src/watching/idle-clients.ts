@@ -17,7 +17,7 @@ const timeoutMs = 60_000;
 const noticeMs = 2000;
 /** Number of connections opened concurrently, except during a mass reconnect. */
 const wave = 250;
-/** All clients share this read buffer, because none retains the data. */
+/** All clients share this read buffer, because no client keeps the data after a read. */
 const shared = Buffer.alloc(64 * 1024);
 
 /** Many lightweight clients that watch one key over HTTP. */
@@ -42,7 +42,8 @@ export class IdleClients {
   }
 
   /**
-   * Closes all connections, then reconnects them at once. Returns the time until every client has received a bookmark.
+   * Closes all connections, then reopens them all at the same time. Returns the time until every client has received a
+   * bookmark.
    */
   async reconnect(): Promise<number> {
     const tokens = this.#clients.map(({ token }) => token);

@@ -14,14 +14,14 @@ export interface ReconnectTimes {
   /** Time from the reconnect until every client has received a bookmark. */
   readonly markedMs: number;
   /**
-   * The p99 redirect latency while the watch clients are idle. `p99MeanwhileMs` is the same figure while they
+   * The p99 redirect latency while the watch clients are idle. `p99MeanwhileMs` is the p99 latency while the clients
    * disconnect and reconnect.
    */
   readonly p99BeforeMs: number;
   readonly p99MeanwhileMs: number;
 }
 
-/** Times are medians. */
+/** Each time is the median over all rounds. */
 export interface Reconnects {
   readonly onSharedCores: ReconnectTimes;
   /**
@@ -30,8 +30,8 @@ export interface Reconnects {
    */
   readonly onOwnCore: ReconnectTimes | undefined;
   /**
-   * The node's memory before the first reconnect. `bytesAfter` is its memory after the last reconnect. Each is measured
-   * after an idle minute.
+   * The node's memory use before the first reconnect. `bytesAfter` is its memory use after the last reconnect. Both are
+   * measured after the node has been idle for a minute.
    */
   readonly bytesBefore: number;
   readonly bytesAfter: number;
@@ -39,7 +39,10 @@ export interface Reconnects {
 
 const code = 'visited';
 const restMs = 60_000;
-/** A pause that keeps the previous round's garbage collection out of the baseline measurement. */
+/**
+ * A pause before the baseline measurement, so that garbage collection from the previous round does not affect the
+ * baseline.
+ */
 const settleMs = 1000;
 /** The duration of the baseline measurement, which is long enough for every client to receive a bookmark. */
 const beforeMs = 5000;

@@ -11,7 +11,7 @@ const wave = 250;
 export class RoomSubscribers implements Disposable {
   /** The latency of each received message. A message starts with the `performance.now()` value at which it was sent. */
   readonly latenciesMs: number[] = [];
-  /** Number of `interrupted` events plus the number of closed connections. */
+  /** The total number of `interrupted` events and closed connections. */
   interruptions = 0;
   readonly #sockets: Socket[] = [];
 

@@ -9,7 +9,10 @@ export interface StreamEvents<R> {
   readonly onEnd: (reason: Error) => void;
 }
 
-/** A bidirectional streaming call. Messages written in one event loop iteration share frames, which gRPC allows. */
+/**
+ * A bidirectional streaming call. Messages that are written in the same event loop iteration are packed into the same
+ * HTTP/2 frames, as gRPC allows.
+ */
 export class GrpcStream<M extends DescMethodBiDiStreaming> {
   readonly #method: M;
   readonly #stream: Http2Stream;

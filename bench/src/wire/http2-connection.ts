@@ -32,10 +32,11 @@ const windowUpdateBytes = 2 ** 29;
 const none = Buffer.alloc(0);
 
 /**
- * A minimal plaintext HTTP/2 client for gRPC. The load generator shares CPU cores with the servers, so its overhead
- * slows them down: a unary call costs 0.25 ms with @grpc/grpc-js, 0.12 ms with node:http2, and 0.03 ms with this
- * client. The client does not decode response headers. Instead, it treats a response without a message as a failed
- * call.
+ * A minimal plaintext HTTP/2 client for gRPC. The load generator shares CPU cores with the servers, so any overhead in
+ * the client slows the servers down. A unary call costs 0.25 ms with @grpc/grpc-js, 0.12 ms with node:http2, and 0.03
+ * ms with this client.
+ *
+ * The client does not decode response headers. Instead, it treats a response without a message as a failed call.
  */
 export class Http2Connection {
   readonly address: string;
@@ -104,7 +105,9 @@ export class Http2Connection {
     return encoded;
   }
 
-  /** Sends as many of a stream's queued bytes as the connection and stream flow-control windows allow. */
+  /**
+   * Sends a stream's queued bytes, up to the limits set by the flow-control windows of the connection and the stream.
+   */
   #flush(stream: Http2Stream, id: number): void {
     for (;;) {
       const availableBytes = Math.min(this.#windowBytes, stream.windowBytes, dataMaxBytes);
@@ -196,7 +199,7 @@ export class Http2Connection {
     this.#write(encodeFrame({ type, flags, stream, payload }));
   }
 
-  /** Writes all frames of one turn of the event loop with one system call. */
+  /** Batches the frames of one event loop iteration into a single system call. */
   #write(bytes: Buffer): void {
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();

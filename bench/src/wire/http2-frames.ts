@@ -96,12 +96,13 @@ export function encodeRequestHeaders(path: string, authority: string): Buffer {
   const text = (value: string): Buffer => Buffer.concat([Buffer.from([value.length]), Buffer.from(value, 'latin1')]);
   const staticName = { authority: 0x01, path: 0x04 };
   return Buffer.concat([
-    // :method POST and :scheme http are entries 3 and 6.
+    // `:method POST` and `:scheme http` are entries 3 and 6 of the static table.
     Buffer.from([0x83, 0x86, staticName.path]),
     text(path),
     Buffer.from([staticName.authority]),
     text(authority),
-    // content-type is entry 31, encoded as 15 in the 4-bit prefix plus 16 in the next byte.
+    // content-type is entry 31 of the static table. The index is encoded as 15 in the 4-bit prefix plus 16 in the next
+    // byte.
     Buffer.from([0x0f, 0x10]),
     text('application/grpc'),
     Buffer.from([0x00]),
