@@ -15,7 +15,7 @@ import { expectAccessible, expectCodes, expectText, field, navigate, press, sign
 const program = await findNginx();
 const folder = mkdtempSync(join(tmpdir(), 'shortlink-countries-'));
 const file = join(folder, 'countries.mmdb');
-// nginx connects from 127.0.0.1, and the visitor from 127.0.0.2.
+// nginx connects from 127.0.0.1, and the visitor connects from 127.0.0.2.
 writeFileSync(file, countryFile({ '127.0.0.1/32': 'US', '127.0.0.2/32': 'DE', '203.0.113.0/24': 'JP' }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -59,7 +59,7 @@ test('dev --demo fills the overview with labelled sample data', async () => {
   );
 });
 
-test("filters analytics by tag and by a date range in the browser's time zone, and compares links", async () => {
+test('filters analytics by tag and by local date range, and compares links', async () => {
   for (const [code, at, count] of [
     ['poster', '2026-03-02T07:00:00Z', 5],
     ['banner', '2026-03-02T09:00:00Z', 2],
@@ -91,7 +91,7 @@ test("filters analytics by tag and by a date range in the browser's time zone, a
   );
 });
 
-test('behind the documented nginx configuration, a member can view and download the clicks of their links', async ({
+test('if the console is behind nginx as documented, a member can view and download the clicks of their links', async ({
   skip,
 }) => {
   if ('why' in program) return skip(program.why);

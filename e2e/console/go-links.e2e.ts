@@ -8,7 +8,7 @@ const site = useSite({
   set: ['redirect.goLinkDomains=default', 'api.publicUrl=https://links.example.com'],
 });
 
-test("an unknown go link opens a prefilled form, and the form's path preview matches the actual redirect", async () => {
+test('an unknown go link leads to a prefilled form that previews the redirect correctly', async () => {
   const { redirect } = site.cluster.node(0);
   const visitor = await (await site.open()).context().newPage();
   await visitor.goto(`${redirect}/Jira`);
@@ -42,7 +42,7 @@ test("an unknown go link opens a prefilled form, and the form's path preview mat
   expect(await site.api.getLink({ code: 'jira' })).toMatchObject({ forwardPath: true });
 });
 
-test("the form takes its domain from the URL, and keeps the code's letter case if the domain has no go links", async () => {
+test('if the form is prefilled with a domain that has no go links, the code keeps its letter case', async () => {
   await site.api.putDomain({ domain: 'brand.example', body: {} });
   const page = await site.open('/?code=Sale&domain=brand.example&url=https://example.com/');
   await signIn(page, adminToken);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests searching and bulk management of links in the link list and the trash.
+// Tests search and bulk actions in the link list and in the trash.
 import { readFileSync } from 'node:fs';
 import type { Api } from '@shortlink/client';
 import type { Page } from 'playwright-core';
@@ -30,7 +30,7 @@ async function downloaded(page: Page, item: string): Promise<string> {
   return readFileSync(await download.path(), 'utf8');
 }
 
-test('an expired link in the cold tier can be listed, exported with its clicks, and restored with a new expiry', async () => {
+test('an expired link in the cold tier can be listed, exported and restored', async () => {
   const expiresAt = new Date(Date.now() + 8000).toISOString();
   await create('sale', { title: 'Spring sale', tags: ['spring'], expiresAt });
   const visits = [{ at: new Date().toISOString(), count: 37, userAgent: userAgents.chrome }];
@@ -57,7 +57,7 @@ test('an expired link in the cold tier can be listed, exported with its clicks, 
   expect((await site.api.getLink({ code: 'sale' })).expiresAt).toMatch(/^2090-01-0/);
 });
 
-test("ranks an exact code match first, and restores the list position when the user returns from a link's page", async () => {
+test('restores the page number and scroll position when the user returns to the link list', async () => {
   await createMany('c', 130);
   const page = await site.open('/?q=c1');
   await expectText(page, '1–41 of 41');
@@ -81,7 +81,7 @@ test("ranks an exact code match first, and restores the list position when the u
   await expectText(page, '1–50 of 130');
 });
 
-test('list rows show the number of used visits, a badge for a removed domain, and right-to-left text', async () => {
+test('rows in the link list show visit counts, a "Domain removed" badge and right-to-left text', async () => {
   await site.api.putDomain({ domain: 'old.example', body: {} });
   await create('orphan', { domain: 'old.example', tags: ['rows'] });
   await site.api.deleteDomain({ domain: 'old.example' });
@@ -103,7 +103,7 @@ test('list rows show the number of used visits, a badge for a removed domain, an
   await expectCodes(page, ['orphan']);
 });
 
-test('a bulk delete can be stopped and undone, and links found in the trash can be restored in bulk', async () => {
+test('a bulk delete can be stopped or undone, and deleted links can be restored in bulk', async () => {
   await createMany('mass', 60);
   await create('bystander');
   const page = await site.open('/?tag=mass');
@@ -135,7 +135,7 @@ test('a bulk delete can be stopped and undone, and links found in the trash can 
   await expect.poll(async () => count('mass', 'deleted'), { timeout: 30_000 }).toBe(60);
 });
 
-test('renames and removes a tag on all of its links', async () => {
+test('renaming or removing a tag updates every link that has the tag', async () => {
   await create('t1', { tags: ['fal', 'keep'] });
   await create('t2', { tags: ['fal', 'fall'] });
   const page = await site.open('/?tag=fal');
@@ -150,7 +150,7 @@ test('renames and removes a tag on all of its links', async () => {
   expect((await site.api.getLink({ code: 't1' })).tags).toEqual(['keep']);
 });
 
-test('selects a range with Shift, offers to compare the selected links, and removes a tag from them', async () => {
+test('Shift-click selects a range of links, which the user can then compare or untag', async () => {
   for (let i = 0; i < 6; i++) await create(`r${i}`, { tags: ['range'] });
   const page = await site.open('/?tag=range');
   const compare = page.getByRole('link', { name: 'Compare' });
@@ -188,7 +188,7 @@ test('on a phone-sized screen, a link can be deleted from its row menu', async (
   await expectText(page, 'Deleted /phone');
 });
 
-test('below feature level 5, lists links without totals, and shows an error for an unsupported status filter', async () => {
+test('below feature level 5, the list has no totals, and an unsupported status filter shows an error', async () => {
   for (const code of ['old1', 'old2']) await create(code);
   await site.api.updateLink({ code: 'old1', body: { disabled: true } });
   const page = await site.open('/trash');
