@@ -48,8 +48,8 @@ const second = 1_000_000;
 const healingUs = 120 * second;
 
 /**
- * A new cluster must start serving with read leases within this time. The object store may drop the responses that the
- * formation guard waits for, and each lost response costs a 10 s timeout.
+ * A new cluster must start serving with read leases within this time. The formation guard first queries the object
+ * store, and each lost response adds a 10 s timeout.
  */
 const formationUs = 60 * second;
 
@@ -60,7 +60,7 @@ const retirementUs = 180 * second;
 const readersMax = 16;
 
 export interface SimulationOptions extends WorldOptions {
-  /** The simulated time with faults. */
+  /** The simulated duration of the phase in which faults are injected. */
   readonly faultyUs: number;
   readonly mutation?: Mutation | undefined;
   /** Chooses the run's settings. The default is a dense workload for short runs. */
@@ -93,8 +93,8 @@ export interface SimulationReport {
 }
 
 /**
- * Runs one simulation, which depends only on its seed. Clients work while faults occur. The simulation then repairs all
- * faults and checks that all acknowledged data exists.
+ * Runs one simulation, which is determined by its seed. Clients send requests while faults are injected. The simulation
+ * then heals all faults and checks that no acknowledged data was lost.
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationReport> {
   const world = new World(options);
@@ -276,7 +276,7 @@ async function play(
   await reach(run, 'watch bookmarks', 30 * second, () => watchers.haveMarksSince(convergedUs));
   watchers.stop();
   await run.owners.checkWatches();
-  await reach(run, 'catch-up of stream readers', 30 * second, () => streams.readers.areAtEnd);
+  await reach(run, 'catch-up by the stream readers', 30 * second, () => streams.readers.areAtEnd);
   streams.readers.stop();
   if (cluster.hasChunks) {
     await reach(run, 'retirement', retirementUs, () => isCold(cluster));
@@ -292,13 +292,13 @@ async function play(
     const rebuilt = await loseAndRebuild(cluster, run.clusterOptions, run.workload, async () => {
       streams.writeLast();
       await reach(run, 'final appends', 60 * second, isWritten);
-      // Time the loss of the machines to fall near the end of a split or merge. Runs with a salvage skip this step,
-      // because a salvage at that moment may lose writes and fail the final checks.
+      // Lose the machines near the end of a split or merge. Runs that salvage the cluster skip this wait, because a
+      // salvage at that moment may lose writes and fail the final checks.
       if (hasSplits && !isSalvaged) await run.splitter.switchSoon();
     });
     if (rebuilt === undefined) return;
     const after = { ...run, cluster: rebuilt };
-    await reach(after, 'service of the rebuilt cluster', healingUs, () => isServing(rebuilt));
+    await reach(after, 'service from the rebuilt cluster', healingUs, () => isServing(rebuilt));
     streams.resume(rebuilt.nodes);
     await reach(after, 'appends to streams', 60 * second, isWritten);
     await readEverything(after);

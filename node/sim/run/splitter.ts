@@ -52,7 +52,7 @@ export class Splitter {
     this.#isStopped = true;
   }
 
-  /** Begins a split or merge, and resolves at a random time up to 2 s after a source shard closes. */
+  /** Begins a split or merge and waits for a source shard to close. Then waits for a random time of up to 2 s. */
   async switchSoon(): Promise<void> {
     const { world, owners } = this.#options.cluster;
     const { promise: closed, resolve } = Promise.withResolvers<void>();

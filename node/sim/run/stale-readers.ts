@@ -18,7 +18,7 @@ const readEveryUs = 500_000;
  * nodes.
  */
 const errorUs = 1_000_000;
-/** The clock that measures an age may run slow by this fraction. */
+/** The fraction by which a node's clock may run slow when it measures an age. */
 const clockErrorPart = 0.01;
 
 /**
@@ -53,7 +53,10 @@ export class StaleReaders {
     this.#isStopped = true;
   }
 
-  /** Writes versions sequentially. Each write is retried until it is acknowledged, so that none takes effect late. */
+  /**
+   * Writes versions sequentially. Each write is retried until it is acknowledged, so that it cannot take effect after a
+   * later write.
+   */
   async #edit(): Promise<void> {
     const { world, nodes } = this.#options;
     const random = world.random('editor for stale readers');
