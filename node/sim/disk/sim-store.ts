@@ -11,11 +11,14 @@ import type {
 } from '../../src/ports/kv-engine.ts';
 
 export interface StoreHooks {
-  /** Called before each write. Throwing simulates a crash in which no part of the write reaches the platter. */
+  /**
+   * Called before each write. If this hook throws, it simulates a crash in which no part of the write reaches the
+   * platter.
+   */
   readonly beforeWrite: (sync: boolean) => void;
   /**
-   * Called after each write. Throwing simulates a crash. If `sync` is true, the write is guaranteed to survive that
-   * crash.
+   * Called after each write. If this hook throws, it simulates a crash. If `sync` is true, the write is guaranteed to
+   * survive that crash.
    */
   readonly afterWrite: (sync: boolean) => void;
   /** False for a mutant that ignores `sync`. */

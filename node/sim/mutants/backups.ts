@@ -26,7 +26,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a repair leaves the damaged object in place',
-    knownFrom: 'docs/operations/tiered-storage.md: a repair replaces what is damaged',
+    knownFrom: 'docs/operations/tiered-storage.md: a repair replaces the damaged object',
     breaks: 'scrub',
     source: [
       {
@@ -39,7 +39,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a checkpoint releases objects that it still needs',
-    knownFrom: 'invariant M-I4: no object that the newest checkpoint references is deleted',
+    knownFrom: 'invariant M-I4: an object is never deleted while the newest checkpoint references it',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches'],
     source: [
@@ -68,7 +68,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a rebuild begins with the oldest manifest',
-    knownFrom: 'invariant M-I2: a rebuild gives the state of a shard as of its newest checkpoint',
+    knownFrom: 'invariant M-I2: a rebuild restores each shard to its newest checkpoint',
     breaks: 'batches',
     alsoAccepts: ['durability', 'linearizability'],
     source: [
@@ -82,7 +82,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a rebuild restores only the chunks',
-    knownFrom: 'invariant M-I2: a rebuild gives the state of a shard as of its newest checkpoint',
+    knownFrom: 'invariant M-I2: a rebuild restores each shard to its newest checkpoint',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches'],
     source: [
@@ -109,7 +109,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'pruning deletes a chunk that another backup shares',
-    knownFrom: 'invariant M-I11: no object that a backup names is deleted',
+    knownFrom: 'invariant M-I11: an object is never deleted while a backup references it',
     breaks: 'complete backups',
     source: [
       {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that each break one rule of caches (docs/spec/caches.md).
+// Each of these mutants violates one cache invariant (docs/spec/caches.md).
 import type { Mutation, Mutant } from '../run/mutant.ts';
 import type { FaultName } from '../run/profile.ts';
 
@@ -13,7 +13,7 @@ function withFaults(...faults: readonly FaultName[]): Mutation {
 export const cacheMutants: readonly Mutant[] = [
   {
     name: 'a cache handover restarts TTLs',
-    knownFrom: 'invariant CA-I1: a TTL continues at the next owner',
+    knownFrom: 'invariant CA-I1: an entry keeps its remaining TTL when the cache moves to a new owner',
     breaks: 'cached values',
     source: [
       {

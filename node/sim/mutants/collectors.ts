@@ -11,8 +11,8 @@ import { changedStore } from './changed-store.ts';
 const options = { timeoutMs: 20_000 };
 
 /**
- * After each read of the shards' records, lists the objects in the store. Deletes an object if no record references it
- * and `isDue` selects it.
+ * Lists the objects in the store each time the shards' records are read. Deletes every object that is unreferenced and
+ * for which `isDue` returns true.
  */
 function sweepsListings(ports: ChunkWorkPorts, isDue: (object: ObjectInfo) => boolean): ChunkWorkPorts {
   const { objects, observer } = ports;

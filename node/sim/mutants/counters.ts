@@ -25,7 +25,7 @@ export const counterMutants: readonly Mutant[] = [
   },
   {
     name: 'a read adds pending counts that are already applied',
-    knownFrom: 'invariant N-I3: a read includes a batch in flight only if the stored rows do not',
+    knownFrom: 'invariant N-I3: a read adds an in-flight batch only if the stored rows do not already include it',
     breaks: 'counts once',
     source: [{ file: 'services/series/series-reader.ts', from: "inclusionOf(item, page) === 'missing'", to: 'true' }],
     mutation: { profile },

@@ -24,7 +24,7 @@ export const eventMutants: readonly Mutant[] = [
   },
   {
     name: 'a cursor of events is advanced past the newest event of a shard',
-    knownFrom: 'invariant EV-I2: a consumer skips no event, although the clocks of shards differ',
+    knownFrom: 'invariant EV-I2: a consumer never skips an event, even if the shards have different clock times',
     breaks: 'events once',
     source: [{ file: 'services/events/read-round.ts', from: 'isCut ? end : last', to: 'end ?? last' }],
     mutation: { profile: busyShard(['clock drift', 'clock jump'], { ...settings, initialShards: 4 }) },

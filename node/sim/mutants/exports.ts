@@ -27,8 +27,8 @@ function conflictIsSuccess(store: ObjectStore): ObjectStore {
 }
 
 /**
- * Resubmits an `exported` command as if the first response had been lost. The mutant then misreads the `late` verdict
- * as a sign that another exporter's object was accepted.
+ * Resubmits an `exported` command as if the first response had been lost. The retry gets the verdict `late`, and the
+ * mutant wrongly concludes that another exporter's object was accepted.
  */
 function deletesOwnExport(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
@@ -113,7 +113,10 @@ function missesTheLastRow({ reader, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
   };
 }
 
-/** Reports the first read-back of each generation as corrupt, as after a bad download. This alone is not a bug. */
+/**
+ * Reports the first read-back of each generation as corrupt, as if the download had been damaged. This forces a second
+ * upload attempt, and is not itself a bug.
+ */
 function needsSecondAttempts(ports: ChunkWorkPorts): ChunkWorkPorts {
   const { engine } = ports;
   const uncertain = new Set<string>();
@@ -159,7 +162,7 @@ function countsCopiesEarly({ files, ...ports }: ChunkWorkPorts): ChunkWorkPorts 
 export const exportMutants: readonly Mutant[] = [
   {
     name: 'a conflict is treated as success',
-    knownFrom: 'opendal #6741, arrow-rs-object-store #852: 409 mapped to "exists"',
+    knownFrom: 'opendal #6741, arrow-rs-object-store #852: HTTP 409 was treated as "the object exists"',
     breaks: 'referenced objects exist',
     mutation: { objectStore: conflictIsSuccess },
   },
@@ -186,10 +189,11 @@ export const exportMutants: readonly Mutant[] = [
   },
   {
     name: 'object names are reused',
-    knownFrom: 'Neon RFC-025: a new generation in every key, never overwrite; SlateDB RFC-0026',
+    knownFrom:
+      'Neon RFC-025: every key contains a new generation number, so no object is overwritten; SlateDB RFC-0026',
     breaks: 'one object per generation',
-    // The shard rejects the reused name, and retires no generation until the first object with that name is deleted.
-    // The delay before that deletion is as long as a whole run.
+    // The shard rejects the reused name. It cannot retire any generation until the first object with that name is
+    // deleted, and that deletion takes as long as a whole run.
     alsoAccepts: ['referenced objects are retained', 'garbage grace period', 'liveness'],
     mutation: { chunkPorts: (ports) => namesAgain(needsSecondAttempts(ports)) },
   },

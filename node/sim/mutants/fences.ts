@@ -64,7 +64,7 @@ function withSlowResponses(tier: ColdTier, { timers, random, clock }: ProcessPar
   };
 }
 
-/** Makes generations live for less than a second. */
+/** Shortens the lifetime of each generation to less than a second. */
 function withShortGenerations(settings: ChunkWorkSettings): ChunkWorkSettings {
   const policy = { ...settings.policy, sealAfterBytes: 1, sealAfterMs: 1 };
   const merges = { ...settings.merges, policy: { ...settings.merges.policy, maxCandidates: 4 } };
@@ -74,9 +74,9 @@ function withShortGenerations(settings: ChunkWorkSettings): ChunkWorkSettings {
 const replayAfterMs = 4_000;
 
 /**
- * Runs many low-latency clients without faults. The clients switch keys often, because a constantly written key stays
- * hot and needs no fence. The object store is reliable, because a single timeout would block retirement for longer than
- * any lookup takes.
+ * Runs many low-latency clients without faults. The clients switch keys often, because a key that is written constantly
+ * stays hot and needs no fence. The object store never fails, because a single timeout would delay a generation's
+ * retirement until after any concurrent lookup has finished.
  */
 function withPassingKeys(profile: Profile): Profile {
   const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));
@@ -172,7 +172,7 @@ export const fenceMutants: readonly Mutant[] = [
   },
   {
     name: 'exports are applied again without a fence',
-    knownFrom: 'Redpanda #24574, #9618: metadata commands replayed after recovery, a segment added twice',
+    knownFrom: 'Redpanda #24574, #9618: metadata commands were replayed after recovery, and a segment was added twice',
     breaks: 'one object per generation',
     mutation: { alterMachine: takesEveryExport, chunkPorts: replayed },
   },

@@ -62,7 +62,7 @@ function staysClosed({ engine }: ProcessParts): EngineApi {
 export const gatewayMutants: readonly Mutant[] = [
   {
     name: 'reads skip the barrier',
-    knownFrom: 'etcd #20418: linearizable reads by a replica that is no longer the leader',
+    knownFrom: 'etcd #20418: a replica served linearizable reads after it had lost leadership',
     breaks: 'linearizability',
     mutation: { engineFor: readAtOnce },
   },
@@ -70,7 +70,7 @@ export const gatewayMutants: readonly Mutant[] = [
     name: 'changes do not invalidate caches',
     knownFrom: 'invariant H-I12: a cached link is used only while the version of its code is current',
     breaks: 'linearizability',
-    // The engine increments link versions in an object that no cache reads.
+    // Gives the engine a separate `LinkVersions` object, so the caches never see the new link versions.
     mutation: { linkVersionsFor: () => new LinkVersions() },
   },
   {
