@@ -34,8 +34,8 @@ const pattern = fc.array(oneOf('*', '*', '?', 'a', 'b', 'c:', '[a-c]', '[^a]', '
 });
 
 /**
- * Generates expiry times from a wide range. The results of the GT and LT options then do not depend on the time between
- * two commands.
+ * Generates expiry times from a wide range, so that the results of the GT and LT options do not depend on the time that
+ * passes between two commands.
  */
 function times(perSecond: number, originS: number): fc.Arbitrary<string> {
   const valid = fc

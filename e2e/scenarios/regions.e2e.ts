@@ -22,7 +22,7 @@ import { eventually } from '../harness/wait.ts';
 const url = 'https://example.com/';
 const token = 'admin-test-token';
 const partitionMs = 1000 * Number(process.env['REGION_PARTITION_S'] ?? 300);
-/** The time for which a node still accepts an API key when revalidation is impossible, plus a margin. */
+/** How long a node keeps accepting an API key that it cannot revalidate, plus a safety margin. */
 const keyGraceMs = 65_000;
 const pollOptions = { timeout: 60_000, interval: 500 };
 const regionOf = ({ index }: TestNode): string => (index < 3 ? 'eu' : 'us');
@@ -60,7 +60,7 @@ async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promi
 }
 
 it(
-  'a read-only region serves reads, and the cluster can be salvaged from it if the home region is lost',
+  'a read-only region serves reads, and can be used to salvage the cluster if the home region is lost',
   { tags: ['smoke'], timeout: 300_000 },
   async () => {
     await using cluster = await TestCluster.start({ nodes: 4, regions: 'eu:3,us:1', regionDelayMs: 80 });

@@ -73,7 +73,8 @@ beforeAll(async () => {
   cluster = await TestCluster.start({ nodes: 3, set });
   cleanups.push(async () => cluster[Symbol.asyncDispose]());
   client = clientOf(cluster);
-  // A single upload covers both data sets, so each data set has hot and cold data.
+  // Both data sets share one upload, which runs while they are being written. Each data set therefore has both hot and
+  // cold data.
   audited = await AuditedData.write(client.api, async () => (data = await EveryKind.write(client, upload)));
   cleanups.push(() => audited[Symbol.dispose]());
   const headers = { authorization: `Bearer ${token}` };
@@ -93,7 +94,7 @@ test('an invalid split, merge or cancellation is rejected with an error that exp
   expect((await shard('cancel')).err).toContain('no split or merge is running');
 });
 
-test('split --streams moves the streams to their own shard', { tags: ['smoke'] }, async () => {
+test('`split --streams` moves the streams to their own shard', { tags: ['smoke'] }, async () => {
   await data.countDuring(async () => {
     const out = expect.stringMatching(/^2 +\[min, 0x02\).*\n3 +\[0x02, max\)/m) as string;
     expect(await shard('split', 1, '--streams', '--wait')).toMatchObject({ exitCode: 0, out });
@@ -146,10 +147,10 @@ test('a backup succeeds after splits and merges', async () => {
 });
 
 test.each([
-  ['the latest checkpoints', () => ['--from', store.url]],
-  ['the time of a split', () => ['--from', store.url, '--at', duringSplit]],
-  ['the backup', () => ['--from', backups, '--backup', 'merged']],
-])('a cluster restored from %s contains all data exactly once', async (_name, source) => {
+  ['from the latest checkpoints', () => ['--from', store.url]],
+  ['to a point in time during a split', () => ['--from', store.url, '--at', duringSplit]],
+  ['from the backup', () => ['--from', backups, '--backup', 'merged']],
+])('a cluster restored %s contains all data exactly once', async (_name, source) => {
   const [restored, basePort] = [mkdtempSync(join(directory, 'restored-')), cluster.basePort];
   const options = [`objectStore.url=${pathToFileURL(`${restored}-objects`).href}`, auth, ...auditSettings].flatMap(
     (one) => ['--set', one],
