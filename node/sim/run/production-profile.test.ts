@@ -42,7 +42,7 @@ it.each([
   { offsetsMs: [60_000, 0, 0], isAllowed: true },
   { offsetsMs: [60_000, 60_000, 60_000, 0, 0], isAllowed: false },
 ])(
-  'if a run checks expiry, it allows the clock offsets $offsetsMs only if most clocks are correct',
+  'in a run that checks expiry, the clock offsets $offsetsMs are allowed only if most clocks are correct',
   ({ offsetsMs, isAllowed }) => {
     const timeless = {
       ...productionProfileOf(new SimRandom(1)),

@@ -61,7 +61,7 @@ export interface Profile {
   readonly compactBytes: number;
   readonly delayUs: { readonly least: number; readonly most: number };
   readonly snapshotCutChance: number;
-  /** The faults that may occur; each run concentrates on some of them. */
+  /** The faults that may occur in this run. Each run concentrates on a subset of all faults. */
   readonly faults: readonly FaultName[];
   /** The faults of the object store and of chunk copies. */
   readonly chunkFaults: readonly FaultName[];
@@ -91,7 +91,9 @@ export interface Profile {
   readonly hasRooms: boolean;
   /** True if links are transferred and blocked. */
   readonly hasLinkOwners: boolean;
-  /** True if some readers accept stale responses. The reported ages assume that clocks do not jump. */
+  /**
+   * True if some clients accept stale reads. The reported age of a stale read is correct only if clocks do not jump.
+   */
   readonly hasStaleReaders: boolean;
   /** True if there is a cache with clients. */
   readonly hasCacheUsers: boolean;
@@ -210,8 +212,8 @@ export function withRegions(profile: Profile, random: SimRandom): Profile {
 }
 
 /**
- * Returns whether a run tolerates these clock offsets. Without a majority of correct clocks, links and messages can
- * expire at the wrong time (docs/guarantees.md), and their checkers would report a violation.
+ * Returns true if a run tolerates these clock offsets. Unless a majority of clocks are correct, links and messages can
+ * expire at the wrong time (docs/guarantees.md). The checkers would report that as a violation.
  */
 export function allowsClocks(
   { hasExpiringLinks, hasStreams, founders }: Profile,

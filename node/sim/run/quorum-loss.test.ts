@@ -10,7 +10,9 @@ import { productionProfileOf } from './production-profile.ts';
 
 const second = 1_000_000;
 const outageUs = 10 * second;
-/** Allows for clock drift, and for the round trip that a node without a replica needs for a stale read. */
+/**
+ * A tolerance for clock drift and for one round trip. A node without a replica needs that round trip for a stale read.
+ */
 const slackMs = 150;
 
 const faults = {
@@ -22,7 +24,7 @@ const cases = (['crash', 'freeze'] as const).flatMap((fault) =>
 );
 
 it.each(cases)(
-  'if only a $survivor survives a $fault, redirects succeed and wait at most staleAfterMs (seed $seed)',
+  'if only the $survivor is left after a $fault, redirects succeed within staleAfterMs (seed $seed)',
   { tags: ['slow'] },
   async ({ fault, survivor, seed }) => {
     const world = new World({ seed });

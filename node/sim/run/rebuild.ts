@@ -31,8 +31,8 @@ const lastRounds = 2;
 
 /**
  * Destroys all machines at once, and restores the cluster from the object store onto new disks. Before the restore, the
- * function checks that empty machines with the same names do not form a new cluster. `beforeLoss` writes data that
- * might not reach the object store in time.
+ * function starts empty machines with the same names and checks that they do not form a new cluster. `beforeLoss`
+ * writes data that might not reach the object store in time.
  * @returns the new cluster, whose nodes have started.
  */
 export async function loseAndRebuild(
@@ -44,7 +44,7 @@ export async function loseAndRebuild(
   const { world, founders, nodes, bucket } = cluster;
   const random = world.random('rebuild');
   const { violations, profile } = options;
-  const { checkpointEveryMs } = defined(profile.chunks, 'settings of chunks').settings;
+  const { checkpointEveryMs } = defined(profile.chunks, 'the chunk settings').settings;
   // Use several rounds, because a checkpoint references parts of earlier checkpoints.
   for (let round = 0; round < lastRounds; round++) await backUpNewLinks(cluster, workload, checkpointEveryMs);
   let backup: string | undefined;
@@ -99,14 +99,17 @@ export async function loseAndRebuild(
   }
 }
 
-/** Creates new links, which are still hot, and waits until the object store has a checkpoint that contains them. */
+/**
+ * Creates new links and waits until the object store has a checkpoint that contains them. The links are still in the
+ * hot tier at that point.
+ */
 async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpointEveryMs: number): Promise<void> {
   const { world, bucket, live } = cluster;
   const random = world.random(`last links ${workload.generated.size}`);
   const before = workload.generated.size;
   for (let i = 0; i < lastLinks; i++) await workload.createOne(random.pick(live), random);
   const map = defined(cluster.newestMap(), 'cluster map');
-  const clusterId = defined(live[0]?.process?.engine.volume.clusterId, 'id of the cluster');
+  const clusterId = defined(live[0]?.process?.engine.volume.clusterId, 'the cluster ID');
   const codes = [...workload.generated.keys()].slice(before);
   const shards = new Set(codes.map((code) => defined(shardOf(map, utf8(code)), 'shard of a code').id));
   const due = [...shards].map((shard) => ({
@@ -126,7 +129,8 @@ async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpoint
 }
 
 /**
- * Starts empty machines, and checks that they do not form a new cluster while the object store holds the lost cluster.
+ * Starts empty machines, and checks that they do not form a new cluster while the object store contains the data of the
+ * lost cluster.
  */
 async function rejectFormation(lost: Cluster, options: ClusterOptions): Promise<void> {
   const platters = lost.founders.map(() => new FakePlatter());
@@ -138,7 +142,7 @@ async function rejectFormation(lost: Cluster, options: ClusterOptions): Promise<
     if (process?.engine.volume.clusterId === undefined) continue;
     options.violations.add(
       'formation guard',
-      `${name} belongs to a new cluster, although the object store holds another one`,
+      `${name} belongs to a new cluster, although the object store contains the data of another cluster`,
     );
   }
   for (const node of founders) node.crash();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Latencies here are in simulated time, so they count network round trips and do not depend on the machine.
+// These tests measure latency in simulated time. The results therefore reflect network round trips, not the speed of
+// the test machine.
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { homeOf } from '../../src/core/cluster/regions.ts';
@@ -22,8 +23,8 @@ const url = 'https://example.com/';
 const slow = { tags: ['slow'], timeout: 300_000 };
 
 /**
- * Starts three nodes in eu and three in us. Each shard has only two readers, so one node in the other region has no
- * replica of that shard.
+ * Starts three nodes in region eu and three in region us. Each shard has only two readers, so one node outside the
+ * shard's home region has no replica of it.
  */
 async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
   const world = new World({ seed: 1 });
@@ -86,7 +87,7 @@ function quantile(results: readonly { readonly ms: number }[], share: number): n
 describe.each([80, 250, 300])('with a round trip of %i ms between regions', (roundTripMs) => {
   const roundTripUs = roundTripMs * 1000;
 
-  it('the reader region redirects hot and cold links locally, and does not slow down link creation', slow, async () => {
+  it('a read-only region serves hot and cold links locally, and does not slow down link creation', slow, async () => {
     const drawn = chunkProfileOf(new SimRandom(1));
     const policy = { ...drawn.settings.policy, sealAfterMs: 5_000, sealAfterBytes: 1e6 };
     const chunks = { ...drawn, maxHotBytes: 1e9, settings: { ...drawn.settings, policy, redundancy: 2 } };
@@ -121,7 +122,7 @@ describe.each([80, 250, 300])('with a round trip of %i ms between regions', (rou
   });
 
   it(
-    'an idle reader replica holds its lease continuously, and serves each change as soon as it is acknowledged',
+    'a reader replica keeps its lease while idle, and never serves an outdated link after an update',
     slow,
     async () => {
       const { cluster, finish, pass, gatewayOf, visit } = await startRegions({ roundTripUs, hasTwoHomes: false });
@@ -165,7 +166,7 @@ it(
 );
 
 it(
-  "during a partition, each home region stays writable and serves stale reads of the other region's links",
+  "during a partition, each home region accepts writes and serves stale reads of the other region's links",
   slow,
   async () => {
     const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: true });
@@ -247,7 +248,7 @@ it(
   },
 );
 
-it('a partitioned read-only region reports servesStale until staleMaxMs has passed', slow, async () => {
+it('during a partition, a read-only region reports servesStale until staleMaxMs has passed', slow, async () => {
   const { cluster, pass, cut } = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false, staleMaxMs: 60_000 });
   const servesStale = () => cluster.remotes.map(({ process }) => process?.engine.health().servesStale);
   cut();
