@@ -28,7 +28,10 @@ export interface WorkloadOptions {
    * idempotency key. Retries are needed because an HTTP request can fail while the server is closing the connection.
    */
   readonly retryMs?: number;
-  /** The number of read-only clients per node. Each client asks its node for the redirects of the shared codes. */
+  /**
+   * The number of read-only clients per node. Each of these clients requests the shared codes from its own node's
+   * redirect listener.
+   */
   readonly visitors?: number;
   /** The fraction of reads that use the API instead of the redirect listener. */
   readonly apiReads?: number;
@@ -126,7 +129,8 @@ export class Workload implements AsyncDisposable {
     const problems: string[] = [];
     const verdict = checkHistory(this.history, linkModel);
     if (verdict.verdict === 'not linearizable') problems.push(formatContradiction(verdict.firstImpossible));
-    if (verdict.verdict === 'undecided') problems.push(`the history of ${verdict.key} could not be decided`);
+    if (verdict.verdict === 'undecided')
+      problems.push(`the checker could not decide whether the history of ${verdict.key} is linearizable`);
     const left = this.#acknowledged.values();
     const visitor = async (): Promise<void> => {
       for (const [code, url] of left) {

@@ -9,7 +9,10 @@ interface Entry {
   readonly method: number;
 }
 
-/** Builds a zip archive: local headers with content, the central directory, and an end record with a comment. */
+/**
+ * Builds a zip archive. The archive consists of each file's local header and content, the central directory, and an end
+ * record that has a comment.
+ */
 function zipOf(entries: readonly Entry[]): Buffer {
   const locals: Buffer[] = [];
   const directory: Buffer[] = [];

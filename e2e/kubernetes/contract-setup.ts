@@ -2,8 +2,8 @@
 import { KindCluster } from './providers/kind/kind-cluster.ts';
 
 /**
- * Creates a kind cluster for the `contract` project, without installing the operator. Returns a function that deletes
- * the cluster.
+ * Creates a kind cluster for the Vitest project `contract`, without installing the operator. Returns a function that
+ * deletes the cluster.
  */
 export async function setup(): Promise<(() => Promise<void>) | undefined> {
   if (process.env['E2E_PROVIDER'] === 'existing') return undefined;

@@ -29,7 +29,8 @@ const programs = ['node', 'operator'] as const;
  */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   const shape = project.name === 'kubernetes-plain' ? 'plain' : 'zones';
-  // The `plain` scenarios run second, and add their reports to those of the `zones` scenarios.
+  // Clear old reports only for the `zones` scenarios. The `plain` scenarios run afterwards and add their reports to the
+  // same directory.
   if (shape === 'zones') rmSync(reports, { recursive: true, force: true });
   const isKind = (process.env['E2E_PROVIDER'] ?? 'kind') === 'kind';
   const { installed, end: teardown } = isKind

@@ -5,9 +5,9 @@ import type { LinksTarget } from '../../harness/links-api.ts';
 
 /** An optional provider capability that a scenario may require. */
 export type Capability =
-  /** Installation with the Helm charts. */
+  /** The operator and clusters can be installed with the Helm charts. */
   | 'helm'
-  /** kubectl with this project's plugin. */
+  /** kubectl is available with this project's plugin. */
   | 'kubectl'
   /** Namespaces that tests may create and delete. */
   | 'namespaces'
@@ -22,7 +22,7 @@ export type Capability =
   | 'apiServer'
   /** An API server that enforces the validation rules of the CRD. */
   | 'rules'
-  /** DNS names for pods. Certificates require these names. */
+  /** Pods have DNS names, which TLS certificates require. */
   | 'tls'
   /** A second image of the operator. */
   | 'operatorUpgrade'
@@ -30,7 +30,7 @@ export type Capability =
   | 'release'
   /** An ingress controller that a scenario can install and then reach on the loopback interface. */
   | 'ingress'
-  /** Several operators at once. */
+  /** Several operator instances can run at the same time. */
   | 'twoOperators';
 
 /** The limits of a ResourceQuota, keyed by resource name, such as `requests.memory`. */
@@ -62,11 +62,11 @@ export interface ObjectStore {
 export interface OperatorControl {
   /** Shuts down all operators gracefully, as when their Deployment is scaled to zero. */
   stop(): Promise<void>;
-  /** Starts one operator. It may not be the leader yet when this returns. */
+  /** Starts one operator instance. The instance might not yet be the leader when this method returns. */
   start(): Promise<void>;
   /** Kills the operators without warning; Kubernetes starts them again. */
   kill(): Promise<void>;
-  /** Replaces the operator with another image of the same program. */
+  /** Upgrades the operator to a second image that contains the same program. */
   upgrade(): Promise<void>;
   /** Sets the number of operators. */
   scale(count: number): Promise<void>;
@@ -74,14 +74,14 @@ export interface OperatorControl {
   reinstall(): Promise<void>;
   /**
    * Replaces the operator with one operator per namespace. Each new operator can access only its own namespace.
-   * Disposal restores the original operator.
+   * Disposing of the returned object restores the original operator.
    */
   onePerNamespace(namespaces: readonly string[]): Promise<AsyncDisposable>;
   /** Returns the logs of all operators. */
   log(): Promise<string>;
 }
 
-/** The operator of an earlier release. Disposal reinstalls the operator of this checkout. */
+/** The operator of an earlier release. Disposing of this object reinstalls the operator of this checkout. */
 export interface ReleasedOperator extends AsyncDisposable {
   /** Upgrades the Helm release to this checkout. */
   upgrade(): Promise<void>;
@@ -130,8 +130,8 @@ export interface Provider extends AsyncDisposable {
   readonly operator: OperatorControl;
   /**
    * Runs kubectl as a user would, and returns its output.
-   * @throws if the provider lacks the `kubectl` capability, or if kubectl fails. A failure includes kubectl's error
-   * output.
+   * @throws if the provider lacks the `kubectl` capability, or if kubectl fails. If kubectl fails, the error includes
+   * its error output.
    */
   kubectl(...args: readonly string[]): Promise<string>;
   /**

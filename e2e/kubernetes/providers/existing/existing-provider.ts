@@ -57,8 +57,8 @@ function whyNot(
 }
 
 /**
- * Returns an address at which tests can reach a node port. The host is E2E_NODE_ADDRESS if that variable is set, and
- * otherwise the first reachable machine.
+ * Returns an address at which tests can reach a Service's NodePort. The host is E2E_NODE_ADDRESS if that variable is
+ * set. Otherwise, it is the first reachable machine.
  */
 async function routeTo(objects: Objects, nodePort: number): Promise<string | undefined> {
   const named = process.env['E2E_NODE_ADDRESS'];
