@@ -18,7 +18,7 @@ export class Producers {
   readonly #client: StreamClient;
   readonly #id: string;
   #epoch = 0;
-  /** The sequence number of the current epoch's last batch that is known to be written. */
+  /** The highest sequence number that is known to be written in the current epoch. */
   #written = -1;
 
   constructor(client: StreamClient, id: string) {

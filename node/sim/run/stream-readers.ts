@@ -6,7 +6,7 @@ import type { StreamClient, StreamConnections } from './stream-client.ts';
 
 const second = 1_000_000;
 const quietMs = 5000;
-/** Readers occasionally switch nodes even without a failure. */
+/** The maximum time that a reader stays on one node, even if the node does not fail. */
 const stayMaxUs = 20 * second;
 
 /**

@@ -41,8 +41,8 @@ export class StreamUsers {
   readonly #clients: readonly StreamClient[];
   #running = 0;
   /**
-   * The clients' observations of each stream, taken before the final appends. All observed messages are in the object
-   * store.
+   * What the clients had observed of each stream before the final appends. All of the observed messages are in the
+   * object store.
    */
   #secured: readonly Observation[] = [];
 
@@ -86,7 +86,7 @@ export class StreamUsers {
     void this.#appendToAll('last words');
   }
 
-  /** Continues on the cluster restored from the bucket, whose streams may lack their newest messages. */
+  /** Continues on the cluster that was restored from the bucket. Its streams may lack their newest messages. */
   resume(nodes: readonly SimNode[]): void {
     for (const [i, observation] of this.#secured.entries()) this.#clients[i]?.resume(nodes, observation);
     if (this.#secured.length > 0) void this.#appendToAll('after the rebuild');

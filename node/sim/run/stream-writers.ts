@@ -82,7 +82,7 @@ export const cleanUp: Writer = async (client, random) => {
   }
 };
 
-/** Deletes the stream, which other writers recreate. */
+/** Repeatedly deletes the stream. The other writers then recreate it. */
 export const deleteAll: Writer = async (client, random) => {
   for (;;) {
     await client.sleep(20 * second, random);

@@ -24,7 +24,7 @@ export interface VisitorsOptions {
   readonly workload: Pick<Workload, 'edit'>;
   /** Whether every shard records link history. */
   readonly hasHistory: () => boolean;
-  /** The first editor's process number in the history. Visitors are numbered after the editors. */
+  /** The process number of the first editor in the operation history. Visitors are numbered after the editors. */
   readonly firstProcess: number;
 }
 
@@ -40,9 +40,9 @@ const changesPerLink = 60;
 const undoChance = 0.2;
 
 /**
- * Simulates popular links. Each link has an editor that updates it constantly. A visitor on each node requests the
- * links repeatedly. If consecutive visits have the same result, only the first and the last are recorded. This keeps
- * the history short without losing information.
+ * Simulates popular links. Each link has an editor that updates it constantly, and each node has a visitor that
+ * requests the links repeatedly. If consecutive visits have the same result, only the first and the last are recorded.
+ * This keeps the operation history short without losing information.
  */
 export class Visitors {
   readonly #options: VisitorsOptions;

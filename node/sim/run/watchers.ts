@@ -20,7 +20,7 @@ export interface WatchersOptions {
   readonly count: number;
 }
 
-/** The subject of each watch: all keys, and the popular links that the editors update. */
+/** What each client watches: all keys, and the popular links that the editors update. */
 const interest: Interest = {
   codes: ['a', 'h', 'r', 'z'].flatMap((first) =>
     Array.from({ length: 9 }, (_, i) => `${first}popular${i % 3}-${Math.floor(i / 3)}`),
@@ -30,7 +30,7 @@ const interest: Interest = {
 };
 const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
 
-/** Simulates clients that watch through any node, and checks their state at each bookmark (W-I1). */
+/** Simulates clients that open watches on random nodes, and checks each client's state at every bookmark (W-I1). */
 export class Watchers {
   readonly #options: WatchersOptions;
   readonly #markedUs: number[] = [];
