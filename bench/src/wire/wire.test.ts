@@ -18,8 +18,8 @@ const same = (bytes: Buffer): Buffer => bytes;
 type Reply = (error: object | null, message?: Buffer) => void;
 
 /**
- * Starts a gRPC server and connects to it. The server echoes unary and streamed messages, but it rejects empty unary
- * messages.
+ * Starts a gRPC server and connects to it. The server echoes unary messages, except for empty ones, which it rejects.
+ * It responds to each streamed message with that message's request ID.
  */
 async function openChannel(): Promise<Http2Connection> {
   const server = new Server();
@@ -66,7 +66,7 @@ afterEach(async () => {
 });
 
 describe('unary calls over plain HTTP/2', () => {
-  test('all complete even if the total size of concurrent calls exceeds the connection window', async () => {
+  test("all complete, even if their combined size exceeds the connection's flow-control window", async () => {
     const channel = await openChannel();
     const messages = Array.from({ length: 200 }, (_, i) => Buffer.alloc(2000, i));
     const responses = await Promise.all(messages.map((message) => callUnary(channel, path, message)));
@@ -80,7 +80,7 @@ describe('unary calls over plain HTTP/2', () => {
     expect(Buffer.from(await callUnary(channel, path, Buffer.from('still here'))).toString()).toBe('still here');
   });
 
-  test('are rejected if the connection is already closed, or if it closes while they are in flight', async () => {
+  test('are rejected if the connection is already closed, or closes before the response arrives', async () => {
     const channel = await openChannel();
     await callUnary(channel, path, Buffer.from('ready'));
     const inFlight = callUnary(channel, path, Buffer.from('lost'));
@@ -91,7 +91,7 @@ describe('unary calls over plain HTTP/2', () => {
 });
 
 describe('a stream over plain HTTP/2', () => {
-  test('transfers every message in both directions when the total size exceeds the flow-control windows', async () => {
+  test('delivers every request and response, even if their total size exceeds the flow-control windows', async () => {
     const connection = await openChannel();
     const url = `https://example.com/${'x'.repeat(1000)}`;
     const count = 1000;

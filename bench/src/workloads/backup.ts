@@ -43,7 +43,7 @@ interface Step {
   readonly name: string;
   readonly seconds: number;
   readonly cpuSeconds: number;
-  /** The highest resident memory of one process. */
+  /** The peak resident memory of any single process. */
   readonly peakBytes: number;
 }
 
@@ -122,7 +122,7 @@ async function finish(
   }
 }
 
-/** Samples the processes while `work` runs, because they may have exited by the time it completes. */
+/** Samples CPU time and memory while `work` runs, because the processes may exit before `work` completes. */
 async function measureStep(name: string, pids: readonly number[], work: () => Promise<unknown>): Promise<Step> {
   const [startMs, startCpu] = [performance.now(), cpuSeconds(pids) ?? 0];
   let [cpu, peakBytes] = [startCpu, 0];
@@ -146,6 +146,6 @@ function render(steps: readonly Step[]): string {
     ((steps[0]?.[of] ?? 0) / (steps.at(-1)?.[of] ?? 1)).toFixed(1);
   return [
     renderTable(['step', 'seconds', 'CPU seconds', 'peak MiB per process'], rows),
-    `creating / restoring: ${ratio('seconds')} in time, ${ratio('cpuSeconds')} in CPU (target: at least 5)`,
+    `ratio of creating the links to restoring them: ${ratio('seconds')}  in elapsed time,${ratio('cpuSeconds')} in CPU time (target: at least 5)`,
   ].join('\n\n');
 }

@@ -44,7 +44,7 @@ export async function benchCaches(
 ): Promise<{ readonly text: string } | undefined> {
   const program = findProgram('redis-server');
   if (program === undefined || findProgram('redis-benchmark') === undefined) {
-    plan.note('caches needs redis-server and redis-benchmark in PATH');
+    plan.note('the caches workload needs redis-server and redis-benchmark in PATH');
     return undefined;
   }
   const machine = describeMachine(plan.directory);
@@ -132,7 +132,7 @@ async function measureMemory(cluster: TestCluster): Promise<string> {
     await runLoad({ port: owner.respPort, pids: [] }, load);
     sizes.push(residentMib());
   }
-  return `resident MiB of the owner before and after each of ten writes of ${cacheLimits.defaultBytes / mib} MiB: ${sizes.join(', ')}`;
+  return `resident memory of the owner in MiB, initially and after each of ten rounds that write ${cacheLimits.defaultBytes / mib} MiB: ${sizes.join(', ')}`;
 }
 
 async function measureHandover(cluster: TestCluster): Promise<string> {
@@ -159,6 +159,6 @@ async function measureKill(cluster: TestCluster): Promise<string> {
 async function timeToReplyMs(client: RespClient): Promise<number> {
   await sleep(5);
   const startMs = performance.now();
-  await eventually('the cache', async () => (await client.call('EXISTS probe')) === ':0');
+  await eventually('the cache to respond', async () => (await client.call('EXISTS probe')) === ':0');
   return performance.now() - startMs;
 }

@@ -66,14 +66,14 @@ function render(sizes: ChunkSizes, speed: ChunkSpeed, postgres: PostgresSizes | 
     ],
   ].map((cells) => cells.map((cell) => (cell === 'NaN' ? 'n/a' : cell)));
   const speeds: readonly (readonly [string, Speed, string])[] = [
-    ['row built', speed.build, megabytes(speed.build, speed.rowBytes)],
-    ['row verified', speed.verify, megabytes(speed.verify, speed.rowBytes)],
-    ['link looked up, block from the file', speed.coldLookups, ''],
-    ['link looked up, block in memory', speed.warmLookups, ''],
-    ['absent key', speed.absentKeys, `${(speed.falsePositives * 100).toFixed(2)} % pass the filter`],
+    ['write a row', speed.build, megabytes(speed.build, speed.rowBytes)],
+    ['verify a row', speed.verify, megabytes(speed.verify, speed.rowBytes)],
+    ['look up a link (block read from the file)', speed.coldLookups, ''],
+    ['look up a link (block in memory)', speed.warmLookups, ''],
+    ['look up an absent key', speed.absentKeys, `${(speed.falsePositives * 100).toFixed(2)} % pass the filter`],
   ];
   return [
-    `${rate(sizes.links)} links, URLs of ${bytes(sizes.urlBytes)} bytes; a chunk of ${rate(sizes.chunkBytes)} bytes, opened by reading its last ${rate(sizes.tailBytes)} bytes`,
+    `${rate(sizes.links)} links with URLs that average ${bytes(sizes.urlBytes)} bytes; the chunk has ${rate(sizes.chunkBytes)} bytes, and opening it reads the last ${rate(sizes.tailBytes)} bytes`,
     renderTable(['bytes per link', 'rows', 'chunk', `PostgreSQL ${postgres?.version ?? ''}`.trim()], rows),
     renderTable(
       ['one thread', 'per second', 'CPU µs', ''],

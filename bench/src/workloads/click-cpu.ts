@@ -20,6 +20,6 @@ export async function benchClickCpu(): Promise<{ readonly text: string }> {
     ],
   );
   const readsMs = await measureHistoryReads(reads);
-  const history = `${historyDays} days of one link: median ${median(readsMs).toFixed(1)} ms of CPU time, first read ${readsMs[0]?.toFixed(1)} ms`;
+  const history = `${historyDays} days of statistics for one link: median ${median(readsMs).toFixed(1)} ms of CPU time, first read ${readsMs[0]?.toFixed(1)} ms`;
   return { text: `${renderTable(['counting', 'µs per redirect', 'ratio'], rows)}\n\n${history}` };
 }
