@@ -12,7 +12,7 @@ import { eventually } from '../harness/wait.ts';
 const settleLimitMs = 15 * 60_000;
 const healLimitMs = 15 * 60_000;
 
-/** Waits until all sealed rows are in chunks, every chunk has its copies, and merges are up to date. */
+/** Waits until all sealed rows are in chunks, every chunk is fully replicated, and no chunk merges are pending. */
 export async function settled(cluster: TestCluster, maxCandidates: number): Promise<void> {
   await eventually(
     'all sealed rows to be in chunks',
@@ -46,7 +46,9 @@ export interface LostNode {
   readonly id: string;
 }
 
-/** Simulates a disk replacement: kills a node and deletes everything except its configuration and log. */
+/**
+ * Simulates a disk replacement: kills a node and deletes all of its files except the configuration and the log file.
+ */
 export async function loseDisk(node: TestNode): Promise<LostNode> {
   const status = await clusterStatus(node);
   const { id } = defined(
@@ -60,7 +62,10 @@ export async function loseDisk(node: TestNode): Promise<LostNode> {
   return { node, id };
 }
 
-/** Waits until the lost node is no longer a member, every group has three voters, and every chunk has its copies. */
+/**
+ * Waits until the lost node is no longer a member, every Raft group has three voters, and every chunk is fully
+ * replicated.
+ */
 export async function healed(cluster: TestCluster, lost: LostNode): Promise<void> {
   await eventually(
     'the lost node to be replaced',

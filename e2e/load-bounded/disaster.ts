@@ -23,7 +23,7 @@ export interface DisasterPlan {
   readonly onProgress: (label: string, done: number) => void;
 }
 
-/** The result of the restore. Durations are measured from its start. */
+/** The result of the restore. All durations are measured from the start of the restore. */
 export interface Disaster {
   readonly rebuiltMs: number;
   readonly readyMs: number;
@@ -45,7 +45,7 @@ export async function disaster(plan: DisasterPlan): Promise<Disaster> {
   const settings = set.filter((one) => !one.startsWith('objectStore.url=')).flatMap((one) => ['--set', one]);
   const args = [...where, '--base-port', String(basePort), '--output', 'json', ...settings];
   const { exitCode, err } = await runProgram(['cluster', 'rebuild', ...args]);
-  if (exitCode !== 0) throw new Error(`the rebuild ended with ${exitCode}: ${err}`);
+  if (exitCode !== 0) throw new Error(`cluster rebuild exited with code ${exitCode}: ${err}`);
   const rebuiltMs = since();
   const rebuilt = await TestCluster.start({ data: directory, nodes: cluster.nodes.length, basePort });
   plan.onCluster(rebuilt);

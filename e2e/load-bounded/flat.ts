@@ -24,12 +24,12 @@ export interface Verdict {
 }
 
 /**
- * Compares the last two measurements, which are taken at 50% and 100% of the links. A value that is proportional to the
- * link count doubles between these measurements. A value counts as flat if it grew by at most 50% or by its slack,
- * whichever is larger.
+ * Checks whether each value stayed flat between the last two measurements, which are taken after 50% and 100% of the
+ * links are created. A value that is proportional to the link count would double. A value counts as flat if its growth
+ * is at most 50%, or at most its `slack`.
  *
- * `hotKeysSlack` is the number of keys in one generation, because the active generation may be full or empty at any
- * measurement.
+ * `hotKeysSlack` is the slack for hot keys. It equals the number of keys in one generation, because the active
+ * generation may be full or empty at any measurement.
  */
 export function verdicts(measurements: readonly Measurement[], hotKeysSlack: number): Verdict[] {
   return bounded.map(({ name, of, unit, slack }) => {

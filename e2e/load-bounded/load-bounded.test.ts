@@ -94,7 +94,7 @@ describe('report', () => {
 
   it.each<[string, Partial<BoundedReport>]>([
     ['a link was not read', { readAll: read(5_999_999) }],
-    ['a link returned a wrong response', { readAll: read(6_000_000, { wrongCount: 1, wrong: ['abc: 404'] }) }],
+    ['the response for a link was wrong', { readAll: read(6_000_000, { wrongCount: 1, wrong: ['abc: 404'] }) }],
     ['a redirect was wrong during the object store outage', { whileCut: read(500, { wrongCount: 1 }) }],
     ['a link was not restored', { disaster: { ...good.disaster, read: read(1_999_999) } }],
     [

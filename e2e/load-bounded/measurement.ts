@@ -17,14 +17,12 @@ export interface Measurement {
   /** The total size of the snapshots that a replaced node received, summed over all groups. */
   readonly snapshotBytes: number;
   /**
-   * The time between the restart of a killed node and its readiness. `firstRedirectMs` is the time until its first
-   * redirect.
+   * The time from restarting a killed node until the node is ready. `firstRedirectMs` is the time from the restart
+   * until the first redirect.
    */
   readonly readyMs: number;
   readonly firstRedirectMs: number;
-  /**
-   * A node is started with an empty disk. This is the time that it then takes to restore all replicas and chunk copies.
-   */
+  /** The time from starting a node with an empty disk until all replicas and chunk copies are restored. */
   readonly replacedMs: number;
   readonly chunks: number;
   /** The number of objects awaiting deletion. */

@@ -7,8 +7,8 @@ import { readBack } from '../load-real/load/read-back.ts';
 import type { ReadBackResult } from '../load-real/load/read-back.ts';
 
 /**
- * Reads all links and sorts them by code. Links in the same block are then requested together, so each block is loaded
- * once.
+ * Reads all links from the file and sorts them by code. In this order, links in the same chunk block are requested
+ * together, so each block is loaded only once.
  */
 export async function linksByCode(linkFile: string): Promise<readonly CreatedLink[]> {
   const links: CreatedLink[] = [];

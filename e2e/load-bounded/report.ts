@@ -40,29 +40,29 @@ export function renderReport(report: BoundedReport): string {
       measurements.map(({ garbage }) => whole(garbage)),
     ),
     row(
-      'candidates a key',
+      'chunks per lookup',
       measurements.map(({ candidates }) => whole(candidates)),
     ),
     row(
-      'rewrites of a row',
+      'rewrites per row',
       measurements.map(({ rewrites }) => rewrites.toFixed(1)),
     ),
     row(
-      'node replaced',
+      'node replacement',
       measurements.map(({ replacedMs }) => seconds(replacedMs)),
     ),
     '',
-    `without the object store and one disk: ${readText(whileCut)}`,
+    `object store down and one disk lost: ${readText(whileCut)}`,
     `every link through every node: ${readText(readAll)}`,
     `all disks lost: rebuilt after ${seconds(disaster.rebuiltMs)}, nodes ready after ${seconds(disaster.readyMs)}, first response after ${seconds(disaster.firstAnswerMs)}, all responses after ${seconds(disaster.allAnswersMs)}: ${readText(disaster.read)}`,
     ...[whileCut, readAll, disaster.read].flatMap(({ wrong }) => wrong),
-    isGood(report) ? 'the hot data did not grow with the link count, and every redirect was right' : 'FAILED',
+    isGood(report) ? 'the hot data did not grow with the link count, and every redirect was correct' : 'FAILED',
   ];
   return lines.join('\n');
 }
 
 function readText({ read, seconds: took, wrongCount, retries }: ReadBackResult): string {
-  return `${whole(read)} answers, ${whole(read / took)}/s, ${whole(wrongCount)} wrong, ${whole(retries)} retries`;
+  return `${whole(read)} responses, ${whole(read / took)}/s, ${whole(wrongCount)} wrong, ${whole(retries)} retries`;
 }
 
 function shown({ unit }: Verdict): (value: number) => string {

@@ -28,9 +28,9 @@ export interface BoundedReport {
   readonly createdPerSecond: number;
   readonly measurements: readonly Measurement[];
   readonly verdicts: readonly Verdict[];
-  /** The result of reading a sample during the object store outage. One node had also lost its disk. */
+  /** The result of reading a sample of links while the object store was unavailable and one node had lost its disk. */
   readonly whileCut: ReadBackResult;
-  /** Reads of every link through every node. */
+  /** The result of reading every link through every node. */
   readonly readAll: ReadBackResult;
   readonly disaster: Disaster;
 }
@@ -41,8 +41,8 @@ const realLinks = 1_700_000;
 const sampleLinks = 1000;
 const noteEvery = 100_000;
 /**
- * The number of links that are read during the object store outage. The number is large, so that the caches cannot
- * quickly hold all of these links.
+ * The number of links that are read during the object store outage. The sample is large, so that the caches cannot
+ * absorb it quickly.
  */
 const cutSampleLinks = 50_000;
 const shares = [0.1, 0.5, 1];
@@ -74,7 +74,7 @@ function settingsOf(flags: BoundedFlags, store: TestStore, proxy: TcpProxy): str
   ];
 }
 
-/** Opens a proxy to the object store, so that the test can disconnect it. */
+/** Opens a proxy in front of the object store, so that the test can simulate an outage. */
 async function proxyTo({ set }: TestStore): Promise<TcpProxy> {
   const endpoint = set.find((one) => one.startsWith(endpointKey))?.slice(endpointKey.length);
   const { hostname, port } = new URL(defined(endpoint, 'the endpoint of the store'));

@@ -8,9 +8,9 @@ const url = (text: string): string | undefined =>
 
 const flags = {
   limit: { kind: 'int', min: 1, max: 1e9, help: 'Maximum number of links (default: all, about 1.8 million).' },
-  nodes: { kind: 'int', default: 3, min: 1, max: 15, help: 'Nodes that are started.' },
+  nodes: { kind: 'int', default: 3, min: 1, max: 15, help: 'Number of nodes to start.' },
   'base-port': { kind: 'int', default: 17_400, min: 1024, max: 65_035, help: 'Base port of the nodes.' },
-  data: { kind: 'string', default: '.data/load-real', help: 'Directory for the packages and the nodes.' },
+  data: { kind: 'string', default: '.data/load-real', help: 'Directory for downloaded npm packages and node data.' },
   keep: { kind: 'bool', default: false, help: 'Keep the data of the nodes after the run.' },
   api: { kind: 'list', default: [], maxItems: 64, unit: 'URL', help: 'HTTP APIs of a running cluster.', check: url },
   redirect: {
@@ -21,8 +21,8 @@ const flags = {
     help: 'Redirect listeners of that cluster, in the same order as --api.',
     check: url,
   },
-  output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Form of the report.' },
-  help: { kind: 'bool', default: false, help: 'Print this.' },
+  output: { kind: 'enum', values: ['text', 'json'], default: 'text', help: 'Format of the report.' },
+  help: { kind: 'bool', default: false, help: 'Print this help.' },
 } as const;
 
 export type LoadFlags = RawValues<typeof flags>;
@@ -38,8 +38,8 @@ export function usage(): string {
   return [
     'usage: npm run -s load:real -- [flags]',
     '',
-    'Creates a link for every URL in three npm packages, reads each back through another node, and prints a report.',
-    'If --api and --redirect are omitted, starts its own cluster and also measures disk usage, memory usage and restarts.',
+    'Creates a link for every URL in three npm packages, reads it back through another node, and prints a report.',
+    'Without --api and --redirect, the tool starts its own cluster and also measures disk, memory and restart time.',
     '',
     flagsHelp(flags),
   ].join('\n');

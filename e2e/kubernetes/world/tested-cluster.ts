@@ -12,7 +12,10 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 const resource: ResourceOf<ShortLinkCluster> = clusters;
 
-/** A small spec, so that several clusters fit on a laptop. A lost node becomes OUT after a minute. */
+/**
+ * A spec with small resource requests, so that several clusters fit on a laptop. An unresponsive node becomes OUT after
+ * a minute.
+ */
 export const baseSpec: Fields = {
   replicas: 3,
   storage: { size: '1Gi' },
@@ -114,7 +117,7 @@ export class TestedCluster {
 
   /** Waits until the pod with this `uid` has been replaced by a ready pod of the same name. */
   async untilPodIsBack(ordinal: number, uid: string | undefined, limitMs: number): Promise<void> {
-    const what = `pod ${this.name}-${ordinal} to be back`;
+    const what = `pod ${this.name}-${ordinal} to be replaced by a ready pod`;
     await eventually(
       what,
       async () => {
@@ -127,7 +130,7 @@ export class TestedCluster {
 
   /** Requests an upload of all rows by setting an annotation, like `kubectl annotate`. */
   async requestUpload(): Promise<void> {
-    // Timestamps have one-second resolution, so advance by at least a second to keep requests distinct.
+    // Timestamps have one-second resolution, so each request must be at least a second later than the previous one.
     const before = Date.parse(this.#uploadAt ?? '') || 0;
     this.#uploadAt = new Date(Math.max(Date.now(), before + 1000)).toISOString().replace(/\.\d+Z$/, 'Z');
     await this.apply();
@@ -187,7 +190,7 @@ function describe(cluster: ShortLinkCluster | undefined): string {
   const states = conditions.map(({ type, status, reason, message }) => `${type}=${status} (${reason}: ${message})`);
   const members = nodes.map(({ pod, state }) => `${pod} ${state}`).join(', ');
   return [
-    `generation ${cluster.metadata.generation}, seen ${cluster.status?.observedGeneration}`,
+    `generation ${cluster.metadata.generation}, observed generation ${cluster.status?.observedGeneration}`,
     `pods ${readyReplicas}/${replicas}`,
     `nodes ${members}`,
     `plan ${JSON.stringify(plan)}`,

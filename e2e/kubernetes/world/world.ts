@@ -137,7 +137,7 @@ export class World {
     else await this.#empty();
   }
 
-  /** Deletes the cluster, claims and Secrets, so that later scenarios can reuse the namespace. */
+  /** Deletes the cluster, PVCs and Secrets, so that later scenarios can reuse the namespace. */
   async #empty(): Promise<void> {
     const { namespace } = this;
     await this.objects.delete(clusters, { namespace, name: clusterName });

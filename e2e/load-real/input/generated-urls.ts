@@ -6,8 +6,8 @@ const names = ['ref', 'q', 'page', 'lang', 'session', 'item', 'sort', 'campaign'
 const maxParameters = 6;
 
 /**
- * Generates URLs with query strings. Some of these URLs contain non-ASCII characters. The npm packages contain few such
- * URLs.
+ * Generates URLs with query strings, which are rare in the npm packages. Some of the generated URLs contain non-ASCII
+ * characters.
  */
 export function* generatedUrls(count: number, seed: number): Generator<string> {
   const random = seededRandom(seed);

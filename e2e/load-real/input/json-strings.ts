@@ -3,7 +3,7 @@
 const quote = 0x22;
 const backslash = 0x5c;
 const colon = 0x3a;
-/** No URL is this long, so a longer string indicates an unexpected document. */
+/** No URL is this long, so a longer string means that the input is not the expected document. */
 const stringMaxBytes = 2 ** 20;
 
 /**
@@ -60,7 +60,8 @@ function skipSpace(bytes: Buffer, from: number): number {
 }
 
 /**
- * Finds the closing quote, which follows an even number of backslashes. Returns -1 if that quote has not arrived yet.
+ * Finds the closing quote, which is the first quote preceded by an even number of backslashes. Returns -1 if it has not
+ * been received yet.
  */
 function closingQuote(bytes: Buffer, from: number): number {
   for (let end = bytes.indexOf(quote, from); end >= 0; end = bytes.indexOf(quote, end + 1)) {

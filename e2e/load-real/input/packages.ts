@@ -51,10 +51,10 @@ export async function fetchTarball(spec: PackageFile, directory: string): Promis
   const found = await integrityOf(tarball);
   if (found === spec.integrity) return tarball;
   rmSync(tarball, { force: true });
-  throw new Error(`${spec.name}@${spec.version} has the integrity ${found}, expected ${spec.integrity}`);
+  throw new Error(`${spec.name}@${spec.version} has integrity hash ${found}, expected ${spec.integrity}`);
 }
 
-/** Returns the file name that `npm pack` uses. A package's scope becomes a prefix of that name. */
+/** Returns the file name that `npm pack` gives the tarball. For a scoped package, the name starts with the scope. */
 export function tarballName({ name, version }: PackageFile): string {
   return `${name.replace(/^@/, '').replace('/', '-')}-${version}.tgz`;
 }

@@ -20,8 +20,8 @@ interface WeightedSource {
   readonly name: string;
   readonly source: Source;
   /**
-   * The number of values that each cycle takes from the source. Interleaving ensures that even a short run has URLs
-   * from every source.
+   * The number of values to take from this source in each round. The sources are interleaved, so that even a short run
+   * has URLs from all of them.
    */
   readonly weight: number;
 }
@@ -38,7 +38,7 @@ export interface UrlStream {
 }
 
 /**
- * Streams the URLs from the packages together with the generated URLs, and removes duplicates. The stream includes URLs
+ * Returns a stream of the URLs in the npm packages and the generated URLs, without duplicates. The stream includes URLs
  * that the API will reject.
  */
 export async function openUrlStream(
@@ -66,7 +66,7 @@ export async function openUrlStream(
   return { links: links(), duplicates: () => duplicates };
 }
 
-/** Takes values from the sources in cycles, according to their weights, until all sources are exhausted. */
+/** Interleaves the sources by weighted round-robin until all of them are exhausted. */
 export async function* takeTurns(
   sources: readonly WeightedSource[],
 ): AsyncGenerator<{ readonly name: string; readonly value: string }> {

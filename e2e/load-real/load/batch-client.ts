@@ -66,7 +66,7 @@ class BatchRejectedError extends Error {}
 export function readResults(text: string, rows: number): Attempt {
   const parsed = JSON.parse(text) as { readonly results: readonly WireResult[] };
   if (parsed.results.length !== rows)
-    throw new BatchRejectedError(`${parsed.results.length} results for ${rows} links`);
+    throw new BatchRejectedError(`the API returned ${parsed.results.length} results for ${rows} links`);
   const results: RowResult[] = [];
   for (const { status, link, error } of parsed.results) {
     if (status === 201 && link !== undefined) results.push({ kind: 'created', code: link.code, url: link.url });

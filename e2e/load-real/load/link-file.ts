@@ -14,8 +14,8 @@ export interface CreatedLink {
 }
 
 /**
- * Writes created links to disk, because millions of them do not fit in memory. Each link is one line of space-separated
- * fields, since codes and URLs contain no spaces.
+ * Writes created links to disk, because millions of them do not fit in memory. Each link is stored as one line of
+ * space-separated fields. This is safe because codes and URLs contain no spaces.
  */
 export class LinkFileWriter {
   readonly #stream: WriteStream;

@@ -18,7 +18,7 @@ export interface LoadResult {
   readonly seconds: number;
   /** The number of rejected rows, by error message. */
   readonly refused: ReadonlyMap<string, number>;
-  /** Examples of links for which the API returned a URL that differs from the normalized input. */
+  /** Examples of links whose URL in the API response differs from the normalized input URL. */
   readonly altered: readonly string[];
 }
 

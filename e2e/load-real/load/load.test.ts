@@ -46,7 +46,7 @@ async function serve(
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Starts a fake API that responds with 503 `failures` times and then accepts every HTTP URL. */
+/** Starts a fake API that responds to the first `failures` requests with 503. After that, it accepts every HTTP URL. */
 async function fakeApi(failures: number) {
   const seen = { keys: new Set<string>(), requests: 0, links: new Map<string, string>() };
   const url = await serve((request, body) => {
@@ -89,13 +89,13 @@ describe('createBatch', () => {
     expect(requests).toBe(1);
   });
 
-  test('groups rejections that differ only in the quoted input', () => {
+  test('groups error messages that differ only in the quoted input', () => {
     expect(withoutDetail('the URL leads to "x" (a:80)')).toBe(withoutDetail('the URL leads to "y" (b)'));
   });
 });
 
 describe('loadLinks', () => {
-  test('creates each link once, using all API endpoints, and records it in the link file', async () => {
+  test('spreads the links over all API endpoints, creates each link once, and records it in the link file', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'load-real-'));
     directories.push(directory);
     const apis = [await fakeApi(0), await fakeApi(1)];

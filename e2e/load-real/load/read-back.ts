@@ -115,7 +115,7 @@ class Slots {
   }
 }
 
-/** A connection that reconnects after it is lost. */
+/** A `RedirectClient` wrapper that opens a new connection if the previous one was lost. */
 class Reconnecting {
   readonly #base: string;
   #client: Promise<RedirectClient> | undefined;
