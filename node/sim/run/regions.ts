@@ -37,7 +37,7 @@ export function isPlaced(cluster: Cluster, { hasTwoHomes }: RegionProfile): bool
   });
 }
 
-/** Moves a random shard to the other home. Returns false if the cluster has only one home. */
+/** Moves a random shard to the other home region. Returns false if the cluster has only one home region. */
 export function moveShard(cluster: Cluster, random: SimRandom): boolean {
   const map = cluster.newestMap();
   if (map?.regions?.homes.length !== homes.length) return false;
@@ -46,7 +46,10 @@ export function moveShard(cluster: Cluster, random: SimRandom): boolean {
   return true;
 }
 
-/** Picks a random shard. Returns its leader's node and the nodes of the other region, where the shard's readers run. */
+/**
+ * Picks a random shard, and returns the leader's node plus all nodes of the other region. The shard's readers run in
+ * that region.
+ */
 export function leaderAndReaders(cluster: Cluster, random: SimRandom): readonly SimNode[] {
   const shard = random.pick(cluster.newestMap()?.shards ?? []);
   const leader = cluster.live.find(({ process }) => process?.engine.replicas.leads(shard.id) === true);

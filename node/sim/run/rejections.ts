@@ -3,17 +3,17 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { OperationOutput } from '../world/history.ts';
 
-/** Maps a rejection to a history result, and rethrows all other errors. */
+/** Returns the result that the history records for a rejected request. Rethrows any error that is not a rejection. */
 export function rejectionText(error: unknown): string {
   const output = rejectionOf(error);
   if (output === undefined) throw error;
   return output.result;
 }
 
-/** The errors that a client retries, because the outcome may be unknown. */
+/** The errors after which a client retries, because the outcome of the request may be unknown. */
 export const retryableKinds: ReadonlySet<string> = new Set(['unavailable', 'overloaded', 'timeout']);
 
-/** Maps a rejection to a history result; returns undefined for all other errors. */
+/** Returns the result that the history records for a rejected request, or undefined if the error is not a rejection. */
 export function rejectionOf(error: unknown): OperationOutput | undefined {
   if (!(error instanceof ServiceError)) return undefined;
   if (error.kind === 'conflict' || error.kind === 'preconditionFailed') return { result: 'conflict' };

@@ -18,7 +18,8 @@ export interface RoomUsersOptions {
 
 const allRooms = ['chat.a', 'chat.b', 'news', 'empty'];
 /**
- * Each process has one `permanent` subscription for its whole lifetime, and a series of short `passing` subscriptions.
+ * Each process keeps the `permanent` subscription for its whole lifetime. It also opens short-lived subscriptions,
+ * which it picks from `passing`.
  */
 const permanent: SubscribeRequest = { rooms: ['news'], patterns: ['chat.*'] };
 const passing: readonly SubscribeRequest[] = [

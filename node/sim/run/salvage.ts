@@ -19,7 +19,10 @@ export interface SalvageRun {
 
 const second = 1_000_000;
 const electionUs = 10 * second;
-/** The next leader appends fewer entries than this, so the deposed leader has the longest log. */
+/**
+ * The number of links that the isolated leader appends but cannot commit. The next leader appends fewer entries, so the
+ * deposed leader has the longest log.
+ */
 const uncommittedLinks = 30;
 
 /** Returns whether three nodes are running, each with a replica of every shard. */
@@ -30,7 +33,10 @@ export function canBeSalvaged(cluster: Cluster): boolean {
   return areMembers && map.shards.every(({ replicas }) => replicas.length === 3);
 }
 
-/** @throws if the salvage fails */
+/**
+ * Destroys two of the three machines and salvages the data of the survivor.
+ * @throws if the salvage fails
+ */
 export async function loseMajorityAndSalvage(run: SalvageRun): Promise<void> {
   const { cluster, store } = run;
   const { world } = cluster;

@@ -10,8 +10,8 @@ const second = 1_000_000;
 const scrubUs = 300 * second;
 
 /**
- * Corrupts a stored object that has an intact copy on a node, and checks that a scrub repairs the object. A second
- * scrub must find no damage.
+ * Corrupts a chunk in the object store, and checks that a scrub repairs it from a node's intact copy. A second scrub
+ * must find no damage.
  */
 export async function scrubEverything(cluster: Cluster, violations: Violations, random: SimRandom): Promise<void> {
   const damaged = damageOne(cluster, random);
@@ -59,7 +59,7 @@ async function scrub(cluster: Cluster, random: SimRandom, repair: boolean): Prom
   for (const untilUs = world.nowUs + scrubUs; world.nowUs < untilUs;) {
     await world.sleep(second);
     const state = (await maintenance.job())?.state;
-    if (state?.kind === 'failed') return `a scrub on ${node.name} fails: ${state.message}`;
+    if (state?.kind === 'failed') return `a scrub on ${node.name} failed: ${state.message}`;
     if (state?.kind !== 'done' || state.report.kind !== 'scrub') continue;
     return state.report.shards.flatMap(({ findings }) => findings);
   }
