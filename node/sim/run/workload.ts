@@ -18,7 +18,7 @@ export interface WorkloadOptions extends Connections {
   readonly operationsPerKeySet: number;
 }
 
-/** The maximum number of attempts of a client's operation. All attempts have the same idempotency key. */
+/** The maximum number of attempts for one client operation. All attempts have the same idempotency key. */
 const maxTries = 4;
 /** The maximum number of read attempts after all faults are healed. */
 const finalTries = 8;
@@ -136,7 +136,7 @@ export class Workload {
     return this.#finish(operation, first, random);
   }
 
-  /** Changes a link that only this client changes. Returns false if the outcome is unknown. */
+  /** Changes a link that no other client writes to. Returns false if the outcome is unknown. */
   async edit(client: number, change: OperationInput, random: SimRandom): Promise<boolean> {
     this.#started++;
     const operation = this.#options.history.call('link', client, change);
@@ -249,8 +249,8 @@ export class Workload {
 
   /**
    * Creates a batch of links in one request. If the batch has an idempotency key, the client resends the batch through
-   * a random node, as if the first response had been lost. Batches that got no response are checked at the end of the
-   * run.
+   * a random node, as if the first response had been lost. If a batch gets no response, its links are checked at the
+   * end of the run.
    */
   async #createBatch(node: SimNode, random: SimRandom): Promise<boolean> {
     const batch = new Batch(this.#batches.length, 1 + random.int(batchMaxLinks));
@@ -303,7 +303,7 @@ export class Workload {
     return { max: maxTries, next };
   }
 
-  /** The final reads verify each node, so they retry on the same node. */
+  /** The final reads must succeed on every node, so they retry on the same node. */
   #atSameNode(): Retries {
     const next = async (node: SimNode): Promise<SimNode> => {
       await this.#options.world.sleep(500_000);
