@@ -45,8 +45,8 @@ function startCluster(seed: number) {
   return { world, nodes, defects };
 }
 
-describe('three nodes in one process', () => {
-  it('form a cluster, and every node can read a link that one node created', async () => {
+describe('a cluster of three nodes in one process', () => {
+  it('becomes ready, and serves a new link from every node', async () => {
     const { world, nodes, defects } = startCluster(1);
     const isReady = (): boolean => nodes.every((node) => node.process?.engine.health().ready === true);
     await world.run(20_000_000, () => isReady() || defects.length > 0);

@@ -5,7 +5,7 @@ import type { SeedTotals } from './seeds/seed.ts';
 const minuteUs = 60_000_000;
 const hourUs = 60 * minuteUs;
 
-/** The total cost of all seeds. */
+/** The CPU time and elapsed time of all seeds together. */
 export interface Effort {
   readonly cpuSeconds: number;
   readonly seconds: number;

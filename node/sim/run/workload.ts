@@ -242,7 +242,7 @@ export class Workload {
     if (outcome !== undefined && outcome !== 'conflict')
       violations.add(
         'unique codes',
-        `code ${code} leads to ${url}; a second create on ${node.name} returned ${outcome}`,
+        `code ${code} already points to ${url}, but creating it again on ${node.name} returned ${outcome}`,
       );
     return outcome !== undefined;
   }

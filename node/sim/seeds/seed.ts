@@ -9,7 +9,7 @@ import type { SimRandom } from '../world/sim-random.ts';
 
 /** The settings that apply to all seeds of one command. */
 export interface SeedSettings {
-  /** Simulated seconds with faults. */
+  /** The duration of the fault phase, in simulated seconds. */
   readonly seconds: number;
   /** True for production timing, false for a dense workload. */
   readonly isProduction: boolean;
@@ -64,8 +64,8 @@ export async function runSeed(
 }
 
 /**
- * Enables splits and makes upgrades rarer. Splits require a newer feature level, and most upgrades finish too late for
- * the run to exercise splits.
+ * Enables splits and makes upgrades rarer. Splits require a newer feature level, and a run with an upgrade usually
+ * reaches that level too late to test them.
  */
 function withSplits(profile: Profile, random: SimRandom): Profile {
   return { ...profile, hasSplits: true, isUpgraded: profile.isUpgraded && random.split('few upgrades').chance(0.3) };
@@ -76,5 +76,5 @@ function describe(report: SimulationReport, { simulatedUs, events, faults, opera
   const [merged, collected] = (['merged', 'collected'] as const).map((event) => report.chunkEvents.get(event) ?? 0);
   const reshardings = reshardingMarks.reduce((sum, mark) => sum + (report.marks.get(mark) ?? 0), 0);
   const seconds = Math.round(simulatedUs / 1_000_000);
-  return `seed ${seed}: trace ${traceHash}, ${seconds} simulated s, ${events} events, ${faults} faults, ${completed} of ${operations} operations completed, ${report.leased} by leases, ${committedEntries} entries, ${retired} generations retired, ${merged} merges, ${collected} objects deleted, ${reshardings} splits and merges of shards`;
+  return `seed ${seed}: trace ${traceHash}, ${seconds} simulated s, ${events} events, ${faults} faults, ${completed} of ${operations} operations completed, ${report.leased} redirects served under leases, ${committedEntries} committed entries, ${retired} generations retired, ${merged} chunk merges, ${collected} objects deleted, ${reshardings} shard splits and merges`;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** A process that runs events. It may be paused, and runs no events after it exits. */
+/** A simulated process that owns events. It can be paused. After it exits, its events do not run. */
 export interface Owner {
   readonly isAlive: boolean;
   readonly pausedUntilUs: number;
