@@ -146,6 +146,6 @@ function render(steps: readonly Step[]): string {
     ((steps[0]?.[of] ?? 0) / (steps.at(-1)?.[of] ?? 1)).toFixed(1);
   return [
     renderTable(['step', 'seconds', 'CPU seconds', 'peak MiB per process'], rows),
-    `ratio of creating the links to restoring them: ${ratio('seconds')}  in elapsed time,${ratio('cpuSeconds')} in CPU time (target: at least 5)`,
+    `ratio of creating the links to restoring them: ${ratio('seconds')} in elapsed time, ${ratio('cpuSeconds')} in CPU time (target: at least 5)`,
   ].join('\n\n');
 }

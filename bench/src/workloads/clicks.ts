@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the cost of click counting. Two followers of one cluster serve the same links, but only one of them counts
-// clicks. A round with counting lasts until its deferred commits complete. A round without counting idles for the same
-// extra time, so that the nodes' idle CPU time cancels out.
+// clicks. A round with counting continues after the load stops, until its clicks are committed. A round without
+// counting stays idle for the same extra time, so that both rounds include the same amount of idle CPU time.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
@@ -33,7 +33,10 @@ interface ClicksPlan extends BenchPlan {
 interface Round {
   readonly redirects: number;
   readonly perSecond: number;
-  /** CPU time per redirect: of the redirect thread, of the clicks thread, and of all three nodes. */
+  /**
+   * The CPU time per redirect. `servingUs` covers the redirect thread, `countingUs` the clicks thread, and `clusterUs`
+   * all three nodes.
+   */
   readonly servingUs: number;
   readonly countingUs: number;
   readonly clusterUs: number;
@@ -42,7 +45,7 @@ interface Round {
   /** Number of redirects that are missing from the click statistics after the round. */
   readonly missing: number;
   readonly residentMib: number;
-  /** How long the CPU time was still measured after the load stopped. */
+  /** The time from the end of the load until the round's clicks were committed, or until its idle period ended. */
   readonly waitMs: number;
 }
 
@@ -79,14 +82,14 @@ const pollJitterMs = 600;
 export async function benchClicks(plan: ClicksPlan, processes: Processes): Promise<ClicksReport> {
   if (plan.measureMs < maxFlushMs)
     plan.note(
-      `rounds of less than ${maxFlushMs / 1000} seconds commit more often than steady traffic, which overstates the cost`,
+      `rounds of less than ${maxFlushMs / 1000} seconds commit clicks more often than steady traffic does, so they overstate the cost`,
     );
   const nodes = await startNodes(plan, processes);
   const seeded = async (count: number): Promise<string[]> =>
     (await seedLinks(nodes.on, count, seed)).map(({ code }) => code);
   const [history = '', ...cached] = await seeded(1 + cachedLinks);
   const historyReadsMs = await timeHistoryReads(nodes.on, history, 100);
-  const historyText = `${historyDays} days of one link, each with ${breakdownSize} countries and referrers: median ${median(historyReadsMs).toFixed(1)} ms, fastest ${Math.min(...historyReadsMs).toFixed(1)} ms`;
+  const historyText = `${historyDays} days of statistics for one link, each day with ${breakdownSize} countries and referrers: median ${median(historyReadsMs).toFixed(1)} ms, fastest ${Math.min(...historyReadsMs).toFixed(1)} ms`;
   plan.progress(historyText);
 
   let sent = 0;
@@ -112,19 +115,19 @@ export async function benchClicks(plan: ClicksPlan, processes: Processes): Promi
   const text = [
     renderTable(columns, comparisons.flatMap(rowsOf)),
     '',
-    `counting adds ${addedClusterUs.toFixed(0)} µs of cluster CPU time per redirect, Zipf at ${perSecond.toLocaleString('en-US')}/s`,
-    `peak redirects with counting, against without: ${peakRatio.toFixed(2)}`,
+    `counting adds ${addedClusterUs.toFixed(0)} µs of cluster CPU time per redirect, under a Zipf load of ${perSecond.toLocaleString('en-US')}/s`,
+    `ratio of the peak redirect rate with counting to the rate without it: ${peakRatio.toFixed(2)}`,
     historyText,
   ].join('\n');
   return { comparisons, addedClusterUs, peakRatio, historyReadsMs, text };
 }
 
 /**
- * Computes a figure for each pair of neighboring rounds, and returns the median. Neighboring rounds run under the most
- * similar conditions.
+ * Computes a figure for each pair of consecutive rounds (one with counting, one without), and returns the median.
+ * Consecutive rounds are paired because they run under the most similar conditions.
  */
 function paired({ on, off }: Comparison, figureOf: (on: Round, off: Round) => number): number {
-  return median(on.map((round, i) => figureOf(round, defined(off[i], 'an uncounted round'))));
+  return median(on.map((round, i) => figureOf(round, defined(off[i], 'the matching round without counting'))));
 }
 
 async function compare(plan: ClicksPlan, { cluster, on, off }: Nodes, name: string, load: Load): Promise<Comparison> {
@@ -164,7 +167,7 @@ async function startNodes(plan: ClicksPlan, processes: Processes): Promise<Nodes
   });
   const { followers } = await rolesOf(cluster);
   const [on, off] = [defined(followers[0], 'a follower'), defined(followers[1], 'a second follower')];
-  await eventually('the feature level of clicks', async () =>
+  await eventually('the feature level to allow click counting', async () =>
     clicksSince(on, {}).then(
       () => true,
       () => false,
@@ -172,7 +175,7 @@ async function startNodes(plan: ClicksPlan, processes: Processes): Promise<Nodes
   );
   await off.terminate();
   off.start({ SHORTLINK_CLICKS_ENABLED: 'false' });
-  processes.setups.add('counting off: one of these nodes with clicks.enabled=false');
+  processes.setups.add('rounds without counting use a node with clicks.enabled=false');
   await cluster.ready();
   return { cluster, on, off };
 }

@@ -27,8 +27,8 @@ export interface ColdClass {
   readonly p50Ms: number;
   readonly p99Ms: number;
   /**
-   * The average number of ranged chunk reads that reached the object store per redirect. `bytesPerRead` is the
-   * corresponding average in bytes.
+   * The average number of range requests for chunks that the object store received per redirect. `bytesPerRead` is the
+   * average number of bytes requested per redirect.
    */
   readonly requestsPerRead: number;
   readonly bytesPerRead: number;
@@ -46,7 +46,7 @@ const chunksMax = 12;
 /** Minimum number of chunks to read from each holder. */
 const chunksOfEach = 2;
 const creators = 10_000;
-/** This many rows do not fit in one block of 32,512 bytes. */
+/** One block of 32,512 bytes holds fewer rows than this. */
 const blockRows = 500;
 
 const settings = [
@@ -141,7 +141,7 @@ async function measure(plan: ColdPlan, loaded: Loaded): Promise<ColdClass[]> {
   await reader.kill();
   await reader.startUntilReady();
   await readSequentially(reader.redirect, some);
-  // The only holder of these chunks has been killed. Reading one link from each chunk opens the chunk.
+  // The only holder of these chunks has been killed. Read one link from each chunk, so that the reader opens the chunk.
   const remote = placed.filter(({ holder }) => holder === far.name);
   const openers = remote.flatMap(({ links }) => links.slice(1, 2));
   classes.push(await classOf('object store, first read of a chunk', openers));
@@ -163,7 +163,10 @@ function render(classes: readonly ColdClass[], placed: readonly PlacedLinks[]): 
   ]);
   const links = placed.reduce((sum, one) => sum + one.links.length, 0);
   return [
-    `${links.toLocaleString('en-US')} links with real URLs in ${placed.length} chunks with one copy each; the object store is 50 ms away (25 ms in each direction); sequential redirects through one of three nodes`,
-    renderTable(['link location', 'redirects', 'p50 ms', 'p99 ms', 'GETs each', 'KiB each', 'largest KiB'], rows),
+    `${links.toLocaleString('en-US')} links with real URLs in ${placed.length} chunks, with one copy of each chunk; the round trip to the object store takes 50 ms (25 ms in each direction); redirects are requested sequentially from one of three nodes`,
+    renderTable(
+      ['link location', 'redirects', 'p50 ms', 'p99 ms', 'GETs/redirect', 'KiB/redirect', 'largest KiB'],
+      rows,
+    ),
   ].join('\n\n');
 }

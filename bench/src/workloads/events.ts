@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the audit log: the CPU time that creates take with and without events, and the time to read one page of a
-// large log.
+// Measures the cost of the audit log: the CPU time of creates with and without events, and the time to read one page of
+// a large log.
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
@@ -56,7 +56,7 @@ export async function benchEventWrites(plan: EventsPlan, processes: Processes): 
   for (const { name, creates, create } of workloads) {
     plan.progress(name);
     const contenders = clusters.map((cluster) => async () => {
-      const seconds = (): number => defined(cpuSeconds(cluster.pids()), 'CPU time, which needs /proc');
+      const seconds = (): number => defined(cpuSeconds(cluster.pids()), 'the CPU time from /proc');
       const before = seconds();
       await create(cluster, creates);
       return ((seconds() - before) * 1e6) / creates;
@@ -64,7 +64,7 @@ export async function benchEventWrites(plan: EventsPlan, processes: Processes): 
     await interleave(contenders, warmUpRounds);
     const costs = await interleave(contenders, plan.rounds);
     for (const [i, setup] of Object.keys(setups).entries()) {
-      const own = defined(costs[i], 'costs');
+      const own = defined(costs[i], 'the cost of a setup');
       const ratios = own.map((cost, round) => cost / (costs[0]?.[round] ?? cost));
       rows.push([name, setup, median(own).toFixed(1), median(ratios).toFixed(2)]);
     }
@@ -115,7 +115,10 @@ async function start(plan: EventsPlan, processes: Processes, keepDays: number, i
   const settings = keepDays === 0 ? [] : [`events.keepDays=${keepDays}`];
   const cluster = await startCluster(processes, { ...location, nodes: plan.nodes, settings });
   const { api } = connect({ nodes: [cluster.node(0).api] });
-  await eventually('the feature level', async () => (await api.getCluster()).audit?.state !== 'belowLevel');
+  await eventually(
+    'the feature level to allow the audit log',
+    async () => (await api.getCluster()).audit?.state !== 'belowLevel',
+  );
   return cluster;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures three nodes under the load that the system is designed for. The nodes use the default settings. At this
-// load, few operations are batched, so each operation costs more CPU time than it does at saturation.
+// Measures three nodes with default settings under the load that the system is designed for. At this load, few
+// operations are batched, so each operation costs more CPU time than at saturation.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
@@ -130,7 +130,7 @@ async function openRedirects({ nodes }: TestCluster, codes: readonly string[], c
   };
 }
 
-/** Returns each process's mean CPU use over the next `ms`, and its memory at the end. */
+/** Waits for `ms` milliseconds. Returns each process's mean CPU use during that time, and its memory use at the end. */
 async function usageOf(pids: readonly number[], ms: number): Promise<Usage[]> {
   const meters = pids.map((pid) => ({ pid, cores: coresUsedBy([pid]) }));
   await sleep(ms);
@@ -158,7 +158,7 @@ function render({ machine, links, seconds, operations, nodes, total, droppedClic
   ]);
   return [
     renderMachine(machine),
-    `${seconds} s on all nodes, with redirects on keep-alive connections, in a Zipf distribution over ${links.toLocaleString('en-US')} links; ${droppedClicks} clicks dropped`,
+    `${seconds} s of load on all nodes; redirects use keep-alive connections and follow a Zipf distribution over ${links.toLocaleString('en-US')} links; ${droppedClicks} clicks dropped`,
     '',
     renderTable(['operation', 'ops/s', 'p50 ms', 'p99 ms', 'failed'], latencies),
     '',
