@@ -126,7 +126,7 @@ function actorsIn(command: Command): readonly (string | undefined)[] {
 }
 
 async function levelOfShard(cluster: TestCluster, level: number): Promise<void> {
-  await cluster.until('the level of the shard', () =>
+  await cluster.until('the shard to reach the feature level', () =>
     cluster.engines.every((engine) => {
       const machine = engine.replicas.byShard.get(shard)?.machine;
       return machine instanceof ShardMachine && machine.level === level;
@@ -154,7 +154,7 @@ it('records the token name of each write in the replicated log, even if a follow
   expect(commands.slice(-1).map((command) => [command.type, ...actorsIn(command)])).toEqual([['atomicChange', 'root']]);
 });
 
-it('records no actor below the required feature level', async () => {
+it('records no actor if the feature level is too low', async () => {
   const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1 });
   await levelOfShard(cluster, actorLevel - 1);
   const [leader, contacted] = rolesIn(cluster);
@@ -197,9 +197,9 @@ it("records the reader as the actor when a read renews a stream's TTL", async ()
   ];
   for (const [i, read] of reads.entries()) {
     const dueMs = leader.deps.clock.nowMs() + 2000;
-    await cluster.until('a fifth of its lifetime', () => leader.deps.clock.nowMs() > dueMs);
+    await cluster.until('a fifth of the TTL to pass', () => leader.deps.clock.nowMs() > dueMs);
     await settled<unknown>(cluster, read());
-    await cluster.until('the renewal', () => commandsIn(leader).length > i + 1);
+    await cluster.until('the TTL to be renewed', () => commandsIn(leader).length > i + 1);
   }
   expect(commandsIn(leader).flatMap(actorsIn)).toEqual(['app', 'root', 'app', 'root']);
 });
@@ -222,7 +222,7 @@ it.each([
   "at feature level %d, the meta group's log records the administrator for these commands: %j",
   async (supportedLevel, named) => {
     const cluster = await formedCluster(4, { supportedLevel });
-    await cluster.until('the level', () =>
+    await cluster.until('all nodes to reach the feature level', () =>
       cluster.engines.every(({ volume }) => levelOf(volume.map) === supportedLevel),
     );
     const engine = defined(
@@ -250,7 +250,7 @@ it.each([
   },
 );
 
-it('records which administrator raised the cluster to the first feature level that supports actors', async () => {
+it('when the feature level is raised to the first level that supports actors, records who raised it', async () => {
   const levelSoakMs = 3_600_000;
   const cluster = await formedCluster(3, { supportedLevel: actorLevel - 1, levelSoakMs });
   await levelOfShard(cluster, actorLevel - 1);

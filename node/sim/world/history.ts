@@ -29,7 +29,7 @@ export interface RecordedOperation {
   readonly kind: HistoryKind;
   readonly process: number;
   readonly input: OperationInput;
-  /** The position among all calls and returns of the history. */
+  /** The position of the call among all calls and returns in the history. */
   readonly calledAt: number;
   returnedAt: number | undefined;
   /** Undefined while the outcome is unknown. */
@@ -102,9 +102,7 @@ export class History {
     this.#record('info', operation);
   }
 
-  /**
-   * Returns the operations on links or on keys in the format of recorded histories (`npm run conformance:histories`).
-   */
+  /** Returns the operations of one kind, link or key, in the file format that `npm run conformance:histories` uses. */
   toJsonl(kind: HistoryKind): string {
     const lines = [JSON.stringify({ history: kind, version: 1 })];
     for (const { type, operation, timeUs } of this.#events) {

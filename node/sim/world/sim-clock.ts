@@ -3,7 +3,7 @@ import type { CancelTimer, Clock, Timers } from '../../src/ports/clock.ts';
 import type { Owner } from './event-queue.ts';
 import type { World } from './world.ts';
 
-/** 2030-01-01. The time is far from zero, which exposes code that ignores the simulated clock. */
+/** The simulation starts on 2030-01-01. This is far from zero, which exposes code that ignores the simulated clock. */
 const epochMs = Date.UTC(2030, 0, 1);
 
 /**

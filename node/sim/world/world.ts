@@ -5,7 +5,7 @@ import { SimRandom, hashText } from './sim-random.ts';
 
 export interface WorldOptions {
   readonly seed: number;
-  /** Called for each note, for `--verbose`. */
+  /** Called for each line of the trace. `--verbose` uses it to print the trace. */
   readonly onNote?: ((atUs: number, kind: string, detail: string) => void) | undefined;
 }
 
@@ -16,8 +16,8 @@ export interface WorldOptions {
 const eventsPerRound = 256;
 
 /**
- * Simulates time, and runs the events of all nodes and clients sequentially. All activity consists of events in one
- * queue, and promises settle between two events, so a run depends only on its seed. The trace hash covers every note,
+ * Simulates time, and runs the events of all nodes and clients sequentially. All events are in one queue, and promises
+ * settle before the next event runs, so a run depends only on its seed. The trace hash covers every line of the trace,
  * so two runs have the same hash only if they behave identically.
  */
 export class World {

@@ -4,11 +4,11 @@ import type { FileHandle } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 import { FileHandles } from './file-handles.ts';
 
-it('keeps a handle that was opened after `forget`, even if an earlier open of the same file fails later', async () => {
+it("if an open that started before `forget` fails late, the file's newer handle stays cached", async () => {
   const first = Promise.withResolvers<FileHandle>();
   const second = await open(import.meta.filename);
   const opens = [first.promise, Promise.resolve(second)];
-  const handles = new FileHandles(2, async () => opens.shift() ?? expect.fail('opened once too often'));
+  const handles = new FileHandles(2, async () => opens.shift() ?? expect.fail('the file was opened more than twice'));
   const failed = handles.use('a', async () => 'read');
   // Yield so that the first open starts.
   await new Promise((resolve) => setImmediate(resolve));
