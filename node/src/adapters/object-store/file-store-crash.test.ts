@@ -21,7 +21,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** Starts a writer and kills it after it reports `created` objects. Returns all the names that it reported. */
+/**
+ * Starts a writer, and kills it once it has reported the number of objects given by `created`. Returns all the names
+ * that the writer reported.
+ */
 async function killAfter(created: number, run: string): Promise<string[]> {
   const [program = '', ...args] = node;
   const child = spawn(program, [...args, directory, run, '100000', '20000'], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -73,24 +76,21 @@ function traced(run: string, count: number): string[] {
     });
 }
 
-it.runIf(hasStrace)(
-  "fsyncs an object's data, links it into place and fsyncs its parent directories before reporting success",
-  () => {
-    const calls = traced('run', 2);
-    const ofOne = (name: string): string[] => {
-      const end = calls.indexOf(`reported ${name}`);
-      return calls.slice(calls.lastIndexOf('fsync data', end), end + 1);
-    };
-    for (const i of [0, 1]) {
-      const name = `run/${i}/object-${i}`;
-      expect(ofOne(name)).toEqual([
-        'fsync data',
-        `link ${name}`,
-        `fsync run/${i}`,
-        'fsync run',
-        'fsync .',
-        `reported ${name}`,
-      ]);
-    }
-  },
-);
+it.runIf(hasStrace)("reports success only after an object's data and its directory entries have been fsynced", () => {
+  const calls = traced('run', 2);
+  const ofOne = (name: string): string[] => {
+    const end = calls.indexOf(`reported ${name}`);
+    return calls.slice(calls.lastIndexOf('fsync data', end), end + 1);
+  };
+  for (const i of [0, 1]) {
+    const name = `run/${i}/object-${i}`;
+    expect(ofOne(name)).toEqual([
+      'fsync data',
+      `link ${name}`,
+      `fsync run/${i}`,
+      'fsync run',
+      'fsync .',
+      `reported ${name}`,
+    ]);
+  }
+});

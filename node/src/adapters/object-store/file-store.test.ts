@@ -43,7 +43,7 @@ describeObjectStoreContract('FileObjectStore', async () => {
   return { ...stores, dispose };
 });
 
-describe('the directory of a file store', () => {
+describe("the file store's directory", () => {
   it("holds exactly one file per object, under the object's name", async () => {
     await store.put('a/b', utf8('x'), call);
     expect(await store.put('a/b', utf8('y'), call)).toBe('exists');
@@ -56,7 +56,7 @@ describe('the directory of a file store', () => {
     expect(readdirSync(root())).toEqual(['.uploads']);
   });
 
-  it("keeps an existing object, and rejects a name that is a parent or child of that object's name", async () => {
+  it("cannot hold an object whose path is a parent or child of an existing object's path", async () => {
     await store.put('a/b', utf8('x'), call);
     for (const name of ['a', 'a/b/c']) {
       await expect(store.put(name, utf8('y'), call)).rejects.toMatchObject({ kind: 'invalid' });
@@ -75,7 +75,7 @@ describe('the directory of a file store', () => {
     await expect(store.get('../../secret', get)).rejects.toMatchObject({ kind: 'invalid' });
   });
 
-  it('is not treated as empty if it is missing, so calls fail as unavailable', async () => {
+  it('causes calls to fail as unavailable if it is missing', async () => {
     await store.put('a', utf8('x'), call);
     renameSync(root(), join(directory, 'elsewhere'));
     const unavailable = { kind: 'unavailable' };
@@ -98,7 +98,7 @@ describe('the directory of a file store', () => {
     expect(await store.put('c', utf8('x'), call)).toBe('created');
   });
 
-  it('is cleared only of temporary files older than a day when the store opens', async () => {
+  it('is cleaned when the store opens: only temporary files older than a day are deleted', async () => {
     const left = join(root(), '.uploads', 'left');
     const young = join(root(), '.uploads', 'young');
     mkdirSync(join(root(), '.uploads', 'busy'));

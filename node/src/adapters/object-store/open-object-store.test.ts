@@ -37,7 +37,7 @@ describe('openObjectStore with an S3 URL', () => {
 
   it('uses path-style addressing for a custom endpoint, unless pathStyle is false', async () => {
     expect((await requestOf({ pathStyle: 'true' }))?.path).toBe('/chunks/a');
-    // The bucket's host name resolves either to this machine or not at all.
+    // The bucket's host name, `chunks.localhost`, either resolves to this machine or fails to resolve.
     const { port } = new URL(stub.settings().endpoint);
     const hosted = requestOf({ pathStyle: 'false', endpoint: `http://localhost:${port}` });
     const seen = await hosted.catch((error: unknown) => String(error));

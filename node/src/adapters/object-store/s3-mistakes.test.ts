@@ -45,7 +45,7 @@ const errorWith = (kind: ObjectStoreErrorKind, ...words: readonly string[]) => (
   message: expect.stringMatching(new RegExp(`^list in s3://chunks/p/: [^\\n]*${words.join('[^\\n]*')}[^\\n]*$`)),
 });
 
-describe('an S3 configuration error', () => {
+describe('S3ObjectStore with a configuration error', () => {
   it('reports a missing or invalid region without sending a request', async () => {
     expect(await failure({ endpoint: '' })).toMatchObject(
       errorWith('invalid', 'Region is missing; set objectStore.region'),
@@ -64,8 +64,8 @@ describe('an S3 configuration error', () => {
   });
 
   it.each<[string, StubResponder, ObjectStoreErrorKind, string?]>([
-    ['a web page', reply(200, '<!doctype html><html><link rel=x></html>'), 'unavailable'],
-    ['a login redirect', reply(302, '', { location: '/login' }), 'invalid'],
+    ['a website', reply(200, '<!doctype html><html><link rel=x></html>'), 'unavailable'],
+    ['a server that redirects to a login page', reply(302, '', { location: '/login' }), 'invalid'],
     [
       'a proxy with a low body size limit',
       reply(413, '<html><hr></html>'),
@@ -110,7 +110,7 @@ describe('an error without an HTTP response', () => {
     ['ECONNREFUSED', 'unavailable', 'objectStore.endpoint'],
     ['ECONNRESET', 'unavailable', 'ECONNRESET'],
     ['ETIMEDOUT', 'unavailable', 'ETIMEDOUT'],
-  ])('is mapped from the code %s to the error kind %s', (code, kind, words) => {
+  ])('with the code %s is mapped to the error kind %s', (code, kind, words) => {
     const error = Object.assign(new Error('the words of Node.js'), { code, $metadata: { attempts: 1 } });
     expect(fromS3Error('put a', error)).toMatchObject({ kind, message: expect.stringContaining(words) });
   });
@@ -151,7 +151,7 @@ function replacingStore(): StubResponder {
   };
 }
 
-it('object-store check rejects a server that overwrites objects, and names Google Cloud Storage as an example', async () => {
+it('if a server overwrites objects, `object-store check` fails and cites Google Cloud Storage as an example', async () => {
   stub.script(replacingStore());
   const { endpoint, credentialsFile } = stub.settings();
   const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', credentialsFile];
@@ -189,14 +189,14 @@ describe.skipIf(!hasOpenssl())('a server with a self-signed certificate (needs o
     rmSync(directory, { recursive: true });
   });
 
-  it('makes object-store check fail without retries, with a hint about NODE_EXTRA_CA_CERTS', async () => {
+  it('makes `object-store check` fail without retries, with a hint about NODE_EXTRA_CA_CERTS', async () => {
     const address = server.address();
     const endpoint = `https://127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
     const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', stub.credentialsFile];
     const result = await runCli(['object-store', 'check', ...place]);
     expect(result).toMatchObject({ exitCode: 1, out: '' });
     expect(result.err).toMatch(/self-signed certificate; .*NODE_EXTRA_CA_CERTS=FILE/);
-    // One connection for the list, and one for the check's cleanup.
+    // The check opens one connection to list the bucket and another to clean up.
     expect(connections).toBe(2);
   });
 });

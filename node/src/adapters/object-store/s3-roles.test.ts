@@ -30,8 +30,8 @@ afterEach(async () => {
 });
 
 /**
- * Lists the bucket without static credentials. Returns the credentials request, and the key that signed the bucket
- * request.
+ * Lists the bucket without static credentials. Returns the request that fetched the credentials, and the access key
+ * that signed the list request.
  */
 async function list(): Promise<{ readonly first: StubRequest | undefined; readonly key: string | undefined }> {
   const store = new S3ObjectStore({ ...stub.settings(), region: 'eu-central-1', credentialsFile: '' });
@@ -42,7 +42,7 @@ async function list(): Promise<{ readonly first: StubRequest | undefined; readon
   return { first, key: /Credential=([^/]*)/.exec(second?.headers.authorization ?? '')?.[1] };
 }
 
-it('authenticates with the role in a ServiceAccount annotation (IRSA)', async () => {
+it('authenticates with the IAM role named in a ServiceAccount annotation (IRSA)', async () => {
   const role = 'arn:aws:iam::111122223333:role/links';
   vi.stubEnv('AWS_ROLE_ARN', role);
   vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', stub.credentialsFile);
