@@ -22,7 +22,7 @@ import type { BenchPlan } from './plan.ts';
 interface Kill {
   readonly createMs: number;
   readonly updateMs: number;
-  /** Redirects served by the two surviving nodes. */
+  /** Statistics for the redirects that each of the two surviving nodes served. */
   readonly visits: readonly Visits[];
 }
 
@@ -112,6 +112,6 @@ function render({ kills, etcdMs }: Omit<FailoverReport, 'text'>, version: string
   return [
     `${kills.length} leaders killed with SIGKILL; times are measured from the kill`,
     renderTable(['', 'median ms', 'max ms'], rows),
-    `redirects of a known link through the other nodes during failover: ${sum(({ count }) => count)}, of which ${sum(({ failed }) => failed)} failed and ${sum(({ stale }) => stale)} stale; the slowest took ${median(slowest).toFixed(0)} ms (median of the kills), ${Math.max(...slowest).toFixed(0)} ms at most`,
+    `redirects of a known link through the other nodes during failover: ${sum(({ count }) => count)}, of which ${sum(({ failed }) => failed)} failed and ${sum(({ stale }) => stale)} were stale; the slowest redirect per node and failover took ${median(slowest).toFixed(0)} ms (median) and ${Math.max(...slowest).toFixed(0)} ms (maximum)`,
   ].join('\n\n');
 }

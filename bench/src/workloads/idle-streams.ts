@@ -22,7 +22,7 @@ export interface IdleStreamsPlan extends BenchPlan {
 }
 
 interface StreamsRound {
-  /** Time from restarting a killed node until it is ready. */
+  /** The time that a killed node takes to become ready after it is restarted. */
   readonly startMs: number;
   /** Private memory once the node is ready. */
   readonly memoryBytes: number;
@@ -132,7 +132,7 @@ function render({ streams, streamsPerSecond, without, withStreams }: Omit<IdleSt
     'redirectP99Ms',
   ] as const;
   return [
-    `two nodes, each restarted after a kill -9 in each of ${without.length} rounds; medians. ${whole(streamsPerSecond)} streams were created per second`,
+    `medians of ${without.length} rounds; in each round, both nodes are killed with SIGKILL and restarted. ${whole(streamsPerSecond)} streams were created per second`,
     renderTable(
       ['idle streams', 'startup s', 'MB memory', `creates/s (${creates} clients)`, 'p99 ms', 'redirects/s', 'p99 ms'],
       [

@@ -42,7 +42,7 @@ const measureMs = 60_000;
 /** Threads that use less than this fraction of a core are omitted from the report. */
 const minCores = 0.0002;
 
-/** Measures the memory and CPU use of three idle nodes, alongside three etcd members. */
+/** Measures the memory and CPU use of three idle nodes, and of three idle etcd members for comparison. */
 export async function benchIdle(plan: BenchPlan, processes: Processes): Promise<IdleReport> {
   const machine = describeMachine(plan.directory);
   const { pids, startup } = await startNodes(plan, processes);
@@ -89,7 +89,7 @@ async function startNodes(
     const pids = (await startCluster(processes, cluster)).pids();
     return { pids, seconds: (cpuSeconds(pids) ?? Number.NaN) / pids.length };
   };
-  plan.progress('a first start, which fills the compile cache');
+  plan.progress('starting once to fill the compile cache');
   const first = await start();
   await processes.stopAll();
   plan.progress('starting');
@@ -97,7 +97,7 @@ async function startNodes(
   return { pids, startup: { first: first.seconds, later: seconds } };
 }
 
-/** Starts etcd if it is installed, and returns the names of all processes by PID. */
+/** Starts etcd if it is installed. Returns a map from PID to display name for all nodes and etcd members. */
 async function addEtcd(
   plan: BenchPlan,
   processes: Processes,

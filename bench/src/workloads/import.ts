@@ -15,7 +15,7 @@ import { renderTable } from '../report/text.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import type { SplitPlan } from './split.ts';
 
-/** Makes the command report its own peak resident size in KiB, and its CPU time in microseconds. */
+/** Code that makes the command report its own peak resident size in KiB, and its CPU time in microseconds. */
 const peakProbe = `process.on('exit',()=>{const u=process.resourceUsage();console.error('peak',u.maxRSS,u.userCPUTime+u.systemCPUTime)})`;
 
 const head = ['command', 'rows/s', 'peak MB', 'seconds', 'client CPU s', 'node CPU s', 'load'];

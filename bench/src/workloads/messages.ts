@@ -18,7 +18,10 @@ interface MessagesResult {
   readonly messageBytes: number;
   readonly appendedBytesPerSecond: number;
   readonly readBytesPerSecond: number;
-  /** Peak RSS of any node before the first message, during writes, and during reads. */
+  /**
+   * The highest RSS of any single node before the first message. The next two fields hold the highest RSS during writes
+   * and during reads.
+   */
   readonly idleBytes: number;
   readonly writingBytes: number;
   readonly readingBytes: number;
@@ -140,16 +143,9 @@ function render(results: readonly MessagesResult[]): string {
     whole(one.writingBytes),
     whole(one.readingBytes),
   ]);
-  const columns = [
-    'MiB per message',
-    'appended MiB/s',
-    'read MiB/s',
-    'MiB of the largest node, idle',
-    'writing',
-    'reading',
-  ];
+  const columns = ['MiB per message', 'appended MiB/s', 'read MiB/s', 'peak node MiB: idle', 'writing', 'reading'];
   return [
-    `${volumeBytes / mib} MiB per message size, sent sequentially, on three new nodes`,
+    `${volumeBytes / mib} MiB of messages of each size, appended sequentially to a new three-node cluster`,
     renderTable(columns, rows),
   ].join('\n\n');
 }

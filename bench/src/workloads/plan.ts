@@ -7,7 +7,7 @@ export interface BenchPlan {
   /** The numbers of clients in the write workloads. */
   readonly clients: readonly number[];
   readonly connections: number;
-  /** Threads of a node that serve redirects. */
+  /** The number of redirect threads per node. */
   readonly threads: number;
   readonly codes: number;
   /** Warm-up time before each round. */
@@ -16,17 +16,17 @@ export interface BenchPlan {
   readonly firstWarmUpMs: number;
   readonly measureMs: number;
   readonly rounds: number;
-  /** Number of sequential writes after which a system counts as fully warm for a single client. */
+  /** The number of sequential writes that warm up each system before it is measured with a single client. */
   readonly warmUpWrites: number;
   /** Returns whether `--rows` selects a row of the report. */
   readonly isSelected: (row: string) => boolean;
-  /** Shows the current step, on a terminal only. */
+  /** Shows the current step if stderr is a terminal. */
   readonly progress: (text: string) => void;
-  /** Adds a note to the report. */
+  /** Prints a note to stderr. */
   readonly note: (text: string) => void;
 }
 
-/** Offsets from the base port. Nodes use the offsets below 600. */
+/** The port offsets of the reference systems, relative to the base port. Nodes use the offsets below 600. */
 export const peerPorts = { etcd: 600, nginx: 640, bare: 641, bareReplicas: 642, nats: 650 } as const;
 /** Port offset of a second cluster relative to the first. */
 export const secondPorts = 50;
