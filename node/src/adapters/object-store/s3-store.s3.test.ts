@@ -43,7 +43,7 @@ describe.skipIf(why !== undefined).each<S3ServerKind>(['versitygw', 'minio'])('o
     { listsUploadsByPrefix: kind !== 'minio', racesOnEmptyDirectories: kind === 'versitygw' },
   );
 
-  it('passes object-store check with all required guarantees', async () => {
+  it('`object-store check` finds that the server gives all required guarantees', async () => {
     for (const [name, value] of Object.entries(server.credentials)) vi.stubEnv(name, value);
     const { bucket, prefix, endpoint } = settings();
     const url = `s3://${bucket}/${prefix}`;
@@ -58,19 +58,22 @@ describe.skipIf(why !== undefined).each<S3ServerKind>(['versitygw', 'minio'])('o
     expect(left.objects).toEqual([]);
   });
 
-  it.skipIf(kind !== 'minio')('needs no permissions beyond the documented bucket policy', async () => {
-    const { bucket, prefix, endpoint } = settings();
-    const credentialsFile = await limitedCredentials(server, pagePolicy(bucket, prefix));
-    const place = ['--endpoint', endpoint, '--credentials-file', credentialsFile];
-    expect(await runCli(['object-store', 'check', `s3://${bucket}/${prefix}`, ...place])).toMatchObject({
-      exitCode: 0,
-    });
-    const beside = await runCli(['object-store', 'check', `s3://${bucket}/beside`, ...place]);
-    expect(beside).toMatchObject({
-      exitCode: 1,
-      err: expect.stringContaining('the credentials lack a required permission'),
-    });
-  });
+  it.skipIf(kind !== 'minio')(
+    '`object-store check` needs no permissions beyond the documented bucket policy',
+    async () => {
+      const { bucket, prefix, endpoint } = settings();
+      const credentialsFile = await limitedCredentials(server, pagePolicy(bucket, prefix));
+      const place = ['--endpoint', endpoint, '--credentials-file', credentialsFile];
+      expect(await runCli(['object-store', 'check', `s3://${bucket}/${prefix}`, ...place])).toMatchObject({
+        exitCode: 0,
+      });
+      const beside = await runCli(['object-store', 'check', `s3://${bucket}/beside`, ...place]);
+      expect(beside).toMatchObject({
+        exitCode: 1,
+        err: expect.stringContaining('the credentials lack a required permission'),
+      });
+    },
+  );
 
   describe('an S3 store', () => {
     it('stays within its prefix', async () => {

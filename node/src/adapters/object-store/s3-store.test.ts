@@ -54,7 +54,7 @@ describe('S3 requests', () => {
     expect(request?.body.toString()).toBe('123456789');
   });
 
-  it("a put carries the caller's checksum instead of a recomputed one", async () => {
+  it('a put sends the checksum that the caller supplied, instead of computing its own', async () => {
     stub.script(errorResponse(400, 'BadDigest'));
     await expect(store.put('a', body, { ...call, crc32: 1 })).rejects.toMatchObject({ kind: 'corrupt' });
     expect(stub.requests[0]?.headers['x-amz-checksum-crc32']).toBe('AAAAAQ==');
@@ -104,7 +104,7 @@ describe('handling of responses to writes', () => {
     await expect(upload.writePart(1, body, call)).rejects.toMatchObject({ kind: 'invalid' });
   });
 
-  it('409 ConditionalRequestConflict marks a multipart upload as gone, but is retryable for a put', async () => {
+  it('409 ConditionalRequestConflict means that a multipart upload is gone, or that a put can be retried', async () => {
     const upload = await uploadOfOnePart();
     stub.script(errorResponse(409, 'ConditionalRequestConflict'));
     expect(await upload.complete(call)).toBe('gone');
@@ -140,7 +140,7 @@ describe('handling of responses to writes', () => {
     [400, 'AuthorizationHeaderMalformed', 'invalid'],
     [501, 'NotImplemented', 'invalid'],
     [400, 'SomethingNew', 'invalid'],
-  ])("%d %s maps to the error kind %s, and the error includes the store's message", async (status, code, kind) => {
+  ])("%d %s maps to the error kind %s, and the error includes the server's message", async (status, code, kind) => {
     stub.script(errorResponse(status, code));
     const failure = { kind, message: expect.stringContaining('the words of the store') };
     await expect(put()).rejects.toMatchObject(failure);
@@ -171,16 +171,12 @@ describe('handling of responses to reads', () => {
   });
 
   it.each<[string, StubResponder, ObjectStoreErrorKind]>([
-    ['404 from a proxy instead of the store', reply(404, '<html>not found</html>'), 'unavailable'],
-    ['404 without a body', reply(404), 'unavailable'],
-    ['truncated body', cutResponse(500), 'unavailable'],
-    ['body of unknown length', reply(200, '123456789'), 'unavailable'],
-    [
-      'body with a wrong checksum',
-      reply(200, '12345678X', { ...headers, 'x-amz-checksum-crc32': checksum }),
-      'corrupt',
-    ],
-  ])('a get fails if the response is a %s', async (_, response, kind) => {
+    ['is a 404 from a proxy', reply(404, '<html>not found</html>'), 'unavailable'],
+    ['is a 404 without a body', reply(404), 'unavailable'],
+    ['has a truncated body', cutResponse(500), 'unavailable'],
+    ['has a body of unknown length', reply(200, '123456789'), 'unavailable'],
+    ['has a wrong checksum', reply(200, '12345678X', { ...headers, 'x-amz-checksum-crc32': checksum }), 'corrupt'],
+  ])('a get fails if the response %s', async (_, response, kind) => {
     stub.script(response);
     await expect(store.get('a', get)).rejects.toMatchObject({ kind });
   });
@@ -218,7 +214,7 @@ describe('handling of responses to reads', () => {
     await expect(store.head('a', call)).rejects.toMatchObject({ kind: 'unavailable' });
   });
 
-  it('if a HEAD request returns 404, the store lists only its own prefix to check that the bucket exists', async () => {
+  it("after a 404 to a HEAD request, the check that the bucket exists lists only the store's own prefix", async () => {
     stub.script((response, request) => {
       const isList = request.query.get('list-type') === '2' && request.query.get('prefix') === 'p/';
       if (request.path === '/chunks/p/a') reply(404)(response, request);
@@ -229,7 +225,7 @@ describe('handling of responses to reads', () => {
     expect(stub.requests.at(-1)?.query.get('max-keys')).toBe('1');
   });
 
-  it('a list returns an empty page with its cursor, and continues from that cursor', async () => {
+  it('if a page of a listing is empty but has a cursor, the listing can continue from that cursor', async () => {
     const page = (inside: string): string => `<ListBucketResult>${inside}</ListBucketResult>`;
     const key = (name: string): string => `<Contents><Key>${name}</Key><Size>3</Size></Contents>`;
     const next = '<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>';
@@ -332,7 +328,7 @@ describe('a credentials directory, as mounted from a Secret', () => {
     expect(stub.requests.at(-1)?.headers['x-amz-security-token']).toBe('token-2');
   });
 
-  it('produces an error that names the required files if one of them is missing', async () => {
+  it('causes an error that lists the required files if a file is missing', async () => {
     write('', { AWS_ACCESS_KEY_ID: 'hidden-id' });
     const problem = await store.put('a', body, call).catch(String);
     expect(problem).toContain('must contain the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
@@ -350,7 +346,7 @@ it('reports an invalid credentials file without revealing its contents', async (
   expect(stub.requests).toEqual([]);
 });
 
-it('if a listed object has no timestamp, the store treats it as new to protect it from garbage collection', async () => {
+it('a listed object without a timestamp is treated as new, so that garbage collection does not delete it', async () => {
   stub.script(reply(200, '<ListBucketResult><Contents><Key>p/a</Key></Contents></ListBucketResult>'));
   const { objects } = await store.list({ prefix: '', limit: 1 }, call);
   expect(objects[0]?.modifiedMs).toBeGreaterThan(Date.UTC(2020, 0));
