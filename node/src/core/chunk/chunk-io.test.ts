@@ -60,7 +60,7 @@ describe('a chunk of many links', () => {
 });
 
 describe('reading a chunk', () => {
-  it('takes one read to open the chunk, one read per row (at most 32 KiB), and usually no read for an absent key', async () => {
+  it('takes one read to open it, one read of at most 32 KiB per row, and usually no read for an absent key', async () => {
     const source = new BytesSource(bytes);
     const reader = await openBytes(bytes, { source, tailBytes: summary.tailBytes });
     expect(source.reads).toEqual([{ offset: bytes.length - summary.tailBytes, length: summary.tailBytes }]);
@@ -165,7 +165,7 @@ describe('writing a chunk', () => {
     expect(await allRows(await openBytes(built.bytes))).toEqual(large);
   });
 
-  it('writes a chunk without rows', async () => {
+  it('writes a chunk that has no rows', async () => {
     const empty = buildChunk([]);
     const reader = await openBytes(empty.bytes);
     expect(await allRows(reader)).toEqual([]);

@@ -10,7 +10,7 @@ import { buildChunk, codec, openBytes, smallBlocks, testOrigin, verifyBytes } fr
 import { kvRow } from './testing/state-rows.ts';
 
 it(
-  "ends a block at the readers' row limit, even if the block is below the size limit",
+  'ends a block when it has as many rows as readers accept, even if the block is below the size limit',
   { tags: ['slow'] },
   async () => {
     const rows = Array.from({ length: chunkLimits.blockMaxRows + 1 }, (_, i) =>
@@ -24,7 +24,7 @@ it(
   },
 );
 
-it("refuses to write a generation list or an input list that exceeds the readers' length limit", () => {
+it('throws if the list of generations or the list of inputs is longer than readers accept', () => {
   const write = (origin: Partial<ChunkOrigin>) => () => {
     const options = { codec, describe: describeStateRow, emit: () => {} };
     const writer = new ChunkWriter({ ...options, origin: { ...testOrigin, ...origin } });

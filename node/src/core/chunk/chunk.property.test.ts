@@ -12,7 +12,7 @@ function inRange(rows: readonly ChunkRow[], gte: Uint8Array, lt: Uint8Array | un
   return rows.filter((row) => compareBytes(row.key, gte) >= 0 && (lt === undefined || compareBytes(row.key, lt) < 0));
 }
 
-describe('a chunk of any rows', () => {
+describe('a chunk of arbitrary rows', () => {
   it('returns all rows unchanged, and has correct properties', async () => {
     await fc.assert(
       fc.asyncProperty(stateRows, async (rows) => {

@@ -3,7 +3,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import { BytesMap } from './bytes-map.ts';
 
-describe('a map of bytes', () => {
+describe('BytesMap', () => {
   // Among this many keys, about ten pairs have the same 32-bit hash.
   it('distinguishes keys, even if their hashes are equal', { tags: ['slow'] }, () => {
     const map = new BytesMap<number>();

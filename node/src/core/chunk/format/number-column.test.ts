@@ -21,16 +21,16 @@ describe('a number column', () => {
   });
 
   it.each([
-    ['nothing', [], 0],
-    // Only the mode and the base are stored, and no bits for the values.
+    ['an empty list', [], 0],
+    // The encoding contains only the mode and the base. The values themselves take no bits.
     ['100 identical values', Array.from({ length: 100 }, () => 77), 2],
-    ['a hundred small numbers with one large one', [...Array.from({ length: 99 }, (_, i) => i % 4), 2 ** 50], 50],
+    ['99 small numbers and one large number', [...Array.from({ length: 99 }, (_, i) => i % 4), 2 ** 50], 50],
     ['10-bit numbers', Array.from({ length: 100 }, (_, i) => (i * 677) % 1024), 127],
   ])('has a compact encoding for %s', (_, values, atMost) => {
     expect(encodeNumbers(values).length).toBeLessThanOrEqual(atMost);
   });
 
-  it('rejects missing and extra bytes', () => {
+  it('rejects input that is truncated or has trailing bytes', () => {
     fc.assert(
       fc.property(
         numbers.filter((values) => values.length > 0),
@@ -59,7 +59,7 @@ describe('a number column', () => {
 });
 
 describe('zigzag', () => {
-  it('round-trips signed integers through non-negative numbers', () => {
+  it('encodes signed integers as non-negative numbers, and decodes them unchanged', () => {
     fc.assert(
       fc.property(fc.integer({ min: -(2 ** 51), max: 2 ** 51 }), (value) => {
         expect(zigzag(value)).toBeGreaterThanOrEqual(0);

@@ -12,7 +12,7 @@ import { Timeline } from './timeline.ts';
 import { chooseUrlPrefixes, UrlPrefixes } from './url-prefixes.ts';
 
 describe('the value of a link row', () => {
-  it('is split into the fields that the state machine decodes, and joining the fields restores the original bytes', () => {
+  it('is split into the same fields that the state machine decodes, and can be rejoined without loss', () => {
     fc.assert(
       fc.property(linkRows, (rows) => {
         for (const { value } of rows) {
@@ -39,13 +39,13 @@ describe('the value of a link row', () => {
     expect(splitLinkValue(value)).toMatchObject({ url: utf8('b'), attributes: Uint8Array.of(1, 1, 0x74) });
   });
 
-  it('is not split if joining the parts would not reproduce the same bytes', () => {
+  it('is not split if joining the fields would not reproduce the same bytes', () => {
     const known = Uint8Array.of(1, 0, 5, 0, 9, 0, 1, 0x61, 1, 0x62);
     expect(splitLinkValue(known)).toMatchObject({ kind: 'live', createRevision: 5, createdAtMs: 9 });
     const others: Record<string, readonly number[]> = {
       'another version': [2, ...known.subarray(1)],
       'unknown flags': [1, 16, ...known.subarray(2)],
-      'flags of a dead link': [1, 2, ...known.subarray(2)],
+      'the flags of a tombstone': [1, 2, ...known.subarray(2)],
       'a number with unnecessary bytes': [1, 0, 0x85, 0, 0, 9, 0, 1, 0x61, 1, 0x62],
       'an additional byte at the end': [...known, 0],
       'a missing byte': [...known.subarray(0, -1)],
@@ -56,7 +56,7 @@ describe('the value of a link row', () => {
   });
 });
 
-describe('a code as a number', () => {
+describe('the numeric form of a link code', () => {
   it('round-trips, and preserves the order of codes of equal length', () => {
     const code = fc.stringMatching(/^[0-9a-z]{1,10}$/);
     fc.assert(
@@ -107,7 +107,7 @@ describe('a timeline', () => {
   });
 });
 
-describe('prefixes of URLs', () => {
+describe('URL prefixes', () => {
   const urls = (prefix: string, count: number): Uint8Array[] =>
     Array.from({ length: count }, (_, i) => utf8(`${prefix}${i}/page`));
 
@@ -121,7 +121,7 @@ describe('prefixes of URLs', () => {
     expect(list).toEqual(['https://often.example/', 'https://often.example/docs/']);
   });
 
-  it('are matched by longest prefix', () => {
+  it('are compared with a URL, and the longest match is used', () => {
     const prefixes = new UrlPrefixes([utf8('https://a.example/'), utf8('https://a.example/b/')]);
     expect(prefixes.match(utf8('https://a.example/b/c'))).toEqual({ mark: 3, length: 20 });
     expect(prefixes.match(utf8('https://a.example/x'))).toEqual({ mark: 2, length: 18 });

@@ -41,13 +41,13 @@ describe('the content digest', () => {
     );
   });
 
-  it('covers rows that are longer than its buffer', () => {
+  it("includes rows that are longer than the digest's buffer", () => {
     const rows = [row('a', 'x'), row('b', 'y'.repeat(200_000)), row('c', 'z'.repeat(65_530)), row('d', '')];
     expect(digestOf(rows)).toBe(sha256(...rows));
   });
 
   // Replicas compare these digests, so the digests must be the same on each machine and in each version.
-  it('has stable values for known rows', () => {
+  it('has fixed values for known rows', () => {
     expect(digestOf([])).toBe('e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855');
     expect(digestOf([row('\u0010ab', 'value')])).toBe(
       'a1d51c810da6a37b30dcfcf9a4e35e9a8a8034eaa8c80218a27ae333370dad59',
@@ -84,7 +84,7 @@ describe('the sum of rows', () => {
     );
   });
 
-  it('detects a duplicate, a missing and a changed row', () => {
+  it('changes if a row is duplicated, missing or modified', () => {
     const rows = [row('a', '1'), row('b', '2'), row('c', '3')];
     const others = [[...rows, row('a', '1')], rows.slice(1), [...rows.slice(1), row('a', '0')], []];
     for (const other of others) expect(sumHex(other)).not.toBe(sumHex(rows));
