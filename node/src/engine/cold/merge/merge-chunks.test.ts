@@ -31,7 +31,7 @@ async function generationsOfOutput(lastGeneration: number): Promise<readonly num
     policy: { maxCandidates: 2, targetBytes: 1_000_000 },
     format: chunkFormat,
   });
-  // The shard does not know this merge and rejects the output, which stays in the bucket.
+  // The shard has no record of this merge, so it rejects the output. The output stays in the bucket.
   await chunks.atRest(merge);
   const output = defined(chunks.bucket.get(chunks.objects('/chunks/')[0] ?? ''), 'output');
   return (await openBytes(output)).tail.properties.origin.generations;

@@ -33,7 +33,7 @@ async function settle(chunks: ChunkCluster, generations: number, rounds = 400): 
     const candidates = candidatesMax(records.chunks);
     return newest >= generations && records.merge === undefined && candidates < merges.maxCandidates;
   };
-  await chunks.until('few candidates', () => chunks.nodes.every(isSettled), rounds);
+  await chunks.until('retirement and merges to finish', () => chunks.nodes.every(isSettled), rounds);
 }
 
 async function readAll(chunks: ChunkCluster, count: number): Promise<void> {
@@ -57,7 +57,7 @@ const count = (chunks: ChunkCluster, event: string): number =>
   chunks.nodes.reduce((sum, { events }) => sum + events.filter((one) => one === event).length, 0);
 
 describe('chunks', () => {
-  it('are merged by one node and verified by another, and every link stays readable on every node', async () => {
+  it('are merged by one node and verified by another node, and all links stay readable', async () => {
     const chunks = await merged();
     const { chunks: set, garbage } = recordsOf(chunks);
     expect(count(chunks, 'merged')).toBeGreaterThan(0);
@@ -70,14 +70,14 @@ describe('chunks', () => {
     await readAll(chunks, 120);
   });
 
-  it('keep a deleted code reserved through merges to the bottom level', async () => {
+  it('keep a deleted code reserved even after they are merged into the bottom level', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges: { ...merges, maxCandidates: 2 } });
     const engine = engineAt(chunks.cluster, 0);
     await write(chunks.cluster, engine, create('dead', 'https://dead/'));
     const remove: Command = { type: 'deleteLink', dedup: dedup(7), code: 'dead', ifRevision: undefined };
     expect(await write(chunks.cluster, engine, remove)).toMatchObject({ kind: 'deleted' });
     await load(chunks, 0, 120);
-    await chunks.until('one run', () => {
+    await chunks.until('the chunks to be merged into one sorted run', () => {
       const { chunks: set, merge } = recordsOf(chunks);
       return merge === undefined && set.length > 0 && candidatesMax(set) === 1 && count(chunks, 'merged') > 1;
     });
@@ -99,7 +99,7 @@ describe('chunks', () => {
     await readAll(chunks, 120);
   });
 
-  it('are not replaced by a corrupt output; the merge is abandoned and retried', async () => {
+  it('are not replaced by a corrupt merge output, and the merge is retried', async () => {
     const exported = new Set<string | undefined>();
     let isDone = false;
     const faults = {

@@ -15,7 +15,10 @@ const badFirstBlock = damagedAt(0);
 const badLastBlock = damagedAt(bytes.length - summary.tailBytes - 1);
 const badTail = damagedAt(bytes.length - 1);
 
-/** Reads the chunk on one of its two holders. Returns the rows or the error, and the number of corruption reports. */
+/**
+ * Reads the chunk on one of its two holders. Returns the number of corruption reports, together with either the rows or
+ * the error.
+ */
 async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Uint8Array }) {
   const chunks = await ChunkCluster.start({ nodes: 2 });
   const [reader, holder] = [defined(chunks.nodes[0], 'reader'), defined(chunks.nodes[1], 'holder')];
@@ -40,9 +43,9 @@ async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Ui
 it.each([
   ['the other holder', { own: badTail, other: whole, stored: badTail }],
   ['the object store', { own: badTail, other: badFirstBlock, stored: whole }],
-  ['the object store when the node has no local copy', { other: badLastBlock, stored: whole }],
+  ['the object store (no local copy)', { other: badLastBlock, stored: whole }],
   ['two copies that are damaged in different blocks', { own: badLastBlock, other: badFirstBlock }],
-])('if a copy is corrupt, each row is still read exactly once, using %s', async (_, sources) => {
+])('if a copy is corrupt, each row is still read exactly once from %s', async (_, sources) => {
   expect(await read(sources)).toEqual({ outcome: exampleRows, reports: 1 });
 });
 

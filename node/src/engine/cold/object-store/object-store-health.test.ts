@@ -12,7 +12,7 @@ function newHealth() {
 const rejected = new ObjectStoreError('unavailable', 'connect ECONNREFUSED (attempt 6)');
 
 describe('the reported object store problem', () => {
-  it('describes the last failure, and clears once a write has succeeded and nothing has failed for 30 s', () => {
+  it('clears once a write has succeeded and nothing has failed for 30 s', () => {
     const { clock, trouble } = newHealth();
     expect(trouble.text).toBeUndefined();
     trouble.failed('export of generation 3 of shard 1', rejected);
@@ -57,7 +57,7 @@ describe('the reported object store problem', () => {
     expect(trouble.text).toBeUndefined();
   });
 
-  it('gives priority to the reason why writes are blocked, until writes are allowed again', () => {
+  it('shows why writes are blocked instead of the last failure, until writes are allowed again', () => {
     const { clock, trouble } = newHealth();
     trouble.failed('export', rejected);
     trouble.closed('the store was not checked yet: 403');

@@ -157,7 +157,7 @@ describe('an upload', () => {
     },
   );
 
-  it('returns "gone" on an attempt to complete it after an abort', async () => {
+  it('returns "gone" if it is completed after it was aborted', async () => {
     const setting = new Setting();
     const begun = await upload(setting, []);
     setting.bucket.abortUploads({ prefix: '', startedBeforeMs: 1e15 });
@@ -165,7 +165,7 @@ describe('an upload', () => {
     expect(await setting.settle(begun.abort(call))).toBeUndefined();
   });
 
-  it('may take longer than the request timeout to complete if the object is large', { tags: ['slow'] }, async () => {
+  it('of a large object may take longer to complete than the request timeout', { tags: ['slow'] }, async () => {
     const setting = new Setting();
     const store = setting.open({
       next: (operation) => ({ delayMs: operation === 'complete' ? 90_000 : 10, fault: undefined }),
@@ -198,7 +198,7 @@ describe('retry attempts', () => {
     expect(setting.calls).toHaveLength(usualRetryPolicy.maxAttempts);
   });
 
-  it("stop at the call's deadline, and no backoff extends beyond the deadline", async () => {
+  it("and their backoff delays stop at the call's deadline", async () => {
     const setting = new Setting();
     expect(await setting.settle(setting.scripted(...torn(99)).head('a', { timeoutMs: 300 }))).toMatchObject({
       kind: 'unavailable',
@@ -209,7 +209,7 @@ describe('retry attempts', () => {
     expect(hanging).toMatchObject({ kind: 'timeout' });
   });
 
-  it('time out individually if they hang, and get a longer timeout for larger transfers', async () => {
+  it('each have their own timeout, which is longer for larger transfers', async () => {
     /** Returns the duration of a call whose first transfer attempt hangs. */
     const hang = async (
       size: number,
@@ -226,8 +226,8 @@ describe('retry attempts', () => {
     );
     expect(small).toBeGreaterThan(10_000);
     expect(small).toBeLessThan(10_200);
-    // The size of a potentially large object is fetched first, because a timeout based on `maxBytes` would be minutes
-    // long.
+    // The store first fetches the size of a potentially large object, because a timeout based on `maxBytes` would be
+    // minutes long.
     const document = { ...call, maxBytes: 256 * 2 ** 20 };
     const large = await hang(20 * 2 ** 20, [undefined, 'timeoutBefore'], async (store) => store.get('a', document));
     expect(large).toBeGreaterThan(30_000);
@@ -271,7 +271,7 @@ describe('under random faults', () => {
     maxDelayMs: 20_000,
   };
 
-  it('at most one of several writers creates a given object, and every reported outcome is correct', async () => {
+  it('at most one writer creates a given object, and each writer is told the correct outcome', async () => {
     const counts = { created: 0, exists: 0, failed: 0 };
     for (let seed = 1; seed <= 150; seed++) {
       const setting = new Setting(seed);
