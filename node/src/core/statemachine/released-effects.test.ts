@@ -9,8 +9,8 @@ import { decodeShardState, encodeShardState } from './state/shard-state.ts';
 import { TestShard } from './testing/test-shard.ts';
 
 /**
- * Log entries with the effects that they had in a released version. compat/tools/make-effects.ts writes this data. All
- * bytes are in hex.
+ * A sequence of log entries and the effects that they had in a released version. compat/tools/make-effects.ts writes
+ * this data. All bytes are in hex.
  */
 interface History {
   /** The shard's initial state. Set only for a shard that results from a split. */

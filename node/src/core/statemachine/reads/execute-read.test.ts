@@ -26,7 +26,7 @@ function list(shard: TestShard, afterRevision = 0, limit = 100): { codes: string
 }
 
 describe('reading a link', () => {
-  it('reports a link as expired according to the reader’s clock, whether or not it has been collected', () => {
+  it('uses the reader’s clock to report a link as expired, both before and after the link is collected', () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     expect(shard.read({ type: 'link', code: 'a' }, 1499).kind).toBe('link');
@@ -115,7 +115,7 @@ describe('listing the links of a creator', () => {
 });
 
 describe('a stale index row', () => {
-  it('is ignored by listing and by expiry collection', () => {
+  it('is ignored when links are listed and when expired links are collected', () => {
     const shard = new TestShard();
     const kept = linkOf(
       shard.applyAll(createLink('x'), createLink('a', { expiresAtMs: 5000 }))[1] ?? { kind: 'nothing' },
@@ -172,7 +172,7 @@ describe('a range of keys', () => {
     expect(range(shard, { limit })).toEqual({ keys: keys.slice(0, limit), more: true });
   });
 
-  it('returns every key once, for any limits, generations and tombstones', () => {
+  it('returns each live key exactly once, for any combination of page limits, generations and tombstones', () => {
     const change = fc.record({
       key: fc.integer({ min: 0, max: 30 }),
       action: fc.constantFrom('put', 'delete', 'seal'),
@@ -226,7 +226,7 @@ describe('finding expired links', () => {
     expect(shard.findExpired(1700, 2).map(({ code }) => code)).toEqual(['soonest', 'sooner']);
   });
 
-  it('skips index tombstones that hide rows of older generations', () => {
+  it('continues past index tombstones and the older rows that they hide', () => {
     const shard = new TestShard();
     const codes = Array.from({ length: 30 }, (_, i) => `c${i}`);
     shard.applyAll(

@@ -15,7 +15,7 @@ const link: Link = {
   revision: 1,
 };
 
-it('a resolution has the URL and expiry, and treats a disabled link as not found', () => {
+it('a resolution contains the link\'s URL and expiry time, or is "notFound" if the link is disabled', () => {
   expect(resolutionOf({ kind: 'link', link })).toEqual({
     kind: 'found',
     url: link.url,

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { BucketScanner } from './bucket-scanner.ts';
 import { encodeBucket } from './series-row.ts';
 
-test('BucketScanner collects the amounts of each name separately, even for names with the same hash', () => {
+test("BucketScanner collects each name's amounts separately, even if two names have the same hash", () => {
   // The first three names have the same hash.
   const name = fc.constantFrom('Aa', 'BB', 'C#', 'A', 'Aaa', 'é', 'r:東.example');
   const bucket = fc.array(fc.tuple(name, fc.maxSafeInteger())).map((sums) => new Map(sums));

@@ -38,7 +38,7 @@ describe('keys', () => {
     expect(toHex(expiryIndexSuffix(0x1_0000_0001, utf8('z')))).toBe('00000001000000017a');
   });
 
-  it('fall within the ranges of their own slot and of no other', () => {
+  it('fall within exactly one range of their own slot, and outside the ranges of other slots', () => {
     fc.assert(
       fc.property(
         namespace,
@@ -58,7 +58,7 @@ describe('keys', () => {
     );
   });
 
-  it('change only their slot when rebased', () => {
+  it('are unchanged by rebaseKey, except for their slot', () => {
     fc.assert(
       fc.property(namespace, uint32, uint32, uint32, fc.uint8Array(), (ns, shard, slot, other, suffix) => {
         const key = generationKey(ns, { shard, slot }, 1, suffix);
@@ -68,7 +68,7 @@ describe('keys', () => {
     );
   });
 
-  it('keep the rows of a creator together, in the order of revisions', () => {
+  it('group index rows by creator and sort each group by revision', () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeNat(), (a, b) => {
         expect(Math.sign(compareBytes(creatorIndexSuffix(utf8('x'), a), creatorIndexSuffix(utf8('x'), b)))).toBe(
@@ -82,7 +82,7 @@ describe('keys', () => {
     expect(prefix('ab').startsWith(prefix('a'))).toBe(false);
   });
 
-  it('are not covered by the range delete for earlier idempotency epochs if their own epoch is live', () => {
+  it('of a live idempotency epoch are outside the range that deletes earlier epochs', () => {
     const scope = { shard: 1, slot: 1 };
     const range = idempotencyRangeBefore(scope, 500);
     expect(contains(range, idempotencyKey(scope, 499, new Uint8Array(16).fill(255)))).toBe(true);
@@ -91,7 +91,7 @@ describe('keys', () => {
     expect(contains(range, shardStateKey(scope))).toBe(false);
   });
 
-  it("are outside a generation's key range if they belong to the next generation", () => {
+  it('of the next generation are outside the key range of the current generation', () => {
     const scope = { shard: 1, slot: 1 };
     const range = generationRange(namespaces.kv, scope, 255);
     expect(contains(range, generationKey(namespaces.kv, scope, 255, utf8('k')))).toBe(true);

@@ -46,7 +46,7 @@ describe('a link row', () => {
     expect(toHex(encodeDeadLink({ reason: 'expired', timeMs: 6, revision: 5 }))).toBe('01030506');
   });
 
-  it('keeps the removal reason, time and revision if it is a tombstone', () => {
+  it('stores the removal reason, time and revision when the row is a tombstone', () => {
     for (const reason of ['deleted', 'expired'] as const) {
       const dead = { reason, timeMs: 1_700_000_000_000, revision: 12 };
       expect(decodeLinkRow('x', encodeDeadLink(dead))).toEqual({ kind: 'dead', dead });

@@ -22,7 +22,7 @@ function countedBytes(messages: readonly StreamMessage[]): number {
   return messages.reduce((sum, one) => sum + (one?.parts?.bytes ?? 0), encodeMessages(messages).length);
 }
 
-it('eraseMessage returns the encoding of the batch without its erased and trimmed messages', () => {
+it('eraseMessage returns the encoded batch without the erased message and without any trimmed messages', () => {
   const row = (messages: readonly StreamMessage[]): Uint8Array => encodeBatch(1000, encodeMessages(messages));
   const places = fc.integer({ min: -1, max: 8 });
   fc.assert(

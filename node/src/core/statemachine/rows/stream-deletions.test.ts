@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { noDeletions, rangeDeletedSince, withDeletion } from './stream-deletions.ts';
 
-it('the range from rangeDeletedSince contains every deleted message except possibly the first `count`', () => {
+it('rangeDeletedSince returns a range that covers every deletion after the first `count` deletions', () => {
   const numbers = fc.array(fc.nat(100_000), { minLength: 1, maxLength: 600, size: 'max' });
   fc.assert(
     fc.property(numbers, fc.nat(), (deleted, any) => {
@@ -15,7 +15,7 @@ it('the range from rangeDeletedSince contains every deleted message except possi
   );
 });
 
-it('16 spans suffice to report up to 4,000 recent deletions in a range of less than 3 times their length', () => {
+it('for up to 4,000 consecutive deletions, 16 spans keep the reported range below 3 times the actual range', () => {
   let deletions = noDeletions;
   let [mostSpans, worstRatio] = [0, 0];
   for (let number = 1; number <= 100_000; number++) {
