@@ -25,7 +25,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(termsInLog(member)).toEqual([1, 1, 1]);
   });
 
-  it("only advances the commit index if the log already contains the snapshot's last entry", () => {
+  it("advances the commit index without replacing the log if the log contains the snapshot's last entry", () => {
     const member = loneMember({ log: [1, 1, 1] });
     member.node.step(messageFrom(2, 'MsgSnap', { term: 2, snapshot: snapshotAt(2, 1) }));
     expect(member.node.basicStatus()).toMatchObject({ lastIndex: 3, hardState: { commit: 2 } });
@@ -43,7 +43,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(sent(member, 'MsgVoteResp')).toMatchObject([{ reject: true }]);
   });
 
-  it('is installed before later entries are applied, and the entries that it covers are not applied again', () => {
+  it('is installed first, and only the entries after it are then applied', () => {
     const storage = emptyStorage(voters);
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const appends: Message[] = [];
@@ -70,7 +70,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
     expect(applied).toEqual([6]);
   });
 
-  it('is acknowledged on its own if a newer snapshot arrives while it is being written', () => {
+  it('completes separately from a newer snapshot that arrives during the write', () => {
     const storage = emptyStorage(voters);
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });
     const step = (message: Message): Message | undefined => {
@@ -93,7 +93,7 @@ describe('a received snapshot (openraft eed681d5, etcd#18055)', () => {
   });
 });
 
-describe('a follower that has received a snapshot (hashicorp#212, cockroach#8659, braft#423)', () => {
+describe('a follower that is sent a snapshot (hashicorp#212, cockroach#8659, braft#423)', () => {
   function leaderThatSent(snapshotIndex: number): ReturnType<typeof loneMember> {
     const member = winElection(loneMember({ log: [1, 1, 1, 1] }), 2);
     member.node.step(messageFrom(2, 'MsgAppResp', { term: 2, index: 5 }));
@@ -107,7 +107,7 @@ describe('a follower that has received a snapshot (hashicorp#212, cockroach#8659
     return member;
   }
 
-  it('is sent the subsequent log entries instead of a newer snapshot, if the leader still has those entries', () => {
+  it("catches up from the leader's log afterwards, even if a newer snapshot exists", () => {
     const member = leaderThatSent(3);
     member.node.propose([bytes('x'), bytes('y')]);
     member.drain();
@@ -162,14 +162,14 @@ it('an idle group keeps sending heartbeats and notices the loss of its leader (c
   expect(roles).toContain('leader');
 });
 
-describe('a leader whose transfer is interrupted (hashicorp#487, hashicorp#696)', () => {
+describe('a leader whose leadership transfer is interrupted (hashicorp#487, hashicorp#696)', () => {
   const lost: readonly { readonly name: string; readonly lose: (message: Message) => boolean }[] = [
     { name: 'the MsgTimeoutNow to the target is lost', lose: ({ type }) => type === 'MsgTimeoutNow' },
     { name: 'the target never catches up', lose: ({ to }) => to === 2 },
     { name: 'the target loses its election', lose: ({ type, from }) => type === 'MsgVote' && from === 2 },
   ];
 
-  it.each(lost)('accepts proposals again when $name', ({ lose }) => {
+  it.each(lost)('does not block proposals permanently if $name', ({ lose }) => {
     const network = new Network([1, 2, 3], { checkQuorum: true, preVote: true });
     const leader = network.elect(1);
     network.isolate(2);
@@ -194,7 +194,7 @@ describe('a leader whose transfer is interrupted (hashicorp#487, hashicorp#696)'
     for (const member of network.members.values()) expect(member.appliedTexts()).toEqual(['a', 'b']);
   });
 
-  it('discards the transfer if it is deposed and re-elected', () => {
+  it('forgets the transfer after being deposed and re-elected', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     network.lose = ({ type }) => type === 'MsgTimeoutNow';

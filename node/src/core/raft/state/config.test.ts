@@ -14,7 +14,7 @@ describe('the configuration of a replica', () => {
     expect(validate(config)).toEqual([]);
   });
 
-  it('is rejected with all its errors at once', () => {
+  it('is rejected with a list of all its errors if it is invalid', () => {
     const errors = validate({ ...config, id: 0, heartbeatTicks: 0, electionTicks: 0, maxInflightMsgs: 0 });
     expect(errors).toEqual([
       'id must be a positive integer',
@@ -30,7 +30,7 @@ describe('the configuration of a replica', () => {
     [{ maxSizePerMsgBytes: 100, maxInflightBytes: 99 }, 'maxInflightBytes must be at least maxSizePerMsgBytes'],
     [{ maxCommittedSizePerReadyBytes: 0 }, 'maxCommittedSizePerReadyBytes must be greater than 0'],
     [{ readOnlyOption: 'leaseBased' as const }, 'checkQuorum must be enabled when readOnlyOption is leaseBased'],
-  ])('is rejected with %o', (change, error) => {
+  ])('is rejected if it contains %o', (change, error) => {
     expect(validate({ ...config, ...change })).toEqual([error]);
     expect(() => new RawNode({ ...config, ...change })).toThrow(error);
   });

@@ -2,13 +2,16 @@
 
 import type { Entry, LogIndex, Term } from '../model/types.ts';
 
-/** Identifies a whole log prefix: two prefixes have the same chain if and only if they hold the same entries. */
+/**
+ * A number that identifies a log prefix. Two prefixes have the same chain if and only if they contain the same entries.
+ */
 export type Chain = number;
 
 export const emptyChain: Chain = 0;
 
 /**
- * Assigns a number to each log prefix, so that prefixes can be compared without collisions by comparing two numbers.
+ * Assigns a unique number to each distinct log prefix, so that comparing two prefixes only requires comparing two
+ * numbers.
  */
 export class Chains {
   readonly #ids = new Map<string, Chain>();
@@ -23,7 +26,10 @@ export class Chains {
   }
 }
 
-/** A log, stored as the chains of its prefixes above a base index. */
+/**
+ * A model of a log. For each index from the base index onward, it stores the chain of the prefix that ends at that
+ * index.
+ */
 export class LogMirror {
   baseIndex: LogIndex;
   #chains: Chain[];

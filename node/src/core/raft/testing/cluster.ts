@@ -20,8 +20,8 @@ export interface ClusterOptions {
   readonly faults?: Faults | undefined;
   /**
    * Permits only changes that leave a majority of the old voters in the group, because other changes can make elections
-   * impossible. A configuration takes effect when it is applied, so a remaining voter that has not applied it still
-   * needs votes from the removed voters. Those voters reject the vote request if their logs are longer (etcd#10563).
+   * impossible. A configuration takes effect when it is applied. Until a remaining voter applies the change, it still
+   * needs votes from the removed voters, which reject the vote request if their logs are longer (etcd#10563).
    */
   readonly safeChanges?: boolean | undefined;
 }
@@ -30,9 +30,9 @@ const maxMessagesInFlight = 400;
 const electionTicks = 5;
 
 /**
- * Simulates replicas with disks that lag and crash, and a network that drops, duplicates and reorders messages. It uses
- * one thread and no clock, so a run is deterministic. Messages, writes and applies advance only when the caller steps
- * them.
+ * Simulates a Raft group. Disks can lag, replicas can crash, and the network can drop, duplicate and reorder messages.
+ * The simulation uses one thread and no clock, so a run is deterministic. The caller triggers each message delivery,
+ * disk write and apply step.
  */
 export class Cluster {
   readonly nodes: readonly SimNode[];

@@ -61,7 +61,7 @@ export function sent(member: Member, type: MessageType): readonly Message[] {
   return member.drain().filter((message) => message.type === type);
 }
 
-/** Returns the terms of the log in storage, from the first index on. */
+/** Returns the term of each stored log entry, in index order. */
 export function termsInLog(member: Member): readonly Term[] {
   const { storage } = member;
   const terms: Term[] = [];
