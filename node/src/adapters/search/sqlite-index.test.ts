@@ -76,16 +76,20 @@ test.each(['c1 OR c2', 'example NOT c1', '*', '"', 'xample', '_c616e6e', '京都
   },
 );
 
-test('a search for the text of any title finds that title', { tags: ['slow'] }, () => {
-  const index = indexOf([]);
-  const unit = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' }), fc.string());
-  fc.assert(
-    fc.property(fc.string({ unit }), (title) => {
-      put(index, [link(1, { title })]);
-      expect(codes(index, { text: `c1 ${title}` })).toEqual(['c1']);
-    }),
-  );
-});
+test(
+  'a link can be found by searching for its title, whatever characters the title contains',
+  { tags: ['slow'] },
+  () => {
+    const index = indexOf([]);
+    const unit = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' }), fc.string());
+    fc.assert(
+      fc.property(fc.string({ unit }), (title) => {
+        put(index, [link(1, { title })]);
+        expect(codes(index, { text: `c1 ${title}` })).toEqual(['c1']);
+      }),
+    );
+  },
+);
 
 test("filters match exactly, and a link's text cannot imitate a filter token", () => {
   const index = indexOf([
@@ -102,7 +106,7 @@ test("filters match exactly, and a link's text cannot imitate a filter token", (
   expect(codes(index, { disabled: false, text: 'org' })).toEqual(['c3', 'c1']);
 });
 
-test('for a common prefix, row-by-row matching returns the same results as an index lookup', () => {
+test('for a frequent prefix, row-by-row matching returns the same results as an index lookup', () => {
   const titles = ['common', 'common', 'uncommon'];
   const links = Array.from({ length: 60 }, (_, n) => link(n, { title: titles[n % 3] ?? '' }));
   const sampled = indexOf(links.map((one) => ({ ...one, createRevision: one.createRevision * sampleStride })));

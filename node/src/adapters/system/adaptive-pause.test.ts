@@ -23,7 +23,7 @@ it('a thread does not pause if it never waits for a core', async () => {
   expect(await work(5, 5)).toBe(0);
 });
 
-it('a thread pauses for as long as it waited for a core, but for at most three times its CPU time', async () => {
+it('a thread pauses for as long as it waited for a core, up to three times the CPU time that it used', async () => {
   const { work } = thread();
   expect(await work(5, 9)).toBe(4);
   expect(await work(2, 100)).toBe(6);

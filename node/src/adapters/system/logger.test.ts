@@ -5,12 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
-test.skipIf(!existsSync('/dev/full'))('drops log lines while the disk is full, and writes later ones', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'logger-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const file = join(directory, 'log');
-  // A newly opened file gets the lowest free descriptor, which here is standard output.
-  const program = `
+test.skipIf(!existsSync('/dev/full'))(
+  'drops log lines while the disk is full, and resumes logging when there is space again',
+  () => {
+    const directory = mkdtempSync(join(tmpdir(), 'logger-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const file = join(directory, 'log');
+    // A newly opened file gets the lowest free descriptor, which here is standard output.
+    const program = `
     import { closeSync, openSync } from 'node:fs';
     import { newLogger } from ${JSON.stringify(new URL('logger.ts', import.meta.url).href)};
     const logger = newLogger({ level: 'info', node: 'a', thread: 'main' });
@@ -21,7 +23,8 @@ test.skipIf(!existsSync('/dev/full'))('drops log lines while the disk is full, a
     closeSync(1);
     openSync(${JSON.stringify(file)}, 'w');
     logger.info({}, 'written');`;
-  const result = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
-  expect(result).toMatchObject({ status: 0 });
-  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ msg: 'written' });
-});
+    const result = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
+    expect(result).toMatchObject({ status: 0 });
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ msg: 'written' });
+  },
+);

@@ -14,7 +14,7 @@ it("admits the next waiting caller when a slot is released, and removes that cal
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-it('gives no slot to an aborted caller', async () => {
+it('does not grant a slot to a caller whose signal is aborted', async () => {
   const slots = new Slots(1);
   await slots.take();
   const aborted = new AbortController();

@@ -39,7 +39,7 @@ describe('free disk space', () => {
 });
 
 describe.skipIf(process.platform !== 'linux')('the priority of a thread', () => {
-  it('is lowered for that thread alone', async () => {
+  it('can be lowered without affecting the main thread', async () => {
     const script = `
       const { readFileSync } = require('node:fs');
       import(${JSON.stringify(import.meta.resolve('./thread-priority.ts'))}).then(({ lowerThreadPriority }) => {
@@ -56,7 +56,7 @@ describe.skipIf(process.platform !== 'linux')('the priority of a thread', () => 
 });
 
 describe('systemTimers', () => {
-  it('run scheduled callbacks but not cancelled ones', async () => {
+  it('a scheduled callback runs unless it is cancelled', async () => {
     const result: string[] = [];
     const cancel = systemTimers.after(0, () => result.push('cancelled'));
     cancel();
@@ -69,7 +69,7 @@ describe('systemTimers', () => {
     expect(result).toEqual(['kept']);
   });
 
-  it('do not fire immediately if the delay is very long', async () => {
+  it('a timer with a very long delay does not fire immediately', async () => {
     let fired = false;
     const cancel = systemTimers.after(Number.MAX_SAFE_INTEGER, () => {
       fired = true;
@@ -97,7 +97,7 @@ describe('writeFileAtomic', () => {
     expect(readdirSync(directory)).toEqual(['identity']);
   });
 
-  it('fails if the directory is missing, whereas removing a missing file succeeds', () => {
+  it('throws if the directory is missing', () => {
     expect(() => {
       writeFileAtomic(join(directory, 'no', 'identity'), utf8('x'));
     }).toThrow(/ENOENT/);
@@ -106,19 +106,19 @@ describe('writeFileAtomic', () => {
 });
 
 describe('a data directory', () => {
-  it('is created idempotently, with its parents', () => {
+  it('is created with its parent directories, and can safely be prepared again', () => {
     const path = join(directory, 'a', 'b');
     const paths = prepareDataDir(path);
     expect(prepareDataDir(path)).toEqual(paths);
     expect(paths.pidFile).toBe(join(path, 'pid'));
   });
 
-  it('produces an error with advice if it cannot be used', () => {
+  it('is rejected with troubleshooting advice if its path is unusable', () => {
     writeFileSync(join(directory, 'file'), '');
     expect(() => prepareDataDir(join(directory, 'file'))).toThrow(/cannot use data directory.*check the path/);
   });
 
-  it('records its owner in a pid file, which the next owner replaces', () => {
+  it('has a pid file that identifies the process that currently owns the directory', () => {
     const paths = prepareDataDir(directory);
     expect(readPidFile(paths)).toBeUndefined();
     expect(ownerAdvice(paths)).toMatch(/^another process is using/);
@@ -132,7 +132,7 @@ describe('a data directory', () => {
     expect(readPidFile(paths)).toBeUndefined();
   });
 
-  it('treats a damaged pid file as missing', () => {
+  it('is treated as having no pid file if the file is damaged', () => {
     const paths = prepareDataDir(directory);
     for (const content of ['', 'x', '-1', '0', '12x', Buffer.from([0xff, 0xfe])]) {
       writeFileSync(paths.pidFile, content);

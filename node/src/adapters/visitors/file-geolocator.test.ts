@@ -9,17 +9,17 @@ import { FileGeolocator } from './file-geolocator.ts';
 import { TrustedProxies } from './trusted-proxies.ts';
 
 test.each([
-  ['an untrusted peer', '192.0.2.1', '198.51.100.1', '192.0.2.1'],
-  ['a trusted peer', '10.0.0.1', '198.51.100.1', '198.51.100.1'],
-  ['a trusted peer without the header', '10.0.0.1', '', '10.0.0.1'],
-  ['an entry that the client forged', '10.0.0.1', '203.0.113.9, 198.51.100.1', '198.51.100.1'],
-  ['two proxies', '::1', ',198.51.100.1 ,\t10.9.9.9', '198.51.100.1'],
-  ['a dual-stack listener', '::ffff:10.0.0.1', '::ffff:198.51.100.1', '198.51.100.1'],
-  ['a port', 'fd00::1', '198.51.100.1:4711', '198.51.100.1'],
-  ['an IPv6 address with a port', '10.0.0.1', '[2001:db8::1]:4711', '2001:db8::1'],
-  ['an entry that is not an address', '10.0.0.1', '198.51.100.1, unknown', undefined],
-  ['a closed connection', '', '198.51.100.1', undefined],
-])('finds the client address with %s', (_, peer, forwardedFor, client) => {
+  ['the peer is untrusted', '192.0.2.1', '198.51.100.1', '192.0.2.1'],
+  ['the peer is trusted', '10.0.0.1', '198.51.100.1', '198.51.100.1'],
+  ['a trusted peer sends no X-Forwarded-For header', '10.0.0.1', '', '10.0.0.1'],
+  ['the client forges an X-Forwarded-For entry', '10.0.0.1', '203.0.113.9, 198.51.100.1', '198.51.100.1'],
+  ['the request passes through two proxies', '::1', ',198.51.100.1 ,\t10.9.9.9', '198.51.100.1'],
+  ['the listener is dual-stack', '::ffff:10.0.0.1', '::ffff:198.51.100.1', '198.51.100.1'],
+  ['the forwarded IPv4 address has a port', 'fd00::1', '198.51.100.1:4711', '198.51.100.1'],
+  ['the forwarded IPv6 address has a port', '10.0.0.1', '[2001:db8::1]:4711', '2001:db8::1'],
+  ['an X-Forwarded-For entry is not an address', '10.0.0.1', '198.51.100.1, unknown', undefined],
+  ['the connection is closed', '', '198.51.100.1', undefined],
+])('determines the client address when %s', (_, peer, forwardedFor, client) => {
   expect(new TrustedProxies(['10.0.0.0/8', '::1', 'fd00::/8']).clientAddress(peer, forwardedFor)).toBe(client);
 });
 
@@ -31,7 +31,7 @@ test('reads nested and flat records, and ignores values that are not country cod
   const database = new CountryDatabase(
     countryFile({ '32.1.0.0/16': 'DE', '198.51.100.0/24': { country_code: 'JP' }, '203.0.113.0/24': '=1+1' }),
   );
-  // 2001:: starts with the same bits as 32.1.0.0.
+  // The IPv6 prefix 2001:: has the same leading bits as the IPv4 prefix 32.1.0.0/16, but must not match it.
   const addresses = ['32.1.2.3', '198.51.100.7', '203.0.113.1', '10.0.0.1', '2001:db8::1'];
   expect(addresses.map((address) => database.countryOf(address))).toEqual([
     'DE',
