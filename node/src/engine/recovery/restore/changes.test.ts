@@ -24,7 +24,7 @@ async function stateOf(chunks: ChunkCluster) {
   ];
 }
 
-it('a transaction updates rows that are stored in chunks, and a restore contains all its changes', async () => {
+it('a transaction can update rows that are stored in chunks, and all of its changes survive a restore', async () => {
   const old = await ChunkCluster.start({ nodes: 3 });
   const isQuiet = (): boolean => old.nodes.every(({ driver }) => driver.watch.latest[0]?.view.generations.length === 1);
   await write(old.cluster, engineAt(old.cluster, 0), create('hello', 'https://old/'));

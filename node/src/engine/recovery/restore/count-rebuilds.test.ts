@@ -41,7 +41,10 @@ it('the restore count increases with each restore, regardless of the source clus
   const { bucket, rebuild } = await lostCluster();
   const second = await rebuild();
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters: second.platters });
-  await fresh.until('its checkpoint', () => fresh.objects(`${second.clusterId}/checkpoints/`).length > 0);
+  await fresh.until(
+    'a checkpoint of the new cluster',
+    () => fresh.objects(`${second.clusterId}/checkpoints/`).length > 0,
+  );
   const third = await rebuild();
   const fourth = await rebuild({ cluster: second.from, again: true });
   const fifth = await rebuild({ cluster: second.clusterId, again: true });
@@ -61,7 +64,7 @@ it('an interrupted restore is counted once', async () => {
 });
 
 it.each(['denied', 'invalid', 'unavailable'] as const)(
-  'a restore continues if it gets the error "%s" when it reads another cluster\'s manifest',
+  'if reading another cluster\'s manifest fails with the error "%s", the restore continues',
   async (kind) => {
     const { context, map } = await lostCluster();
     const { objects } = context.from;
@@ -88,7 +91,7 @@ it('a restore of a specified cluster does not need permission to list the whole 
 });
 
 it.each([undefined, 'many', 2 ** 40])(
-  'if a manifest has no policy or an invalid restore count (%s), it counts as one restore',
+  'a manifest with no policy or with an invalid restore count (%s) is counted as one restore',
   async (count) => {
     const { context, map, rebuild } = await lostCluster();
     const clusterId = mintClusterId(context.random);
@@ -100,14 +103,14 @@ it.each([undefined, 'many', 2 ** 40])(
   },
 );
 
-it.each(['manifest', 'mark'])(
+it.each(['manifest', 'superseded-by'])(
   "if a cluster's %s object is corrupt, the restore count of that cluster is still not reused",
   async (damaged) => {
     const { context, map, rebuild } = await lostCluster();
     const again = { cluster: map.clusterId, again: true };
     await rebuild();
     const { clusterId } = await rebuild(again);
-    const name = damaged === 'mark' ? supersededName(clusterId) : clusterManifestName(clusterId, 1);
+    const name = damaged === 'superseded-by' ? supersededName(clusterId) : clusterManifestName(clusterId, 1);
     await context.from.objects.delete(name, { timeoutMs: 1000 });
     await context.from.objects.put(name, new Uint8Array(100_000), { timeoutMs: 1000 });
     expect((await rebuild(again)).count).toBeGreaterThan(2);
@@ -130,7 +133,7 @@ async function append({ cluster }: ChunkCluster, request: number): Promise<numbe
 }
 
 it.each(['first', 'second'])(
-  'no message number is reused if a cluster is lost twice and then restored from the %s backup (ST-I1)',
+  "if a cluster is lost again and restored from the %s cluster's backup, no message number is reused (ST-I1)",
   async (backup) => {
     const first = await ChunkCluster.start({ nodes: 1 });
     const { bucket } = first;
@@ -139,7 +142,10 @@ it.each(['first', 'second'])(
     numbers.push(await append(first, 2));
     const once = await rebuildInMemory(rebuildContext(bucket, first.cluster.nowMs, 1), 1);
     const second = await ChunkCluster.start({ nodes: 1, bucket, platters: once.platters });
-    await second.until('its checkpoint', () => second.objects(`${once.report.clusterId}/checkpoints/`).length > 0);
+    await second.until(
+      'a checkpoint of the new cluster',
+      () => second.objects(`${once.report.clusterId}/checkpoints/`).length > 0,
+    );
     numbers.push(await append(second, 3));
     const options = backup === 'first' ? { cluster: once.report.from, again: true } : {};
     const { platters } = await rebuildInMemory(rebuildContext(bucket, second.cluster.nowMs, 2), 1, options);

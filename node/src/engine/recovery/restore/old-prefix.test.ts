@@ -17,12 +17,15 @@ async function oldCluster(): Promise<ChunkCluster> {
   return old;
 }
 
-// docs/operations/backup.md tells operators to delete these checkpoints.
+// docs/operations/backup.md tells operators to delete the old cluster's checkpoints.
 it('after a restore with `adopt`, the old checkpoints can be deleted once the new cluster has a checkpoint', async () => {
   const { bucket, cluster } = await oldCluster();
   const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters, sealAfterBytes: 1e9 });
-  await fresh.until('its checkpoint', () => fresh.objects(`${report.clusterId}/checkpoints/`).length > 0);
+  await fresh.until(
+    'a checkpoint of the new cluster',
+    () => fresh.objects(`${report.clusterId}/checkpoints/`).length > 0,
+  );
   for (const name of fresh.objects(`${report.from}/checkpoint`)) bucket.delete(name);
   const again = await rebuildInMemory(rebuildContext(bucket, fresh.cluster.nowMs, 2), 1);
   expect(again.report).toMatchObject({ from: report.clusterId, problems: [], damaged: [] });

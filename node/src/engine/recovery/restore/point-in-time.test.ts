@@ -18,7 +18,7 @@ const options: ChunkClusterOptions = {
   work: { window },
 };
 
-/** Lets two checkpoint intervals pass while the object store is available. Returns the time afterwards. */
+/** Lets two checkpoint intervals pass while the object store is available, and then returns the current time. */
 async function settle(chunks: ChunkCluster): Promise<number> {
   const untilMs = chunks.cluster.nowMs + 2 * checkpointEveryMs;
   await chunks.until('a checkpoint', () => chunks.cluster.nowMs > untilMs);
@@ -31,8 +31,8 @@ async function pass(chunks: ChunkCluster, hours: number): Promise<void> {
 }
 
 /**
- * Writes in bursts that are hours apart, and leaves the second shard idle. Then restores the cluster to random points
- * in time and checks the results.
+ * Writes to the first shard in bursts that are hours apart, while the second shard stays idle. Then restores the
+ * cluster to random points in time and checks the results.
  */
 async function checkRandomTimes(seed: number, bursts: number, times: number): Promise<void> {
   const random = new SimRandom(seed);
@@ -72,13 +72,13 @@ async function checkRandomTimes(seed: number, bursts: number, times: number): Pr
   }
 }
 
-describe('a restore to a time in the retention window (M-I9)', () => {
-  it('restores each shard to a state that precedes the requested time by at most one checkpoint interval', async () => {
+describe('point-in-time restore within the retention window (M-I9)', () => {
+  it('each shard is restored to a state from at most one checkpoint interval before the requested time', async () => {
     await checkRandomTimes(1, 9, 6);
   });
 
   it(
-    'restores the correct state for 200 random times in a history that includes merges and an idle shard',
+    'the state is correct at 200 random restore times, even with chunk merges and an idle shard',
     { tags: ['slow'] },
     async () => {
       await checkRandomTimes(2, 30, 100);
@@ -86,7 +86,7 @@ describe('a restore to a time in the retention window (M-I9)', () => {
     },
   );
 
-  it('reuses no revision of an undone write, and marks the source as superseded unless `copy` is set', async () => {
+  it('a restore does not reuse revisions, and it marks the source cluster as superseded unless `copy` is set', async () => {
     const chunks = await clusterWithBackups(options);
     await putKey(chunks, 0, 'good');
     const atMs = await settle(chunks);
@@ -107,7 +107,7 @@ describe('a restore to a time in the retention window (M-I9)', () => {
   });
 });
 
-it('if a cluster is restored twice, the second new cluster reuses no revision of the first new cluster', async () => {
+it('if a cluster is restored twice, the second restored cluster does not reuse the revisions of the first', async () => {
   const source = await clusterWithBackups(options);
   const { bucket } = source;
   await putKey(source, 0, 'good');
@@ -158,7 +158,7 @@ it('objects in the retention window are kept even if the node’s clock is days 
   expect((await keysOf(restored))[0]).toBe('first');
 });
 
-it('a restore with `copy` resumes under the same cluster ID, and rejects a target store that is in use', async () => {
+it("an interrupted restore with `copy` can be resumed, but the target cannot be the source cluster's store", async () => {
   const chunks = await clusterWithBackups(options);
   await putKey(chunks, 0, 'x'.repeat(500));
   await chunks.until('a chunk', () => chunks.objects('/manifests/00000001/').length > 1);
