@@ -9,7 +9,7 @@ import { loopbackSender, startLoopback } from './testing/loopback.ts';
 const get = (url: string, timeoutMs = 5000): OutboundRequest => ({ method: 'GET', url, headers: {}, timeoutMs });
 
 test.each(['127.0.0.1', 'receiver.test', '2130706433', '0x7f.1', '127.0.0.1.', '[::ffff:127.0.0.1]'])(
-  'refuses to connect to a loopback server that is addressed as %s',
+  "does not connect to a loopback server when the URL's host is %s",
   async (host) => {
     const server = await startLoopback();
     for (const scheme of ['http', 'https']) {
@@ -40,7 +40,7 @@ test('sends to an allowed network, and reuses the connection', async () => {
   expect(server.connections()).toBe(1);
 });
 
-test('retries on a new connection if the server closes a reused one', async () => {
+test('if the server closes a reused connection, retries the request on a new connection', async () => {
   const server = await startLoopback((_, response) => (server.requests.length === 2 ? response.destroy() : 200));
   const sender = loopbackSender();
   for (let i = 0; i < 2; i++) expect(await sender.send(get(server.origin))).toMatchObject({ status: 200 });

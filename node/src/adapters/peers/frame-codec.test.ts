@@ -87,14 +87,17 @@ it('splits a frame so that no part has more items than a receiver accepts', () =
   expect(decoded(parts).raft.map(({ shard }) => shard)).toEqual(raft.map(({ shard }) => shard));
 });
 
-/** Returns the name of a protobuf enum value, normalized for comparison with the core's names. */
+/**
+ * Returns the name of a protobuf enum value in lower case, without its prefix and underscores, for comparison with the
+ * TypeScript name.
+ */
 function nameOf(schema: DescEnum, prefix: string, number: number | undefined): string {
   const name = schema.value[number ?? 0]?.name.slice(prefix.length) ?? '';
   return name.replaceAll('_', '').toLowerCase();
 }
 
 /**
- * Returns the protobuf JSON that the generated code should produce when it decodes a Raft message. Does not apply to
+ * Returns the expected protobuf JSON of a Raft message after the generated code has decoded it. Does not apply to
  * heartbeats in compact form.
  */
 function expectedMessage({ shard, message }: GroupMessage): JsonValue {
@@ -155,7 +158,7 @@ it('is wire-compatible with the generated protobuf code in both directions', () 
   );
 });
 
-it('a node heartbeat distinguishes a full disk from unknown free space, and truncates long error messages', () => {
+it('in a node heartbeat, keeps zero free space distinct from unknown free space, and truncates long errors', () => {
   const rest = {
     chunksHeld: 3,
     chunkBytes: 0,
@@ -177,7 +180,7 @@ it('a node heartbeat distinguishes a full disk from unknown free space, and trun
   expect(long?.chunkProblem).toMatch(/^€{169}…$/);
 });
 
-it('encodes each type, kind and status as the protobuf enum value of the same name', () => {
+it('encodes each message type, entry type, request kind and reply status as the matching protobuf enum value', () => {
   const generatedOf = (frame: PeerFrame) =>
     fromBinary(PeerFrameSchema, new Uint8Array(new FrameEncoder(generous).encode(frame).parts[0] ?? []));
   for (const type of everyMessageType) {
@@ -233,26 +236,26 @@ it('returns a fault instead of throwing when it decodes arbitrary or corrupt byt
 });
 
 it.each<[string, JsonObject, string]>([
-  ['an unknown type', { messages: [{ type: 99, from: 1, to: 2 }] }, 'message type 99'],
-  ['no type', { messages: [{ from: 1, to: 2 }] }, 'type'],
-  ['no sender', { heartbeats: [{ to: 2 }] }, 'sender'],
+  ['a message of unknown type', { messages: [{ type: 99, from: 1, to: 2 }] }, 'message type 99'],
+  ['a message that has no type', { messages: [{ from: 1, to: 2 }] }, 'type'],
+  ['a heartbeat that has no sender', { heartbeats: [{ to: 2 }] }, 'sender'],
   [
     'a gap between entries',
     { messages: [{ type: 4, from: 1, to: 2, term: 3, index: 5, entries: [{ term: 3, index: 7, type: 1 }] }] },
     'entry 7, expected 6',
   ],
   [
-    'an entry from a later term',
+    'an entry whose term is later than the term of its message',
     { messages: [{ type: 4, from: 1, to: 2, term: 3, entries: [{ term: 4, index: 1, type: 1 }] }] },
     'term 4',
   ],
   [
-    'decreasing terms',
+    'an entry whose term is earlier than the term of the preceding entry',
     { messages: [{ type: 4, from: 1, to: 2, term: 3, logTerm: 2, entries: [{ term: 1, index: 1, type: 1 }] }] },
     'term 1',
   ],
   [
-    'an entry without a type',
+    'an entry that has no type',
     { messages: [{ type: 4, from: 1, to: 2, entries: [{ term: 1, index: 1 }] }] },
     'entry of unknown type',
   ],
@@ -264,8 +267,8 @@ it.each<[string, JsonObject, string]>([
     'MsgSnap',
   ],
   ['a number above 2^53', { clockMs: '1152921504606846976' }, '2^53'],
-  ['a request without a kind', { requests: [{ id: 1 }] }, 'kind'],
-  ['a reply without a status', { replies: [{ id: 1 }] }, 'status'],
+  ['a request that has no kind', { requests: [{ id: 1 }] }, 'kind'],
+  ['a reply that has no status', { replies: [{ id: 1 }] }, 'status'],
 ])('drops a frame with %s', (_what, frame, fault) => {
   const result = decodeFrame(toBinary(PeerFrameSchema, fromJson(PeerFrameSchema, frame)));
   expect('fault' in result ? result.fault : 'accepted').toContain(fault);
@@ -277,7 +280,7 @@ it('rejects a part with too many items', () => {
   expect('fault' in result ? result.fault : 'accepted').toContain('more than');
 });
 
-it('rejects a part with too many replica IDs in total, in packed or unpacked encoding', () => {
+it('rejects a part whose messages together list too many replica IDs, whether packed or unpacked', () => {
   const withIds = (count: number): GroupMessage => {
     const ids = Array<number>(count).fill(1);
     const confState = { voters: ids, learners: ids, votersOutgoing: ids, learnersNext: ids, autoLeave: false };
@@ -307,7 +310,7 @@ it('does not count log entries toward the item limit, because senders limit entr
   expect(decoded(parts).raft[0]?.message.entries.length).toBe(entries.length);
 });
 
-it('rejects a part with too many entries in total across its messages', () => {
+it('rejects a part whose messages together contain too many entries', () => {
   const outcome = (counts: readonly number[]): string => {
     const entry = { term: 0, index: 0, type: 'normal' as const, data: new Uint8Array(0) };
     const raft = counts.map((length) => {
@@ -323,7 +326,7 @@ it('rejects a part with too many entries in total across its messages', () => {
 
 it('skips unknown fields that a later version added', () => {
   const known = new FrameEncoder(generous).encode(frameOf({ clockMs: 12, mapEpoch: 3 })).parts[0] ?? new Uint8Array(0);
-  // Fields 100 to 103: varint of ten bytes, bytes, fixed64, fixed32.
+  // Unknown fields 100 to 103, in this order: a ten-byte varint, a byte string, a fixed64 and a fixed32.
   const later = [
     0xa0,
     6,
