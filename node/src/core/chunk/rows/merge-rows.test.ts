@@ -69,7 +69,7 @@ describe('a merge', () => {
     expect(await batches(small)).toEqual([10]);
   });
 
-  it('keeps the row with the highest revision from any source', async () => {
+  it('keeps the row with the highest revision for each key, regardless of its source', async () => {
     const old = [pair('a', 'a1', 1), pair('b', 'b9', 9)];
     const young = [pair('a', 'a5', 5), pair('b', 'b4', 4), pair('c', 'c6', 6)];
     expect(await merge([young, old])).toEqual({
@@ -106,7 +106,7 @@ describe('a merge', () => {
     expect(merged).toEqual({ rows: [dead], dropped: [link('gone', 3)] });
   });
 
-  it("loses no rows: the row sums of the output and of the dropped rows add up to the input's row sum", async () => {
+  it("loses no rows: the input's row sum equals the row sum of the kept and dropped rows", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(stateRows, { maxLength: 5 }), fc.boolean(), async (sources, isOldest) => {
         const { rows, dropped } = await merge(sources, () => isOldest);

@@ -21,7 +21,7 @@ function remainders(asOfMs: number, ...rows: readonly ChunkRow[]): (ChunkRow | u
 }
 
 describe('retention of stream rows in a merge', () => {
-  it('drops the batches that precede the first retained message, and trims the batch that contains that message', () => {
+  it('drops all messages before the first retained message, even if a batch has to be trimmed', () => {
     const rows = [
       headRow('s', { first: 5 }),
       batchRow('s', 1, 'a', 'b'),
@@ -59,7 +59,7 @@ describe('retention of stream rows in a merge', () => {
     expect(remainders(0, ...rows)).toEqual([rows[0], undefined, rows[2]]);
   });
 
-  it("evaluates age limits and TTLs at the merge's as-of time", () => {
+  it('evaluates age limits and TTLs at the time that is passed to the merge', () => {
     const retention = { ...keepAll, seconds: 10 };
     const marks = [{ number: 3, timeMs: 1000, bytes: 9 }];
     const rows = [headRow('s', { retention, marks }), batchRow('s', 1, 'a', 'b'), batchRow('s', 3, 'c')];

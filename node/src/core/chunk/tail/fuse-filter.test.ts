@@ -73,7 +73,7 @@ describe('a fuse filter', () => {
     expect([...twins].every((word) => filter.mayContain({ first: word, second: word }))).toBe(true);
   });
 
-  it('is rejected on decoding if bytes are missing or appended', () => {
+  it('fails to decode if its encoding is truncated or has trailing bytes', () => {
     const bytes = filterOf([utf8('a'), utf8('b')]).encode();
     expect(() => FuseFilter.decode(bytes.subarray(1))).toThrow(DecodeError);
     expect(() => FuseFilter.decode(bytes.subarray(0, -1))).toThrow(DecodeError);
@@ -82,7 +82,7 @@ describe('a fuse filter', () => {
 });
 
 describe('the segments of a filter', () => {
-  it('end at block boundaries, and each holds more than 32,000 keys unless the filter has a single segment', () => {
+  it('end at block boundaries, and hold more than 32,000 keys each if there are several segments', () => {
     for (const blocks of [1, 3, 170, 200, 256, 300, 420]) {
       const builder = new FilterBuilder();
       for (let block = 0; block < blocks; block++) {

@@ -67,7 +67,7 @@ export async function openBytes(
   return new ChunkReader({ tail, source, codec, loadBlock: options.loadBlock });
 }
 
-/** Opens a chunk and reads and checks everything in it. */
+/** Opens a chunk and verifies all of its contents. */
 export async function verifyBytes(bytes: Uint8Array): Promise<void> {
   await verifyChunk(await openBytes(bytes), { codec, describe: describeStateRow });
 }

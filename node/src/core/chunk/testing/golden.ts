@@ -6,7 +6,10 @@ import { buildChunk, sortedRows } from './chunks.ts';
 import type { BuiltChunk } from './chunks.ts';
 import { deadRow, kvRow, plausibleLinks, rowsOfLinks } from './state-rows.ts';
 
-/** A chunk that uses each feature of the format: all namespaces, tombstones, dictionaries, a timeline, prefixes. */
+/**
+ * The path of a chunk that uses every feature of the format: all namespaces, tombstones, dictionaries, a timeline and
+ * URL prefixes.
+ */
 export const goldenFile = new URL('../testdata/golden-v1.chunk', import.meta.url);
 
 /** The version of zstd that made the golden file. Other versions may compress to different bytes. */

@@ -9,16 +9,17 @@ import { batchRow } from './stream-rows.ts';
 export const longKeyBlocks: ChunkParameters = { ...defaultChunkParameters, blockMaxBytes: 2200, compressionLevel: 1 };
 
 /**
- * Returns up to 255 message rows. Their stream's name has the maximum length, and each row's separator is its whole
- * key.
+ * Returns up to 255 message rows of a stream whose name has the maximum length. When one of these rows starts a block,
+ * the block's separator is the row's whole key.
  */
 export function longKeyRows(count: number): ChunkRow[] {
   return Array.from({ length: count }, (_, i) => batchRow(`{${'a'.repeat(1022)}}`, i + 1, 'text'));
 }
 
 /**
- * Returns a value for each of the two index limits. With that value, exactly `blocks` blocks of long-key rows fill the
- * index. The first block's separator is empty.
+ * Returns two test cases, one for each limit on the size of a chunk's index. In each case, the limit is set so that the
+ * index is full after exactly `blocks` blocks of rows from `longKeyRows`. The first block's separator is empty, so it
+ * takes no space.
  */
 export function limitsFullAt(blocks: number) {
   const keyBytes = longKeyRows(1)[0]?.key.length ?? 0;

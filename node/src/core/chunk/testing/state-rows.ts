@@ -59,8 +59,8 @@ function word(i: number): string {
 }
 
 /**
- * Creates realistic links with rising revisions and times and random codes. The result depends only on `count` and
- * `seed`.
+ * Creates realistic links with random codes. Their creation revisions and creation times increase. The result depends
+ * only on `count` and `seed`.
  */
 export function plausibleLinks(count: number, seed = 1): Link[] {
   let state = seed;
