@@ -32,7 +32,7 @@ it('a reader at the end of a stream reads no chunk', async () => {
   expect(reads()).toBeGreaterThan(before);
 });
 
-it('while chunks are unavailable, appends and reads of hot messages succeed, but reads of cold messages fail', async () => {
+it('while chunks are unavailable, cold messages cannot be read, but appends and hot reads succeed', async () => {
   let isUnavailable = false;
   const next: ObjectFaults['next'] = () => ({ delayMs: 0, fault: isUnavailable ? 'throttled' : undefined });
   const { chunks, stream } = await withColdMessages({ next });

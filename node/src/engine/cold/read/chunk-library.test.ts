@@ -113,7 +113,7 @@ describe('a chunk that is only in the object store', () => {
 
 it.each([
   ['is truncated', built.bytes.subarray(0, -1)],
-  ['has a wrong byte', built.bytes.map((byte, i, { length }) => (i === length - 1 ? ~byte : byte))],
+  ['has a corrupt byte', built.bytes.map((byte, i, { length }) => (i === length - 1 ? ~byte : byte))],
 ])("if the stored object %s, reads fail until a holder's copy is available", async (_, damaged) => {
   const { lookUp, bucket, copies } = newLibrary({ holders: ['other'] });
   bucket.delete(name);
@@ -137,7 +137,7 @@ it('skips holders that have left the cluster', async () => {
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
 });
 
-it('waits for at most two slow holders, so that time remains to read from the object store', async () => {
+it('waits for at most two slow holders, which leaves time to read from the object store', async () => {
   const { lookUp, requests } = newLibrary({ holders: ['slow1', 'gone', 'slow2', 'slow3'] });
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['store', 'store'] });
   // Two slow holders are tried for the tail, and two for the block.
@@ -153,7 +153,7 @@ it('spreads the reads of a chunk over its holders', async () => {
 });
 
 describe('the disk cache', () => {
-  it('serves repeated reads of a block, and also of a tail if the tail does not fit in memory', async () => {
+  it('serves repeated reads of a block, and of a tail that does not fit in memory', async () => {
     const { lookUp } = newLibrary({ tailCacheBytes: 0 });
     expect(await lookUp(rowOf(7).key)).toMatchObject({ value: rowOf(7).value, tiers: ['store', 'store'] });
     expect(await lookUp(rowOf(7).key)).toEqual({ value: rowOf(7).value, tiers: ['cache', 'cache'], gets: [] });

@@ -51,7 +51,10 @@ it("opening an idle stream takes one object store request, or two if the chunk's
   const [engine, node] = [engineAt(chunks.cluster, 0), defined(chunks.nodes[0], 'node')];
   for (let i = 0; i < streams; i++) await write(chunks.cluster, engine, append(`idle${i}`));
   await chunks.until('a chunk', () => node.driver.watch.latest[0]?.view.records?.chunks.length === 1);
-  await chunks.until('rest', () => node.driver.watch.latest[0]?.view.generations.length === 1);
+  await chunks.until(
+    'all sealed generations to retire',
+    () => node.driver.watch.latest[0]?.view.generations.length === 1,
+  );
   // Removes the nodes' copies, so that the rows can be read only from the object store.
   for (const { files } of chunks.nodes) for (const name of files.files.keys()) await files.remove(name);
   let needs: string[] = [];
@@ -68,8 +71,8 @@ it("opening an idle stream takes one object store request, or two if the chunk's
     expect(result).toMatchObject({ kind: 'streamRead', head: { next: 2 } });
     return { needs, requests: [...faults.seen] };
   };
-  // The first read also fetches the chunk's tail (its index and filter), which then stays in memory. The stream head
-  // and the message are in one block.
+  // The first read also fetches the chunk's tail (the index and filter), which then stays in memory. One block contains
+  // both the stream head and the message.
   expect(await open('idle0')).toEqual({ needs: ['row', 'page'], requests: ['getRange', 'getRange'] });
   const others: Awaited<ReturnType<typeof open>>[] = [];
   for (let i = 1; i < streams / 2; i++) others.push(await open(`idle${i}`));

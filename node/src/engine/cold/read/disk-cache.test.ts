@@ -7,7 +7,7 @@ import { DiskCache } from './disk-cache.ts';
 import type { DiskCacheOptions } from './disk-cache.ts';
 
 const partBytes = 4096;
-/** Each of the 17 files holds four parts. */
+/** The cache is divided into 17 files, each of which holds four parts. */
 const maxBytes = 17 * 4 * partBytes;
 
 function newCache(more: Pick<DiskCacheOptions, 'reservedBytes'> = {}) {
@@ -53,11 +53,11 @@ describe('chunk parts in the disk cache', () => {
     for (let i = 0; i < 10; i++) expect(await readPart(cache, i)).toEqual(part(i));
     expect(await readPart(cache, 10)).toBeUndefined();
     expect(await cache.read('other', 0, partBytes)).toBeUndefined();
-    expect(await cache.read('chunk', 0, partBytes - 1), 'another length').toBeUndefined();
+    expect(await cache.read('chunk', 0, partBytes - 1), 'a read with a different length').toBeUndefined();
     expect(seen).toEqual({ bytes: 10 * partBytes, off: [], damaged: 0 });
   });
 
-  it('are evicted in least recently read order to stay within the byte limit', async () => {
+  it('are evicted to stay within the byte limit, starting with the least recently read', async () => {
     const { cache, files, seen } = newCache();
     await writeParts(cache, 0, 4);
     for (let i = 4; i < 400; i++) {
@@ -66,7 +66,7 @@ describe('chunk parts in the disk cache', () => {
       expect(files.bytes).toBeLessThanOrEqual(maxBytes);
       expect(seen.bytes).toBe(files.bytes);
     }
-    expect(await readPart(cache, 1), 'never read').toBeUndefined();
+    expect(await readPart(cache, 1), 'a part that was never read is evicted').toBeUndefined();
     for (let i = 390; i < 400; i++) expect(await readPart(cache, i)).toEqual(part(i));
     expect(files.files.size).toBeLessThanOrEqual(16);
   });
@@ -97,7 +97,7 @@ describe('chunk parts in the disk cache', () => {
     expect(await readPart(cache, 2)).toEqual(part(2));
   });
 
-  it('are dropped when their chunk is forgotten, even if they are still waiting to be written', async () => {
+  it('are dropped when forget() is called for their chunk, even if they are still in the write queue', async () => {
     const { cache } = newCache();
     await writeParts(cache, 0, 1);
     cache.write('chunk', partBytes, part(1));
@@ -120,7 +120,7 @@ describe('chunk parts in the disk cache', () => {
     expect(await readPart(cache, 0)).toBeUndefined();
     files.maxBytes = Number.POSITIVE_INFINITY;
     await writeParts(cache, 0, 3);
-    expect(files.files.size, 'still off').toBe(0);
+    expect(files.files.size, 'the cache is still disabled').toBe(0);
     time.ms += 10 * 60_000;
     await writeParts(cache, 0, 3);
     expect(seen.off).toEqual(['full', undefined]);
