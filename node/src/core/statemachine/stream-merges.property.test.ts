@@ -143,7 +143,7 @@ it('merges keep every visible stream message, and eventually drop all other mess
   expect(deleted).toBeGreaterThan(500);
 });
 
-it('if a chunk contains an outdated TTL or retention limit, a merge does not use it to drop messages', async () => {
+it('a merge does not drop messages based on an outdated TTL or retention limit that is stored in a chunk', async () => {
   for (const [limit, renewal] of [
     [{ count: 1, ttlSeconds: 2 }, { plain: 'use' }],
     [

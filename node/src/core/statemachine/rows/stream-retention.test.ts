@@ -11,7 +11,7 @@ const appends = fc.array(
 const limit = (max: number) => fc.option(fc.integer({ min: 1, max }), { nil: undefined });
 const limits: fc.Arbitrary<Retention> = fc.record({ messages: limit(50), seconds: limit(60), bytes: limit(1000) });
 
-it('retention never drops a message too early, and exceeds a time or byte limit by at most 1/16', () => {
+it('retention never drops a message too early, and a stream exceeds its time or byte limit by at most 1/16', () => {
   fc.assert(
     fc.property(appends, limits, fc.nat(100_000), (all, retention, waitMs) => {
       const messages: { readonly number: number; readonly timeMs: number; readonly endBytes: number }[] = [];
@@ -43,7 +43,7 @@ it('retention never drops a message too early, and exceeds a time or byte limit 
   );
 });
 
-it('heldBytes is exact for an untrimmed stream and never underestimates', () => {
+it('heldBytes is never too low, and is exact if the stream has not been trimmed', () => {
   const mib = 2 ** 20;
   const steps = fc.array(fc.record({ bytes: fc.integer({ min: 1, max: 2 * mib }), cut: fc.option(fc.nat(100)) }), {
     minLength: 1,
@@ -77,6 +77,6 @@ it('if a restore skips message numbers, those numbers do not count towards the m
   expect(firstKept({ first: 1, next, rewinds: [{ next: 100 }], retention, marks: [] }, 0)).toBe(94);
 });
 
-it('if no retention sample includes a message, deleting the message does not make a byte count negative', () => {
+it('deleting a message that is not counted in any retention sample does not make a byte count negative', () => {
   expect(samplesWithout([{ number: 3, timeMs: 0, bytes: 1 }], 1, 1000)).toMatchObject([{ bytes: 0 }]);
 });

@@ -57,7 +57,7 @@ describe('the state hash', () => {
     );
   });
 
-  it('depends on the order of effects and on the key/value boundary', () => {
+  it('depends on the order of the effects and on the boundary between key and value', () => {
     const a: Effect = [keyOf('a'), utf8('1')];
     const b: Effect = [keyOf('b'), utf8('2')];
     expect(hashOf([a, b])).not.toBe(hashOf([b, a]));
@@ -73,7 +73,7 @@ describe('the state hash', () => {
     expect(new Set(hashes.map((hash) => hash.slice(8))).size).toBeGreaterThan(4995);
   });
 
-  it('rejects malformed text', () => {
+  it('is rejected if its string form is malformed', () => {
     expect(() => openStateHash('811c9dc59e3779b')).toThrow(DecodeError);
     expect(() => openStateHash('811C9DC59E3779B9')).toThrow(DecodeError);
   });

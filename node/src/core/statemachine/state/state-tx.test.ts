@@ -14,7 +14,7 @@ function open(): { memory: MemoryState; tx: StateTx } {
 }
 
 describe('a transaction', () => {
-  it('sees its own puts and deletes when it reads from the store', () => {
+  it('reads its own puts and deletes instead of the stored values', () => {
     const { tx } = open();
     expect(tx.get(key)).toEqual(utf8('stored'));
     tx.put(key, utf8('new'));
@@ -23,7 +23,7 @@ describe('a transaction', () => {
     expect(tx.get(key)).toBeUndefined();
   });
 
-  it('lists its writes in order, and omits reads and overwritten writes', () => {
+  it('lists its writes in order, without reads or writes that were later overwritten', () => {
     const { memory, tx } = open();
     tx.get(key);
     tx.put(other, utf8('1'));
@@ -66,7 +66,7 @@ describe('a transaction', () => {
     expect(memory.pointReads).toBe(2);
   });
 
-  it('does not lose its writes to a later prefetch', () => {
+  it('keeps a written value when the same key is prefetched afterwards', () => {
     const { tx } = open();
     tx.put(key, utf8('new'));
     tx.prefetch([key]);
