@@ -141,7 +141,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
     await expect(read(second.cert)).resolves.toMatchObject({});
   });
 
-  it('present a certificate that was replaced during startup', async () => {
+  it('present the new certificate if the files change during startup', async () => {
     await stop();
     show('first');
     access = openClientAccess(config, logger);
@@ -174,7 +174,7 @@ describe.skipIf(!hasOpenssl())('the TLS ports of the APIs (needs openssl)', () =
     await stop();
     access = openClientAccess(config, logger);
     const { tlsCertificate } = access;
-    assert(tlsCertificate !== undefined, 'the ports for TLS are configured');
+    assert(tlsCertificate !== undefined, 'the TLS ports must be configured');
     const shortTimeout = { ...tlsCertificate, tls: { ...tlsCertificate.tls, handshakeTimeout: 100 } };
     await serve({ certificate: undefined, tlsCertificate: shortTimeout });
     const { closed } = await connectSilently();

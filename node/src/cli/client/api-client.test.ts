@@ -6,7 +6,8 @@ import { clientOf } from './api-client.ts';
 test("reports a node's error, such as a full disk, even if another node is unreachable", async () => {
   const stop = new AbortController();
   const full = { status: 503, body: { title: 'Node overloaded', detail: 'the disk is full' } };
-  // The Age header makes the test abort the call in its second round, after both nodes have failed once.
+  // The test aborts the call when it sees the Age header. The header arrives in the second round of attempts, after
+  // both nodes have failed once.
   const nodes = [await apiWith(full, { ...full, headers: { age: '1' } }), await apiWith('drop')];
   const endpoints = nodes.map(({ url }) => url);
   const client = clientOf({
@@ -29,7 +30,7 @@ test("retries a request that exceeded the API key's rate limit", async () => {
   expect(await client.getLink({ code: 'a' })).toEqual({ code: 'a' });
 });
 
-test.each([200, 404])('if a server is not a node, does not treat its status %d as an API result', async (status) => {
+test.each([200, 404])('does not treat status %d as an API result if the server is not a node', async (status) => {
   const client = clientOf({ endpoints: [(await apiWith({ status })).url], token: undefined, timeoutMs: 60_000 });
   await expect(client.deleteLink({ code: 'a' })).rejects.toMatchObject({
     exit: 'failed',

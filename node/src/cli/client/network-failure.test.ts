@@ -5,7 +5,7 @@ import type { AddressInfo, LookupFunction } from 'node:net';
 import { expect, test } from 'vitest';
 import { networkFailure } from './network-failure.ts';
 
-test("reports a refused connection if all of a host's addresses refuse it", async () => {
+test('reports a refused connection if every address of the host refuses the connection', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

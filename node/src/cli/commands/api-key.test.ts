@@ -35,6 +35,6 @@ test.each([
   ['api-key create ann --role boss', 'usage'],
   ['api-key revoke ann', 'usage'],
   ['api-key revoke 0123456789abcdef', 'notFound'],
-] as const)('%s exits with %s', async (line, exit) => {
+] as const)('`%s` returns the %s exit code', async (line, exit) => {
   expect((await run(line)).exitCode).toBe(exitCodes[exit].code);
 });

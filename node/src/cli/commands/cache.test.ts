@@ -44,7 +44,7 @@ it.each([
   'set a 1 --cache c --if-revision 0',
   'set a 1 --cache c --ack all',
   'scan --cache c --reverse',
-])('%s is a usage error', async (line) => {
+])('`%s` is a usage error', async (line) => {
   const { keys } = await start();
   expect(await keys(line)).toMatchObject({ exitCode: 2, err: expect.stringContaining('--cache') as unknown });
 });

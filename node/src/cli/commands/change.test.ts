@@ -73,7 +73,7 @@ test.each([
 });
 
 test.each(['\u001B]0;title\u0007', String.raw`[{"putKey": {"\u001b]0;title\u009b": 1}}]`])(
-  "does not print a file's control characters to the terminal: %j",
+  'does not print control characters to the terminal if the file contains %j',
   async (text) => {
     const { exitCode, err } = await change(text);
     expect(exitCode).toBe(2);

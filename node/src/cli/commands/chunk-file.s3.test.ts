@@ -38,7 +38,7 @@ describe.skipIf(why !== undefined)('a chunk in a bucket', () => {
     expect(dumped.out.split('\n')).toHaveLength(629);
   });
 
-  it('exits with 3 if the object does not exist', async () => {
+  it('causes exit code 3 if the object does not exist', async () => {
     const { exitCode, err } = await runCli(['chunk', 'inspect', `${url}.old`, '--endpoint', endpoint]);
     expect(exitCode).toBe(3);
     expect(err).toMatch(/object s3:.* not found/);

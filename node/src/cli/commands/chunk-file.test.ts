@@ -73,7 +73,7 @@ describe('chunk verify', () => {
       expect([exitCode, out]).toEqual([1, '']);
       expect(err).toMatch(part);
     }
-    // `inspect` does not read blocks, so it misses their corruption.
+    // `inspect` does not read blocks, so it does not detect a corrupt block.
     expect((await runCli(['chunk', 'inspect', broken(100)])).exitCode).toBe(0);
   });
 
@@ -82,9 +82,9 @@ describe('chunk verify', () => {
     ['a missing file', ['nothing.chunk'], 3, /ENOENT/],
     ['a directory', ['node'], 1, /cannot read/],
     ['an unsupported URL scheme', ['https://example.com/x'], 2, /must be a file path/],
-    ['a URL without an object name', ['s3://bucket'], 2, /must be a file path/],
+    ['an S3 URL without an object name', ['s3://bucket'], 2, /must be a file path/],
     ['an invalid object name', ['s3://bucket/a//b'], 2, /non-empty segments/],
-    ['a URL with a host', ['file://host/x'], 2, /not a file URL/],
+    ['a file URL with a host', ['file://host/x'], 2, /not a file URL/],
   ])('reports an error for %s', async (_, args, exit, message) => {
     const { exitCode, err } = await runCli(['chunk', 'verify', ...args]);
     expect(exitCode).toBe(exit);
