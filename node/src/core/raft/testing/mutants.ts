@@ -6,7 +6,7 @@ import { Cluster } from './cluster.ts';
 import type { ClusterOptions } from './cluster.ts';
 import { runRandomSchedule } from './schedule.ts';
 
-/** A deliberate fault, and a schedule in which it breaks a safety property. */
+/** A deliberate fault, and a schedule in which the fault violates a safety property. */
 export interface Mutant {
   readonly name: string;
   /** The violation that the checker must report. */
@@ -105,7 +105,7 @@ function figure37(cluster: Cluster): void {
   settle(cluster, among(2, 3, 4, 5));
 }
 
-/** Two candidates request a vote from the same voter in one term. The voter crashes between the requests. */
+/** Two candidates request a vote from the same voter in the same term. The voter crashes between the requests. */
 function voteAgainAfterCrash(cluster: Cluster): void {
   elect(cluster, 1, votesAmong(1, 3));
   cluster.node(3).crash(0);
@@ -136,8 +136,8 @@ function campaignTwiceInOneTerm(cluster: Cluster): void {
 }
 
 /**
- * Delays the responses to the heartbeats of a first read. They are delivered once a new leader has been elected and a
- * second read is waiting at the old leader.
+ * Delays the heartbeat responses that would confirm the first read. The old leader receives them only after a new
+ * leader has been elected, while a second read is pending.
  */
 function lateHeartbeatResponses(cluster: Cluster): void {
   elect(cluster, 1, everywhere);

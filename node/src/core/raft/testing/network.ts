@@ -8,7 +8,7 @@ import type { ConfState, Entry, Message, ReadState } from '../model/types.ts';
 import { RawNode } from '../raw-node.ts';
 import type { RaftConfig } from '../state/config.ts';
 
-/** A Raft configuration without id and storage, for deterministic tests without size limits. */
+/** A deterministic Raft configuration for tests. It sets no size limits and omits `id` and `storage`. */
 export const testConfig: Omit<RaftConfig, 'id' | 'storage'> = {
   electionTicks: 10,
   heartbeatTicks: 1,
@@ -21,7 +21,7 @@ export function votersOnly(voters: readonly ReplicaId[]): ConfState {
   return { voters, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 }
 
-/** Creates the storage of a replica that knows its group and has an empty log. */
+/** Creates replica storage with the given group membership and an empty log. */
 export function emptyStorage(confState: ConfState): MemoryStorage {
   const storage = new MemoryStorage();
   storage.applySnapshot({ metadata: { confState, index: 0, term: 0 }, data: new Uint8Array(0) });

@@ -38,14 +38,17 @@ export class SafetyChecker {
   readonly #leaderByTerm = new Map<Term, ReplicaId>();
   readonly #leaderSince = new Map<ReplicaId, Term>();
   /**
-   * Maps each (index, term) to the first observed log prefix that ends in that entry. The log matching property permits
-   * no other prefix.
+   * Maps each (index, term) pair to the first log prefix that was seen to end with that entry. By the log matching
+   * property, every log that contains the entry must have the same prefix.
    */
   readonly #prefixes = new Map<string, Chain>();
   readonly #committed = new Map<LogIndex, Committed>();
   readonly #commits = new Map<ReplicaId, LogIndex>();
   readonly #readsFrom = new Map<string, LogIndex>();
-  /** The highest committed index. Every replica starts after entry 1, or receives it in a snapshot. */
+  /**
+   * The highest committed index. It starts at 1, because every replica either begins with entry 1 committed or receives
+   * that entry in a snapshot.
+   */
   committedIndex: LogIndex = 1;
   served = 0;
   readonly #disks: Disks;
@@ -58,7 +61,9 @@ export class SafetyChecker {
     this.violations.push(violation);
   }
 
-  /** Checks new entries of a replica's log before the mirror stores them. */
+  /**
+   * Adds new entries to the mirror of a replica's log, and checks the leader append-only and log matching properties.
+   */
   append(id: ReplicaId, status: BasicStatus, log: LogMirror, entries: readonly Entry[]): void {
     const first = entries[0];
     const leads = status.role === 'leader' && this.#leaderSince.get(id) === status.hardState.term;
@@ -102,7 +107,7 @@ export class SafetyChecker {
     this.served++;
     if (from === undefined) this.report(`reads: ${id} serves ${context}, which was never requested`);
     else if (read.index < from) {
-      this.report(`reads: ${id} serves ${context} at ${read.index}, but ${from} was committed before it began`);
+      this.report(`reads: ${id} serves ${context} at ${read.index}, but ${from} was committed before the read began`);
     }
   }
 

@@ -81,7 +81,7 @@ function withLeader(cluster: Cluster, run: (leader: SimNode) => void): void {
 }
 
 function partition(cluster: Cluster, a: number, b: number): void {
-  // Often isolates only the leader, to test a leader that has not yet noticed the loss of its quorum.
+  // The partition often isolates only the leader. This tests a leader that has not yet noticed the loss of its quorum.
   const leader = b % 2 === 0 ? cluster.leader() : undefined;
   cluster.isolated = new Set([leader?.id ?? pick(cluster, a).id, ...(b % 3 === 0 ? [pick(cluster, b).id] : [])]);
 }
