@@ -42,14 +42,14 @@ const valid = { clusterId: 'c', fromNodeId: 'node-a', toNodeId: 'node-b', protoc
 it.each([
   ['a different cluster ID', { ...valid, clusterId: 'other' }, 'belongs to cluster c, node node-a to cluster other'],
   ['no cluster ID', { ...valid, clusterId: '' }, 'belongs to cluster c'],
-  ['a protocol that is too old', { ...valid, protocolVersion: 1 }, 'versions 2 to 2'],
+  ['an outdated protocol version', { ...valid, protocolVersion: 1 }, 'versions 2 to 2'],
   [
     'the wrong target node ID',
     { ...valid, toNodeId: 'node-x' },
     'expected node node-x at this address, but reached node node-b',
   ],
-  ['the ID of this node', { ...valid, fromNodeId: 'node-b' }, 'cannot connect to itself'],
-  ['a higher ID than this node', { ...valid, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
+  ['the same node ID as the listener', { ...valid, fromNodeId: 'node-b' }, 'cannot connect to itself'],
+  ['a higher node ID than the listener', { ...valid, fromNodeId: 'node-c' }, 'node node-b must dial node node-c'],
 ])('rejects a caller with %s, and explains why', async (_what, hello, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const caller = stream(b.address).hello(hello);
@@ -60,9 +60,13 @@ it.each([
 });
 
 it.each([
-  ['lacks support for the cluster level', {}, 'the cluster is at feature level 2, but this node supports only level 1'],
-  ['supports it', { supportedLevel: 2 }, undefined],
-])('compares feature levels when the caller %s', async (_what, more, words) => {
+  [
+    'rejects a caller that supports only level 1',
+    {},
+    'the cluster is at feature level 2, but this node supports only level 1',
+  ],
+  ['accepts a caller that supports level 2', { supportedLevel: 2 }, undefined],
+])('in a cluster at feature level 2, %s', async (_what, more, words) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level: 2 });
   const caller = stream(b.address).hello({ ...valid, ...more });
   await fixture.until(() => (words === undefined ? b.peers.isConnected('node-a') : caller.ended !== undefined));
@@ -72,7 +76,7 @@ it.each([
 it.each([
   [{}, 1],
   [{ supportedLevel: 2 }, 2],
-])('interprets a hello with %j as feature level %d', async (more, level) => {
+])("if a caller's hello contains %j, its supported feature level is %d", async (more, level) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   expect(b.peers.supportedLevelOf('node-a')).toBeUndefined();
   stream(b.address).hello({ ...valid, ...more });
@@ -80,7 +84,7 @@ it.each([
   expect(b.peers.supportedLevelOf('node-a')).toBe(level);
 });
 
-it('connects to peers whose DNS names resolve late, as for new pods', async () => {
+it('connects to a peer whose DNS name does not resolve at first, as happens with a new pod', async () => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b });
   const a = await fixture.addNode({ nodeId: 'node-a', clusterId: 'c', handler: handlers.a });
   let isKnown = false;
@@ -217,7 +221,7 @@ it('drops a message that exceeds the maximum frame size, and still sends the oth
   expect(a.observer.lines.join()).toContain('exceed the maximum frame size');
 });
 
-it("if a slow peer's queue is full, drops Raft messages but queues replies up to twice the limit", async () => {
+it("if a slow peer's queue is full, drops Raft messages but keeps queueing replies up to twice the queue limit", async () => {
   const { a } = await pair({ queueMaxBytes: 250_000 });
   const count = 20;
   // Send everything synchronously, so that the queue cannot drain in between.

@@ -91,11 +91,11 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
     expect(fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000))).toBe('response to who');
   });
 
-  it('keeps existing connections during a CA rotation, and uses the new certificates for new connections', async () => {
+  it('after a CA rotation, keeps existing connections and uses the new certificates for new connections', async () => {
     const both = Buffer.concat([ours.ca, theirs.ca]);
     const { a, b, certificates } = await nodes({ a: ours, b: ours });
     await fixture.until(() => a.peers.isConnected('node-b'));
-    // Rotate the CA: trust both, replace the certificates one by one, then remove the old CA.
+    // Rotate the CA: trust both CAs, replace the certificates one by one, then remove the old CA.
     for (const side of [certificates.a, certificates.b]) side?.replace({ ...ours, ca: both });
     certificates.b?.replace({ ...theirs, ca: both });
     expect(a.peers.isConnected('node-b')).toBe(true);
@@ -121,16 +121,16 @@ describe.skipIf(!hasOpenssl())('mutual TLS between nodes (needs openssl)', () =>
 
   it.each([
     'a caller without a certificate',
-    'a caller of another CA',
+    'a caller whose certificate is from another CA',
     'a listener without TLS',
-    'a listener of another CA',
-  ])('does not connect to %s', async (peer) => {
+    'a listener whose certificate is from another CA',
+  ])('prevents a connection with %s', async (peer) => {
     const foreign: PeerTls = peer.startsWith('a caller') ? { ...theirs, ca: ours.ca } : { ...theirs };
     const sides = {
       'a caller without a certificate': { a: undefined, b: ours },
-      'a caller of another CA': { a: foreign, b: ours },
+      'a caller whose certificate is from another CA': { a: foreign, b: ours },
       'a listener without TLS': { a: ours, b: undefined },
-      'a listener of another CA': { a: ours, b: foreign },
+      'a listener whose certificate is from another CA': { a: ours, b: foreign },
     }[peer];
     if (sides === undefined) throw new Error(peer);
     const { a, b } = await nodes(sides);

@@ -65,7 +65,7 @@ class EndlessSource implements SnapshotSource {
   }
 }
 
-it('the pacer schedules each reservation after the earlier ones, and does not accumulate idle time', () => {
+it('the pacer schedules each reservation after the earlier ones, and gives no credit for idle time', () => {
   const time = new ManualTime();
   const pacer = new Pacer(time, 1000);
   expect([pacer.reserve(500), pacer.reserve(250), pacer.reserve(100)]).toEqual([0, 500, 750]);
@@ -105,7 +105,7 @@ it("even at a very low rate limit, the sender's pauses are shorter than the rece
   expect(source.outcomes).toEqual(['finished']);
 });
 
-it('sends two snapshots at a time, queues sixteen more, and fails the rest', async () => {
+it('sends two snapshots at a time, queues up to sixteen more, and fails any further snapshots', async () => {
   const { a, time } = await senderAndReceiver(1000);
   const sources = Array.from({ length: 20 }, () => new EndlessSource(1000));
   for (const source of sources.slice(0, 2)) a.peers.sendSnapshot('node-b', source);
@@ -127,7 +127,7 @@ it('the sender respects backpressure, and times out if the receiver never reads'
   const server = new Server();
   addService(server, Peer, {
     exchange: () => {},
-    // Never reads.
+    // This handler never reads from the stream.
     sendSnapshot: () => {},
     formation: (_call, done) => done(null, create(FormationResponseSchema)),
   });
@@ -159,8 +159,8 @@ const part = (sequence: number, text: string) => ({ sequence, data: utf8(text), 
 
 it.each([
   ['no header', [part(0, 'x')], 'no header', []],
-  ['the header of another cluster', [{ header: { ...header, clusterId: 'd' } }], 'cluster d', []],
-  ['the header for another node', [{ header: { ...header, toNodeId: 'node-x' } }], 'for node node-x', []],
+  ['a header from another cluster', [{ header: { ...header, clusterId: 'd' } }], 'cluster d', []],
+  ['a header addressed to another node', [{ header: { ...header, toNodeId: 'node-x' } }], 'for node node-x', []],
   ['a missing part', [first, part(1, 'x'), part(3, 'z')], 'part 3, expected 2', ['node-a: h', 'x', 'abort']],
   ['a duplicate part', [first, part(1, 'x'), part(1, 'x')], 'part 1, expected 2', ['node-a: h', 'x', 'abort']],
   ['a damaged part', [first, { ...part(1, 'x'), crc32: 5 }], 'corrupt', ['node-a: h', 'abort']],
