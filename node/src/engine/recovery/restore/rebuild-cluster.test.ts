@@ -43,8 +43,8 @@ async function checkpointed(chunks: ChunkCluster): Promise<void> {
 }
 
 /**
- * Starts a cluster that has 30 links in chunks. Its checkpoint holds five more links, one deletion, and the history
- * record of that deletion.
+ * Starts a cluster that has 30 links in chunks. The cluster's checkpoint holds five more links, one deletion, and the
+ * history record of that deletion.
  */
 async function oldCluster(options: Partial<ChunkClusterOptions> = {}): Promise<ChunkCluster> {
   const old = await ChunkCluster.start({ nodes: 3, ...options });
@@ -78,8 +78,8 @@ async function expectAll(chunks: ChunkCluster, without: readonly string[] = []):
   }
 }
 
-describe('a cluster restored from its objects', () => {
-  it('has the data from chunks and checkpoints, with a new cluster ID and new node IDs', async () => {
+describe('a restored cluster', () => {
+  it('contains the data from chunks and checkpoints, and has a new cluster ID and new node IDs', async () => {
     const old = await oldCluster();
     const retry = create('b9', 'https://x/b9');
     const first = await write(old.cluster, engineAt(old.cluster, 0), retry);
@@ -127,7 +127,7 @@ describe('a cluster restored from its objects', () => {
     expect((await read(last.cluster, engineAt(last.cluster, 0), 'c19')).kind).toBe('link');
   });
 
-  it('leaves the old objects unchanged, except for the superseded marker', async () => {
+  it("leaves the source cluster's objects unchanged, and only adds the superseded marker to them", async () => {
     const old = await oldCluster();
     const before = old.objects('');
     const { report } = await rebuild(old);
@@ -137,7 +137,7 @@ describe('a cluster restored from its objects', () => {
     expect(old.objects(chunkPrefix(report.clusterId, 1))).toHaveLength(old.objects(chunkPrefix(report.from, 1)).length);
   });
 
-  it('uses adopted chunks in place', async () => {
+  it('reads adopted chunks from their original location', async () => {
     const old = await oldCluster();
     const { report, platters } = await rebuild(old, { adopt: true });
     expect(old.objects(chunkPrefix(report.clusterId, 1))).toEqual([]);
@@ -146,7 +146,7 @@ describe('a cluster restored from its objects', () => {
 });
 
 describe('an old cluster that is still running after a restore', () => {
-  it('permanently stops all uploads, reports why, and keeps serving', async () => {
+  it('stops uploading permanently and reports the reason, but continues to serve requests', async () => {
     const old = await oldCluster();
     await rebuild(old);
     const names = old.objects('');
@@ -167,11 +167,13 @@ describe('a restore', () => {
     const [mark] = old.objects('superseded-by');
     const made = await rebuild(old);
     expect(old.objects('superseded-by')).toEqual([mark]);
-    expect(Buffer.from(defined(old.bucket.get(mark ?? ''), 'mark')).toString()).toContain(made.report.clusterId);
+    expect(Buffer.from(defined(old.bucket.get(mark ?? ''), 'superseded marker')).toString()).toContain(
+      made.report.clusterId,
+    );
     await expectAll(await started(old, made));
   });
 
-  it('rejects an already restored cluster unless `again` is set', async () => {
+  it('rejects a source cluster that has already been restored, unless `again` is set', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     const cluster = report.from;
@@ -197,7 +199,7 @@ describe('a restore', () => {
     expect((await into(second, { again: true })).report.clusterId).not.toBe(clusterId);
   });
 
-  it('rejects a different target store if the cluster was already restored in the old store', async () => {
+  it('rejects a new target store if the cluster was already restored into the source store', async () => {
     const old = await oldCluster();
     const { clusterId } = (await rebuild(old)).report;
     const other = { to: rebuildContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
@@ -207,7 +209,7 @@ describe('a restore', () => {
     );
   });
 
-  it('rejects a source cluster that was itself restored but has never run', async () => {
+  it('rejects a source cluster that was created by a restore and has never run', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     const { from, clusterId } = report;
@@ -215,18 +217,18 @@ describe('a restore', () => {
       `cluster ${from} was already rebuilt as cluster ${clusterId}, whose nodes have not uploaded anything yet: start them, or rebuild ${from} again with --cluster ${from} --again`,
     );
     const again = await rebuild(old, { cluster: from, again: true });
-    await expect(rebuild(old), 'the second restored cluster is not used as a source either').rejects.toThrow(
+    await expect(rebuild(old), 'the second restored cluster has never run, so it cannot be a source').rejects.toThrow(
       `cluster ${from} was already rebuilt as`,
     );
     await expectAll(await started(old, again));
   });
 
-  it('starts over automatically if a restored volume is lost before the first start of its node', async () => {
+  it('starts over automatically if a restored volume is lost before its node has ever started', async () => {
     const old = await oldCluster();
     const { report } = await rebuild(old);
     await expect(
       rebuild(old, { resumes: true, nodes: [] }),
-      'another node may already run the rebuilt cluster',
+      'the restored cluster may already be running on another node',
     ).rejects.toThrow('was already rebuilt as cluster');
     const second = await rebuild(old, { resumes: true });
     const third = await rebuild(old, { resumes: true });
@@ -252,7 +254,7 @@ describe('a restore', () => {
     expect(report.problems).toEqual(['shard 1 has no usable checkpoint: rows that were not yet in a chunk are lost']);
   });
 
-  it('requires --cluster if the object store has several clusters, and fails if it has no cluster', async () => {
+  it('requires --cluster if the object store contains several clusters, and fails if the store is empty', async () => {
     const old = await oldCluster();
     const other = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, seed: 77 });
     await checkpointed(other);

@@ -17,8 +17,8 @@ import { clustersIn } from '../backup/find-clusters.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
 // A cluster writes a few links and keys. Meanwhile, object store requests fail, generations are sealed and retired, and
-// leaders change. A restore at any moment must yield the state after some prefix of the writes. That state must be at
-// least as recent as the newest checkpoint.
+// leaders change. A restore at any moment must yield a state that existed at some point in the write history. That
+// state must be at least as recent as the newest checkpoint.
 
 const codes = Array.from({ length: 12 }, (_, i) => `c${i}`);
 const keys = Array.from({ length: 6 }, (_, i) => utf8(`k${i}`));
@@ -168,7 +168,7 @@ function copyOf(bucket: MemoryBucket): MemoryBucket {
 }
 
 it.each([1, 2, 3])(
-  'a restore yields the state after some prefix of the writes (seed %d)',
+  'a restore yields a state that existed at some point in the write history (seed %d)',
   { tags: ['slow'] },
   async (seed) => {
     const random = new SimRandom(seed);

@@ -30,7 +30,7 @@ it('a restored stream has all messages from chunks and checkpoints, and does not
   expect(await stream.textsFrom(0)).toEqual(texts);
   expect(await stream.textsFrom(3)).toEqual(texts.slice(1));
   texts.splice(1, 0, '2 n0');
-  // This stream's name is in a chunk, but its deletion is only in a checkpoint.
+  // The name of the `deleted` stream is stored in a chunk, but the deletion is recorded only in a checkpoint.
   await deleted.change({ action: 'delete', number: 0, batch: 0 });
   const ended = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: 1, startsClosed: false };
   await write(old.cluster, engineAt(old.cluster, 0), appendStream('ended', [], { create: ended }));
@@ -64,7 +64,7 @@ it('a restored stream has all messages from chunks and checkpoints, and does not
   expect((await rebuilt.pageFrom(0)).head.next).toBe(44);
   expect(await rebuilt.append('new')).toBe(44 + 2 ** 40);
   expect(await rebuilt.textsFrom(44)).toEqual([`${44 + 2 ** 40} new`]);
-  // The restore skipped some message numbers. Even the smallest page continues past that gap.
+  // The restore skipped some message numbers. A read continues past that gap, even with the smallest page size.
   expect((await rebuilt.pageFrom(44, 1)).next).toBe(45 + 2 ** 40);
   expect((await rebuilt.pageFrom(44)).head.rewinds).toEqual([{ lineage: 1, next: 44 }]);
 });
