@@ -82,23 +82,23 @@ describe('verifying a chunk whose checksums are valid', () => {
 
   const zeros = new Uint8Array(32);
   const falsifications: Record<string, Falsification> = {
-    'another content digest': { properties: (actual) => ({ ...actual, contentDigest: zeros }) },
-    'another sum of rows': { properties: (actual) => ({ ...actual, rowSum: zeros }) },
-    'other revisions': { properties: (actual) => ({ ...actual, revisions: { first: 0, last: 901 } }) },
-    'no revisions': { properties: (actual) => ({ ...actual, revisions: undefined }) },
-    'more rows': first({ rowCount: 14 }),
-    'no tombstone': first({ tombstoneCount: 0 }),
-    'other bytes of rows': first({ rawBytes: 1 }),
-    'other stored bytes': first({ storedBytes: 1 }),
-    'another first key': first({ firstKey: Uint8Array.of(0x10) }),
-    'another last key': first({ lastKey: Uint8Array.of(0x10, 0xff) }),
-    'another namespace': first({ namespace: 0x0f }),
+    'a wrong content digest': { properties: (actual) => ({ ...actual, contentDigest: zeros }) },
+    'a wrong row sum': { properties: (actual) => ({ ...actual, rowSum: zeros }) },
+    'a wrong revision range': { properties: (actual) => ({ ...actual, revisions: { first: 0, last: 901 } }) },
+    'no revision range': { properties: (actual) => ({ ...actual, revisions: undefined }) },
+    'too many rows': first({ rowCount: 14 }),
+    'no tombstones': first({ tombstoneCount: 0 }),
+    'a wrong uncompressed size for a namespace': first({ rawBytes: 1 }),
+    'a wrong stored size for a namespace': first({ storedBytes: 1 }),
+    'a wrong first key': first({ firstKey: Uint8Array.of(0x10) }),
+    'a wrong last key': first({ lastKey: Uint8Array.of(0x10, 0xff) }),
+    'a wrong namespace': first({ namespace: 0x0f }),
     'no filter': first({ hasFilter: false }),
-    'another number of rows in a block': firstBlock(({ rowCount }) => ({ rowCount: rowCount + 1 })),
-    'other bytes of rows in a block': firstBlock(({ rawBytes }) => ({ rawBytes: rawBytes + 1 })),
-    'a later expiry of a block': firstBlock(({ latestExpiryMs = 0 }) => ({ latestExpiryMs: latestExpiryMs + 1 })),
-    'no expiry of a block': firstBlock(() => ({ latestExpiryMs: undefined })),
-    'a separator above the first key': {
+    'a wrong row count for a block': firstBlock(({ rowCount }) => ({ rowCount: rowCount + 1 })),
+    'a wrong uncompressed size for a block': firstBlock(({ rawBytes }) => ({ rawBytes: rawBytes + 1 })),
+    'a wrong expiry time for a block': firstBlock(({ latestExpiryMs = 0 }) => ({ latestExpiryMs: latestExpiryMs + 1 })),
+    'no expiry time for a block': firstBlock(() => ({ latestExpiryMs: undefined })),
+    'a separator that is greater than the first key of its block': {
       blocks: (actual) =>
         actual.map((entry, i) =>
           i === 1 ? { ...entry, separator: concatBytes(entry.separator, Uint8Array.of(0xff)) } : entry,
@@ -118,7 +118,7 @@ describe('verifying a chunk whose checksums are valid', () => {
 });
 
 describe('a small block that expands to many bytes when decoded', () => {
-  it('is rejected if its rows exceed the declared size once shared key prefixes are expanded', () => {
+  it('is rejected if expanding the shared key prefixes makes its rows larger than the declared size', () => {
     const group = new ByteWriter().bytes(new Uint8Array(8000).fill(1)).bytes(new Uint8Array(0));
     for (let i = 1; i < 16; i++) group.varint(8000).bytes(Uint8Array.of(i)).bytes(new Uint8Array(0));
     const payload = new ByteWriter().varint(group.length).raw(group.view()).finish();
@@ -127,7 +127,7 @@ describe('a small block that expands to many bytes when decoded', () => {
     expect(() => new RowBlock(payload, { rowCount: 16, rawBytes: valid - 1 }).rows()).toThrow(DecodeError);
   });
 
-  it('is rejected if a run of index rows shares a key head longer than 256 bytes', () => {
+  it('is rejected if consecutive index rows share a key prefix that is longer than 256 bytes', () => {
     const blockWith = (headBytes: number): Uint8Array => {
       const text = new ByteWriter().bytes(new Uint8Array(headBytes).fill(1)).finish();
       const columns = [[0, 0], [2], [1], [1], [5, 6]].map(encodeNumbers);

@@ -11,12 +11,12 @@ const members = levelMembers(mapOf(state));
 const raised = applyMetaCommand(state, { type: 'raiseLevel', to: 2, members }).state;
 
 describe('raising the feature level', () => {
-  it('updates the cluster map and increments the map version, so that release 0.1 rejects the map', () => {
+  it("stores the level in the cluster map, and raises the map's format version so that release 0.1 rejects the map", () => {
     expect(mapOf(raised)).toMatchObject({ level: 2, version: 3 });
     expect(raised.events.at(-1)).toMatchObject({ kind: 'levelRaised' });
   });
 
-  it('has no effect with an outdated member list, or when repeated', () => {
+  it('has no effect if the command has an outdated member list or is repeated', () => {
     const wrong = applyMetaCommand(state, { type: 'raiseLevel', to: 2, members: members.slice(1) });
     expect(wrong.result.ok).toBe(false);
     expect(levelOf(wrong.state.map)).toBe(1);
@@ -32,7 +32,7 @@ describe('raising the feature level', () => {
   });
 });
 
-it('rejects a joining node unless the node declares support for the raised feature level', () => {
+it('after the feature level is raised, a node can join only if it declares support for that level', () => {
   const addresses = { peer: 'x:1', redirect: 'x:2', api: 'x:3', grpc: 'x:4' };
   const node = { id: 'late', name: 'late', zone: '', weight: 100, addresses };
   const rejected = applyMetaCommand(raised, { type: 'putNode', node });

@@ -26,7 +26,7 @@ describe('marking a node OUT', () => {
     ]);
   });
 
-  it('is rejected with a stale ring epoch, so that ring changes are serialized (P-I4)', () => {
+  it('is rejected if the command has a stale ring epoch, so that ring changes are serialized (P-I4)', () => {
     const first = run(formed({ nodes: 5, shards: 1 }), { type: 'markOut', nodeId: 'n1', ringEpoch: 1 });
     const second = applyMetaCommand(first, { type: 'markOut', nodeId: 'n2', ringEpoch: 1 });
     expect(second.result).toEqual({ ok: false, message: 'the ring has changed: its epoch is 2, not 1' });

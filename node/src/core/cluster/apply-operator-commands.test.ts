@@ -31,12 +31,12 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(applyCommand(second.state, 2, { type: 'hold', nodeId: 'n1', durationMs: 1 }).result.ok).toBe(true);
   });
 
-  it('are accepted with epoch 0 if no operator has ever taken an epoch', () => {
+  it('are accepted with epoch 0 if no operator has acquired an epoch yet', () => {
     const { result } = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'hasten', nodeId: 'n2' });
     expect(result.ok).toBe(true);
   });
 
-  it('hold: prevents a node from being marked OUT until the hold expires', () => {
+  it('`hold` prevents a node from being marked OUT until the hold expires', () => {
     const held = applyCommand(
       formed({ nodes: 3, shards: 1 }),
       0,
@@ -51,7 +51,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(applyMetaCommand(held.state, out, 1000 + minuteMs).result.ok).toBe(true);
   });
 
-  it("hold and release: a new hold replaces the node's earlier hold, and a release removes it", () => {
+  it("`hold` replaces the node's earlier hold, and `release` removes the hold", () => {
     let state = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'hold', nodeId: 'n1', durationMs: 5 }).state;
     state = applyCommand(state, 0, { type: 'hold', nodeId: 'n1', durationMs: minuteMs }, 100).state;
     expect(state.holds).toEqual([{ nodeId: 'n1', untilMs: 100 + minuteMs }]);
@@ -60,7 +60,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(state.events.map(({ kind }) => kind).slice(-3)).toEqual(['held', 'held', 'released']);
   });
 
-  it('hasten: marks a node OUT immediately, even if the node is held', () => {
+  it('`hasten` marks a node OUT immediately, even if the node has a hold', () => {
     const held = applyCommand(formed({ nodes: 3, shards: 1 }), 0, {
       type: 'hold',
       nodeId: 'n1',
@@ -72,7 +72,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(state.events.at(-1)).toMatchObject({ kind: 'nodeOut', reason: 'operator 0: gone for good' });
   });
 
-  it('drain and keep: start and cancel the drain of a member node', () => {
+  it('`drain` starts draining a node, and `keep` cancels the drain', () => {
     const drained = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'drain', nodeId: 'n1' }).state;
     expect(mapOf(drained).nodes.find(({ id }) => id === 'n1')?.state).toBe('draining');
     expect(drained.events.at(-1)).toMatchObject({ kind: 'nodeDraining', reason: 'operator 0: is to leave' });
@@ -80,7 +80,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(mapOf(kept).nodes.find(({ id }) => id === 'n1')?.state).toBe('active');
   });
 
-  it("keep: cannot cancel a node's drain after a new node has taken the same name", () => {
+  it("`keep` cannot cancel a node's drain after a new node has taken the same name", () => {
     const state = formed({ nodes: 3, shards: 1 });
     const replaced = run(state, { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     expect(applyCommand(replaced, 0, { type: 'keep', nodeId: 'n1' }).result).toEqual({
@@ -97,7 +97,7 @@ describe('admin commands from the operator (P-I6)', () => {
       expect(applyCommand(state, 0, { type: 'hold', nodeId: 'n0', durationMs }).result.ok).toBe(false);
   });
 
-  it('hold: is deleted when the held node is removed', () => {
+  it('`hold` creates a hold that is deleted when the node is removed', () => {
     let state = formed({ nodes: 4, shards: 1 });
     state = applyCommand(state, 0, { type: 'hold', nodeId: 'n3', durationMs: minuteMs }).state;
     for (const { id } of mapOf(state).meta.filter(({ nodeId }) => nodeId === 'n3'))
@@ -107,7 +107,7 @@ describe('admin commands from the operator (P-I6)', () => {
     expect(state.holds).toEqual([]);
   });
 
-  it('use the latest timestamp of any log entry, so that time never moves backwards', () => {
+  it('use the highest timestamp in the log so far, so that time never moves backwards', () => {
     const state = applyCommand(formed({ nodes: 3, shards: 1 }), 0, { type: 'release', nodeId: 'n1' }, 5000).state;
     const later = applyCommand(state, 0, { type: 'hold', nodeId: 'n1', durationMs: 10 }, 100).state;
     expect(later.timeMs).toBe(5000);

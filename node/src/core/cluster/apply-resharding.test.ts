@@ -48,7 +48,7 @@ describe('a split or merge in the cluster map', () => {
     expect(decodeMap(encodeJson(map))).toEqual(map);
   });
 
-  it('is rejected while another split or merge is running, or while a node of the shard is being removed', () => {
+  it('is rejected while another split or merge is running, or while a node that hosts the shard is being removed', () => {
     const plan = { kind: 'split', shard: 1, at: utf8('x') } as const;
     expect(validateResharding(mapAfter(split), plan)).toContain('split of shard 1 into 2 and 3 is still running');
     const draining = mapAfter({ type: 'setNodeState', nodeId: 'b', state: 'draining' });

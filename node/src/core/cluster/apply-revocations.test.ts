@@ -33,7 +33,7 @@ it('a revocation is rejected below the feature level for signed tokens', () => {
   expect(revoke(old, idsOf(1, 1))).toMatchObject({ result: { ok: false }, lists: [] });
 });
 
-it("a revocation is dropped once the leader's and the gateway's clocks both pass the token's expiry plus a margin", () => {
+it('a revocation is dropped only when the token has expired, with a margin, on both the leader and the gateway', () => {
   const { state } = revoke(empty, idsOf(1, 1));
   const overMs = endsAtMs + revocationLimits.marginMs;
   expect(revoke(state, [], overMs - 1, overMs).lists).toHaveLength(1);
@@ -58,7 +58,7 @@ it('the longest revocation lists are shortened when the total number of IDs exce
   expect(lists.map(({ issuedUpToMs }) => issuedUpToMs)).toEqual([0, 50, 50, 50, 50, 50]);
 });
 
-it('at the issuer limit, a revocation for a new issuer is rejected, and the existing lists are kept', () => {
+it('if the number of issuers is at its limit, a revocation for a new issuer is rejected and changes no list', () => {
   const full = revoke(empty, Array.from({ length: revocationLimits.issuers }, (_, i) => idsOf(i, 1)).flat());
   expect(full.lists.filter(({ issuedUpToMs }) => issuedUpToMs === 1)).toHaveLength(revocationLimits.issuers);
   expect(revoke(full.state, idsOf(revocationLimits.issuers, 1))).toMatchObject({
