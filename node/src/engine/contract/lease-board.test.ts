@@ -17,12 +17,12 @@ it('exposes a lease to other threads until it expires', () => {
   expect(lease && theirs.holds(lease, 7, 4999.1)).toBe(false);
 });
 
-it('a lease stays valid after a renewal, but not after a replacement, a withdrawal or an eviction', () => {
+it('a lease stays valid when it is renewed, but not when it is replaced, withdrawn or evicted', () => {
   const board = new LeaseBoard();
   const lease = { number: 3, endMs: 5000, slot: 2, timeMs, publishedMs };
   board.publish(7, lease);
   const seen = board.read(7);
-  if (seen === undefined) throw new Error('a lease is shown');
+  if (seen === undefined) throw new Error('the published lease is missing');
   board.publish(7, { ...lease, endMs: 6000 });
   expect(board.holds(seen, 7, 5500)).toBe(true);
   board.publish(7, { ...lease, number: 4, endMs: 9000 });

@@ -33,7 +33,7 @@ async function settle(chunks: ChunkCluster, generations: number, rounds = 400): 
     const candidates = candidatesMax(records.chunks);
     return newest >= generations && records.merge === undefined && candidates < merges.maxCandidates;
   };
-  await chunks.until('retirement and merges to finish', () => chunks.nodes.every(isSettled), rounds);
+  await chunks.until('retirement and merges finish', () => chunks.nodes.every(isSettled), rounds);
 }
 
 async function readAll(chunks: ChunkCluster, count: number): Promise<void> {
@@ -77,7 +77,7 @@ describe('chunks', () => {
     const remove: Command = { type: 'deleteLink', dedup: dedup(7), code: 'dead', ifRevision: undefined };
     expect(await write(chunks.cluster, engine, remove)).toMatchObject({ kind: 'deleted' });
     await load(chunks, 0, 120);
-    await chunks.until('the chunks to be merged into one sorted run', () => {
+    await chunks.until('the chunks are merged into one sorted run', () => {
       const { chunks: set, merge } = recordsOf(chunks);
       return merge === undefined && set.length > 0 && candidatesMax(set) === 1 && count(chunks, 'merged') > 1;
     });

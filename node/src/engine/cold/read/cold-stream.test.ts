@@ -51,10 +51,7 @@ it("opening an idle stream takes one object store request, or two if the chunk's
   const [engine, node] = [engineAt(chunks.cluster, 0), defined(chunks.nodes[0], 'node')];
   for (let i = 0; i < streams; i++) await write(chunks.cluster, engine, append(`idle${i}`));
   await chunks.until('a chunk', () => node.driver.watch.latest[0]?.view.records?.chunks.length === 1);
-  await chunks.until(
-    'all sealed generations to retire',
-    () => node.driver.watch.latest[0]?.view.generations.length === 1,
-  );
+  await chunks.until('all sealed generations retire', () => node.driver.watch.latest[0]?.view.generations.length === 1);
   // Removes the nodes' copies, so that the rows can be read only from the object store.
   for (const { files } of chunks.nodes) for (const name of files.files.keys()) await files.remove(name);
   let needs: string[] = [];

@@ -119,7 +119,7 @@ export class ChunkCluster {
     return objects.map(({ name }) => name).filter((name) => name.includes(part));
   }
 
-  /** Runs rounds of all drivers until `done`. */
+  /** Runs rounds of all drivers until `done` returns true. */
   async until(what: string, done: () => boolean, rounds = 200): Promise<void> {
     for (let round = 0; round < rounds; round++) {
       if (done()) return;
@@ -130,7 +130,7 @@ export class ChunkCluster {
     );
   }
 
-  /** Like `until`, but without new rounds: only work that is already running continues. */
+  /** Like `until`, but starts no new driver rounds. Only work that is already running continues. */
   async untilAtRest(what: string, done: () => boolean, ticks = 1000): Promise<void> {
     for (let tick = 0; tick < ticks; tick++) {
       if (done()) return;
@@ -139,12 +139,12 @@ export class ChunkCluster {
     throw new Error(`did not happen in ${ticks} ticks: ${what}`);
   }
 
-  /** Advances time, without new rounds, until `work` settles. */
+  /** Advances time until `work` settles. Starts no new driver rounds. */
   async atRest<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
     const end = (): void => void (isOver = true);
     work.then(end, end);
-    await this.untilAtRest('the end of the work', () => isOver);
+    await this.untilAtRest('the pending work finishes', () => isOver);
     return work;
   }
 

@@ -11,7 +11,7 @@ export interface MadeChunk {
   readonly bytes: Uint8Array;
 }
 
-/** Builds a chunk with a stream of two messages, the first of which is deleted. */
+/** Builds a chunk that contains a stream with two messages. The first message is deleted. */
 export function chunkWithDeadMessage(name: string, stream: string, text = 'gone'): MadeChunk {
   return chunkOfRows(name, [headRow(stream, { first: 2 }), batchRow(stream, 1, text), batchRow(stream, 2, 'here')]);
 }

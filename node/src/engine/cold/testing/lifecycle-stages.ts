@@ -22,7 +22,9 @@ import type { ChunkNode } from './chunk-cluster.ts';
 export const stages = ['active', 'sealed', 'exported', 'placed', 'retired', 'merging', 'merged', 'replaced'] as const;
 export type Stage = (typeof stages)[number];
 
-/** The commands that end each stage. The active stage has none, because only the test seals generations. */
+/**
+ * The commands that end each stage. No command is listed for the active stage, because only the test seals generations.
+ */
 const exitCommands: Readonly<Record<Stage, readonly Command['type'][]>> = {
   active: [],
   sealed: ['exported'],
@@ -97,7 +99,7 @@ export class LifecycleCluster {
     return this.#some((node) => this.replica(node)?.isLeader === true);
   }
 
-  /** A follower of the shard. It has not verified a merge, so no pending step depends on it. */
+  /** A follower of the shard that has not verified a merge, and is therefore not needed for any pending step. */
   get follower(): ChunkNode {
     return this.#some((node) => this.replica(node)?.isLeader === false && !node.events.includes('mergeVerified'));
   }
@@ -137,14 +139,14 @@ export class LifecycleCluster {
     await this.rounds(settleRounds);
   }
 
-  /** Stops rejecting the commands that `advance` holds back. */
+  /** Stops rejecting the commands that `advance` blocked. */
   release(): void {
     this.chunks.isHeld = () => false;
   }
 
   /** Waits until every sealed generation has retired and no merge is in progress. */
   async settle(): Promise<void> {
-    await this.chunks.until('rest', () =>
+    await this.chunks.until('retirement and merges finish', () =>
       this.#present.every((node) => {
         const { generations, chunks, merge } = this.records(node);
         // A chunk's holders can include nodes that have left, so count only current members.
@@ -194,10 +196,13 @@ export class LifecycleCluster {
     return { platters: cluster.platters, bucket, links: this.#links };
   }
 
-  /** Waits until the node has applied as much as its leader. */
+  /** Waits until the node has the same applied index as the leader. */
   async caughtUp(node: ChunkNode): Promise<void> {
     const applied = (one: ChunkNode): number => this.replica(one)?.machine.appliedIndex ?? 0;
-    await this.chunks.cluster.until('it to catch up', () => applied(node) === applied(this.leader));
+    await this.chunks.cluster.until(
+      'the node catches up with the leader',
+      () => applied(node) === applied(this.leader),
+    );
   }
 
   /** Reads every link, and one code that was never created. Returns the incorrect results. */

@@ -57,7 +57,7 @@ function startDriver(): { sealsAt(second: number, active: Partial<GenerationSumm
   };
 }
 
-it('seals a generation once sealAfterMs has passed since this node first saw rows in it', async () => {
+it('seals a generation sealAfterMs after this node first sees rows in the generation', async () => {
   const driver = startDriver();
   expect(await driver.sealsAt(0, {})).toBe(false);
   expect(await driver.sealsAt(59, {})).toBe(false);
@@ -73,7 +73,7 @@ it('restarts the timer after all rows of the generation are deleted', async () =
   expect(await driver.sealsAt(115, {})).toBe(true);
 });
 
-it('restarts the timer if, between two rounds, the rows are deleted and new rows are written', async () => {
+it('restarts the timer if all rows are replaced between two rounds', async () => {
   const driver = startDriver();
   expect(await driver.sealsAt(0, {})).toBe(false);
   expect(await driver.sealsAt(60, { startedAtMs: 3_650_000 })).toBe(false);

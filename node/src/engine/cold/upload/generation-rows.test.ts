@@ -5,7 +5,7 @@ import { generationKey, namespaces } from '../../../core/statemachine/rows/keys.
 import { cursorPageBytes } from '../../../ports/kv-engine.ts';
 import { generationRows } from './generation-rows.ts';
 
-it('if a generation has large rows, reads all of them in pages of a few rows each', () => {
+it('reads a generation with large rows in pages of only a few rows', () => {
   const scope = { shard: 1, slot: 1 };
   const disk = new FakeDisk(new FakePlatter());
   const batch = disk.batch();
