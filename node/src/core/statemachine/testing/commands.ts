@@ -42,7 +42,10 @@ export function createLink(code: string, fields: Partial<CreateLink> = {}): Crea
   };
 }
 
-/** Builds a batch create with one link for each code. An undefined code means that the leader found no free code. */
+/**
+ * Builds a `createLinks` command with one link for each code. An undefined code means that the leader found no free
+ * code.
+ */
 export function createLinks(codes: readonly (string | undefined)[], fields: Partial<CreateLinks> = {}): CreateLinks {
   const codeLength = fields.codeLength ?? codes.find((code) => code !== undefined)?.length ?? 8;
   return {
@@ -70,7 +73,7 @@ export function newLinkRows(links: readonly Partial<NewLinkFields>[]): Uint8Arra
   return writer.finish();
 }
 
-/** Returns the codes of the links that were created, in their order. */
+/** Returns the codes of the created links, in request order. */
 export function createdCodes(result: CommandResult): string[] {
   if (result.kind !== 'linksCreated') throw new Error(`the result is ${result.kind}, not created links`);
   const { codes, codeLength, notCreated } = result.created;
@@ -117,7 +120,7 @@ export function kvWrites(...operations: readonly KvOperation[]): KvWrites {
   return { type: 'kvWrites', dedup: dedup(), operations };
 }
 
-/** Returns the link of a result that must have one. */
+/** Returns the link in a result. Throws if the result is of another kind. */
 export function linkOf(result: CommandResult): Link {
   if (result.kind !== 'link') throw new Error(`the result is ${result.kind}, not a link`);
   return result.link;

@@ -56,8 +56,8 @@ const expiresAtMs = fc.integer({ min: 1000, max: 1600 });
 const orUndefined = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
 
 /**
- * Generates a batch create. Its codes may have been taken since the leader generated them. An undefined code means that
- * the leader found no free code.
+ * Generates a `createLinks` command. Its codes may have been taken after the leader generated them. An undefined code
+ * means that the leader found no free code.
  */
 const createTogether = fc
   .array(

@@ -46,7 +46,7 @@ export function checksumOf(rows: readonly StateRow[]): string {
   return toHex(sum.value());
 }
 
-/** Returns every row of a generation under its chunk key, as an exporter reads them. */
+/** Returns every row of a generation with its key converted to a chunk key, as an exporter does. */
 export function rowsOfGeneration(shard: TestShard, generation: number): StateRow[] {
   return generationNamespaces.flatMap((namespace) =>
     shard.memory

@@ -7,7 +7,7 @@ import type { StateTx } from '../state/state-tx.ts';
 /** Sorted in-memory rows that stand in for the store's state column in tests. */
 export class MemoryState implements StateReader {
   #rows: StateRow[] = [];
-  /** The number of keys read through `get` and `getMany`, for checking the cost of a command. */
+  /** The number of keys read through `get` and `getMany`. Tests use it to check the cost of a command. */
   pointReads = 0;
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -56,7 +56,7 @@ export class MemoryState implements StateReader {
     this.#rows.splice(start, Math.max(0, this.#place(range.lt) - start));
   }
 
-  /** Writes a transaction as the engine does: its effects first, then the dropped ranges. */
+  /** Commits a transaction as the engine does: applies its writes first, then deletes its dropped ranges. */
   commit(tx: StateTx): void {
     for (const { key, value } of tx.writes) {
       if (value === undefined) this.delete(key);

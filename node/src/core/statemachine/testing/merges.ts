@@ -23,7 +23,7 @@ export function pendingMerge(shard: TestShard): MergeRecord | undefined {
   return bytes === undefined ? undefined : decodeMergeRecord(bytes);
 }
 
-/** Returns the chunks of the newest runs. `skip` is the number of runs to skip, and `runs` the number to include. */
+/** Skips the newest `skip` runs and returns the chunks of the next `runs` runs. */
 export function newestChunks(shard: TestShard, runs: number, skip = 0): readonly ChunkRecord[] {
   return shard
     .runs()
