@@ -49,7 +49,7 @@ test("shows each generation's pending steps, one page of chunks and the cursor o
   expect(api.seen[0]?.url).toBe('/api/v1/chunks?shard=1&limit=1');
 });
 
-test('merges the pages of a shard with --all', async () => {
+test('with --all, merges the pages that belong to the same shard', async () => {
   const api = await apiWithBodies(
     { shards: [shard(1, 'a')], cursor: 'x' },
     { shards: [shard(1, 'b'), shard(2)], cursor: null },

@@ -64,21 +64,25 @@ describe('chunk gc', () => {
     expect(api.seen[0]?.body).toEqual({ dryRun: true });
   });
 
-  test('prints an error for a conflicting job, a failed job, a restart and a timeout', { tags: ['slow'] }, async () => {
-    const problem = { title: 'Name already in use', detail: 'this node has such a job already' };
-    const busy = await apiWith({ status: 409, body: problem });
-    expect(await runCli(['chunk', 'gc', '--api', busy.url])).toMatchObject({ exitCode: 4, out: '' });
-    const failed = await apiWith(running, done({ state: 'failed', message: 'the store is unavailable' }));
-    expect(await runCli(['chunk', 'gc', '--api', failed.url])).toMatchObject({
-      exitCode: 5,
-      err: expect.stringContaining('the store is unavailable'),
-    });
-    const restarted = await apiWith(running, done({ id: 1 }));
-    expect((await runCli(['chunk', 'gc', '--api', restarted.url])).err).toContain('restarted');
-    const slow = await apiWith(running);
-    const late = await runCli(['chunk', 'gc', '--timeout', '2000ms', '--api', slow.url]);
-    expect(late).toMatchObject({ exitCode: 5, err: expect.stringContaining('still running') });
-  });
+  test(
+    'reports an error if the job conflicts with another, fails or times out, or if the node restarts',
+    { tags: ['slow'] },
+    async () => {
+      const problem = { title: 'Name already in use', detail: 'this node has such a job already' };
+      const busy = await apiWith({ status: 409, body: problem });
+      expect(await runCli(['chunk', 'gc', '--api', busy.url])).toMatchObject({ exitCode: 4, out: '' });
+      const failed = await apiWith(running, done({ state: 'failed', message: 'the store is unavailable' }));
+      expect(await runCli(['chunk', 'gc', '--api', failed.url])).toMatchObject({
+        exitCode: 5,
+        err: expect.stringContaining('the store is unavailable'),
+      });
+      const restarted = await apiWith(running, done({ id: 1 }));
+      expect((await runCli(['chunk', 'gc', '--api', restarted.url])).err).toContain('restarted');
+      const slow = await apiWith(running);
+      const late = await runCli(['chunk', 'gc', '--timeout', '2000ms', '--api', slow.url]);
+      expect(late).toMatchObject({ exitCode: 5, err: expect.stringContaining('still running') });
+    },
+  );
 });
 
 describe('chunk scrub', () => {
@@ -107,7 +111,7 @@ describe('chunk scrub', () => {
     expect(repaired.out).toMatch(/^1 +a missing one +missing +repaired +x$/m);
   });
 
-  test('fails if an object is corrupt, cannot be repaired, or cannot be read', async () => {
+  test('fails if an object is corrupt, unrepairable or unreadable', async () => {
     expect(await scrubbed([finding('corrupt', null)])).toMatchObject({
       exitCode: 1,
       err: expect.stringContaining('--repair'),

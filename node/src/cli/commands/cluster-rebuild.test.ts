@@ -29,7 +29,7 @@ let clusterId: string;
 /** A copy of the objects, for tests that need a cluster that was never restored. */
 let untouched: string;
 
-/** Creates the objects of a cluster. Some of its links are in chunks, and others are in a checkpoint. */
+/** Fills an object store with a cluster's data. Some of the links are in chunks, and the others are in a checkpoint. */
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'shortlink-rebuild-'));
   const old = await ChunkCluster.start({ nodes: 3 });
@@ -68,7 +68,7 @@ describe('cluster rebuild', () => {
     expect(existsSync(join(data, 'node0'))).toBe(false);
   });
 
-  it("is suggested by the dev command if the node directories are gone but the cluster's objects remain", async () => {
+  it("if a cluster's objects remain but its node directories are gone, `dev` fails and suggests a restore", async () => {
     const { exitCode, err } = await runCli(['dev', '--nodes', '1', '--data', directory]);
     expect(exitCode).toBe(4);
     expect(err).toContain(`formation is refused: the object store ${from} already contains cluster ${clusterId}`);
@@ -108,7 +108,7 @@ describe('cluster rebuild', () => {
   });
 
   it(
-    'rejects a second restore into a different object store, and names the store of the first restore',
+    'if a restore has started in one object store, rejects a restore into another store',
     { tags: ['slow'] },
     async () => {
       const base = join(directory, 'moved');
@@ -185,8 +185,8 @@ describe('cluster rebuild', () => {
     expect((await run()).out).toMatch(/was rebuilt as cluster .* on the volume of links-0/);
     expect(readFileSync(join(dataDir, 'node-id'), 'utf8').trim()).not.toBe(nodeId);
 
-    // If an initial node has promised to join a cluster, its volume is kept, because the other nodes may already have
-    // started that cluster.
+    // If an initial node has promised to join a cluster, the node's volume is kept, because the other nodes may already
+    // have started that cluster.
     const promised = join(directory, 'promised');
     const other = await RocksKvEngine.open({ path: join(promised, 'store') });
     const policy = { shardReplicas: 1, reuseDeadCodes: false };
@@ -222,7 +222,7 @@ describe('cluster rebuild', () => {
     await kept.close();
   });
 
-  it('rebuild-volume repeats an interrupted restore, but installs a complete staged volume as it is', async () => {
+  it('after an interruption, rebuild-volume repeats the restore unless the staged volume is complete', async () => {
     const dataDir = join(directory, 'killed');
     const self = ['--node.name=links-0', `--data.dir=${dataDir}`, '--peer.advertise=links-0.example:8083'];
     const founder = '--cluster.initialNodes=links-0=links-0.example:8083';

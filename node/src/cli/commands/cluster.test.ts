@@ -38,7 +38,7 @@ describe('info', () => {
     expect(out).toMatch(/^1 +b +a, b$/m);
   });
 
-  test('reports what a node is waiting for before the cluster forms', async () => {
+  test('before the cluster has formed, reports what the node is waiting for', async () => {
     const api = await apiWithBodies({ clusterId: null, self: { waitingFor: 'node c of cluster.initialNodes' } });
     const result = await runCli(['info', '--api', api.url]);
     expect(result.exitCode).toBe(5);
@@ -80,14 +80,14 @@ describe('remove-node', () => {
     expect(result).toMatchObject({ exitCode: 0, out: 'a is removed' });
   });
 
-  test('reports the remaining replicas on timeout', { tags: ['slow'] }, async () => {
+  test('on timeout, reports how many replicas remain on the node', { tags: ['slow'] }, async () => {
     const api = await apiWithBodies(both, {}, both);
     const result = await runCli(['remove-node', 'aa', '--timeout', '2000', '--api', api.url]);
     expect(result.exitCode).toBe(5);
     expect(result.err).toContain('a still has 2 replicas');
   });
 
-  test('cancels a removal with --cancel', async () => {
+  test('with --cancel, cancels a removal', async () => {
     const api = await apiWithBodies(both, {});
     const result = await runCli(['remove-node', 'a', '--cancel', '--api', api.url]);
     expect(result).toMatchObject({ exitCode: 0, out: 'a stays' });

@@ -14,7 +14,7 @@ async function start(eventsKeepMs = 86_400_000) {
   return { api, run, create };
 }
 
-it('prints a table, and continues an NDJSON export from its cursor', async () => {
+it('prints events as a table, and can resume an NDJSON export from a cursor', async () => {
   const { run, create } = await start();
   await create('a');
   expect((await run('--since', '2030-01-01', '--type', 'link.created,link.deleted')).out.split('\n')[1]).toBe(
