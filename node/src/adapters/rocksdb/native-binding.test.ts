@@ -32,7 +32,7 @@ function failureOf(path: string, cpuinfo: string): string | undefined {
   return undefined;
 }
 
-test('rejects a binding that crashes on an old CPU, and lists the missing instructions', () => {
+test('if the binding crashes on an old CPU, the error lists the instructions that the CPU lacks', () => {
   const dying = moduleOf('dying.cjs', `process.kill(process.pid, 'SIGILL'); while (true);`);
   expect(failureOf(dying, oldCpu)).toMatch(/^RocksDB .*: the CPU lacks .*: abm, avx2, bmi1, bmi2, fma, movbe; see .*$/);
 });
@@ -44,7 +44,7 @@ test('loads a working binding on old, new and ARM CPUs', () => {
   expect(loadBinding(working, 'processor\t: 0\nFeatures\t: fp asimd crc32\n')).toBe('binding');
 });
 
-test('reports an unloadable binding in one line', () => {
+test('if the binding cannot be loaded, the error fits on one line', () => {
   const damaged = moduleOf('damaged.node', 'no library');
   expect(failureOf(damaged, newCpu)).toMatch(/^RocksDB cannot be loaded on this machine: .*damaged\.node: .*; see .*$/);
   const absent = moduleOf(

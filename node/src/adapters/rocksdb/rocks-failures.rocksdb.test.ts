@@ -49,7 +49,7 @@ async function runWriter(command: string, args: readonly string[], until: RegExp
       if (until.test(output)) resolve(output);
     });
     child.once('exit', () => {
-      reject(new Error(`the writer ended: ${output}`));
+      reject(new Error(`the writer exited early with this output: ${output}`));
     });
   });
 }
@@ -96,7 +96,7 @@ async function expectKeys(...keys: readonly string[]): Promise<void> {
 
 describe('a store whose disk is full', () => {
   it('fails the write and every later call', async () => {
-    // A file size limit, in units of 512 bytes, makes the WAL write fail as on a full disk.
+    // Limit the file size (in 512-byte blocks), so that the WAL write fails as it would on a full disk.
     const shell = `ulimit -f 400; exec "${process.execPath}" "${writerScript}" "${path}" 100000 1000`;
     const output = await runWriter('/bin/sh', ['-c', shell], /rejects|reads/);
     expect(output).toContain('failed StoreFailedError');
@@ -105,10 +105,10 @@ describe('a store whose disk is full', () => {
   });
 });
 
-describe('the thread that owns the store', () => {
+describe('a process whose store is being read by other threads', () => {
   const deaths = ['throws', 'exits', 'runs out of heap'];
   it.each(deaths)(
-    'if it %s while other threads read, the process writes its last log line and exits with code 1',
+    'writes its last log line and exits with code 1 if the thread that owns the store %s',
     { tags: ['slow'] },
     async (death) => {
       const owner = join(import.meta.dirname, 'testing', 'dying-owner-worker.ts');
@@ -121,14 +121,14 @@ describe('the thread that owns the store', () => {
 });
 
 describe('a store in use', () => {
-  it('cannot be opened by a second process, which gets a lock error and modifies no files', async () => {
+  it('makes a second process fail with a lock error, without modifying any files', async () => {
     await runWriter(process.execPath, [writerScript, path, '5'], /reads/);
     await expect(RocksKvEngine.open({ path })).rejects.toThrow(/locked by another process/);
     expect(readdirSync(path)).not.toContain('torn-tails.json');
     children.splice(0).forEach((child) => child.kill('SIGKILL'));
   });
 
-  it('rejects a second owner in the same process', async () => {
+  it('cannot be opened a second time in the same process', async () => {
     const engine = await RocksKvEngine.open({ path });
     await expect(RocksKvEngine.open({ path })).rejects.toThrow(StoreFailedError);
     putText(engine, 'a', '1');
@@ -146,7 +146,7 @@ describe('a store with missing or truncated files', () => {
     await expect(RocksKvEngine.open({ path })).rejects.toThrow(StoreCorruptError);
   });
 
-  it('is rejected if the directory is empty but the store must exist', async () => {
+  it('is rejected if its directory is empty and `mustExist` is set', async () => {
     await expect(RocksKvEngine.open({ path, mustExist: true })).rejects.toThrow(StoreCorruptError);
     const engine = await RocksKvEngine.open({ path });
     await engine.close();
@@ -163,7 +163,7 @@ describe('a store with missing or truncated files', () => {
     },
   );
 
-  it('opens without a write-ahead log when a crash interrupted its creation', async () => {
+  it('opens without a write-ahead log if a crash interrupted the creation of the store', async () => {
     await writeInRuns('a');
     renameSync(fileOf(/^MANIFEST-/), join(path, 'MANIFEST-000001'));
     writeFileSync(join(path, 'CURRENT'), 'MANIFEST-000001\n');
@@ -173,7 +173,7 @@ describe('a store with missing or truncated files', () => {
   });
 
   it.each([1, 60, 150])(
-    'is rejected without losing its table files if its manifest is truncated by %i bytes',
+    'is rejected if its manifest is truncated by %i bytes, and its table files are kept',
     async (bytes) => {
       await writeInRuns('a', 'b');
       cutManifest(bytes);
@@ -235,7 +235,7 @@ describe('a store whose flush has failed', () => {
 });
 
 describe('a damaged table file', () => {
-  it('makes the affected read throw StoreCorruptError, and every later call throw StoreFailedError', async () => {
+  it('makes a read of that file throw StoreCorruptError, and makes later calls throw StoreFailedError', async () => {
     const engine = await RocksKvEngine.open({ path });
     const batch = engine.batch();
     for (let i = 0; i < 2000; i++) batch.put('state', utf8(`k${i}`), new Uint8Array(100).fill(i));
@@ -263,7 +263,7 @@ describe('a damaged table file', () => {
 });
 
 describe('a reader on another thread', () => {
-  it('sees writes immediately, and gets an error instead of crashing after the store is closed', async () => {
+  it('sees writes immediately, and gets an error instead of a crash if it reads from a closed store', async () => {
     const engine = await RocksKvEngine.open({ path });
     putText(engine, 'a', '1');
     const worker = new Worker(join(import.meta.dirname, 'testing', 'reader-worker.ts'), { workerData: engine.handle });

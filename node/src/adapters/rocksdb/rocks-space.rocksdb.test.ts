@@ -47,7 +47,7 @@ function fill(engine: RocksKvEngine, generation: string): void {
   }
 }
 
-/** Writes a store with leveled compaction (see ADR 0029), with enough rows to reach the third level. */
+/** Creates a store that uses leveled compaction (see ADR 0029), and writes enough rows to reach the third level. */
 async function writeLeveled(): Promise<void> {
   const native = openOptions({ ...defaultRocksBudget, stateMemtableBytes: mib });
   const columns = Object.entries(native.columns).map(([name, column]) => [

@@ -32,7 +32,7 @@ export const everyMessageType = [
   'MsgForgetLeader',
 ] as const satisfies readonly MessageType[];
 
-/** Numbers of every encoded length, up to the largest value that the project uses. */
+/** Generates numbers of every varint length, up to the largest value that the project uses. */
 const counter = fc.oneof(
   fc.nat({ max: 300 }),
   fc.maxSafeNat(),

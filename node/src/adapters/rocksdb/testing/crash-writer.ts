@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A child process for crash tests. It writes synchronous single-key batches, prints a line after each, and then idles.
+// A child process for crash tests. It writes single-key batches with fsync, prints a line after each batch, and then
+// idles.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { RocksKvEngine } from '../rocks-kv-engine.ts';
 
