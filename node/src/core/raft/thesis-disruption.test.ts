@@ -41,8 +41,8 @@ describe('§4.2.3 disruptive servers', () => {
   });
 });
 
-describe('§9.6 a pre-vote', () => {
-  it('requests votes for the next term without incrementing the term or recording a vote', () => {
+describe('§9.6 pre-vote', () => {
+  it('a pre-candidate requests votes for the next term without incrementing its term or recording a vote', () => {
     const member = loneMember({ log: [1], config: { preVote: true } });
     tickTimes(member, electionTicks);
     expect(member.node.basicStatus()).toMatchObject({ role: 'preCandidate', hardState: { term: 1, vote: 0 } });
@@ -52,7 +52,7 @@ describe('§9.6 a pre-vote', () => {
     ]);
   });
 
-  it('starts the election if a majority grants it', () => {
+  it('a pre-candidate starts the election once a majority has granted its pre-vote', () => {
     const member = loneMember({ config: { preVote: true } });
     member.node.campaign();
     member.drain();
@@ -61,7 +61,7 @@ describe('§9.6 a pre-vote', () => {
     expect(sent(member, 'MsgVote').map(({ to }) => to)).toEqual([2, 3]);
   });
 
-  it('returns the server to the follower role in the same term if a majority rejects the pre-vote', () => {
+  it('if a majority rejects the pre-vote, the pre-candidate becomes a follower in the same term', () => {
     const member = loneMember({ log: [2], config: { preVote: true } });
     member.node.campaign();
     member.drain();
@@ -69,7 +69,7 @@ describe('§9.6 a pre-vote', () => {
     expect(member.node.basicStatus()).toMatchObject({ role: 'follower', hardState: { term: 2, vote: 0 } });
   });
 
-  it("leaves the voter's term, vote and timer unchanged, and may be granted to several servers", () => {
+  it('a voter can grant pre-votes to several servers without changing its term, vote or election timer', () => {
     const member = loneMember({ config: { preVote: true } });
     tickTimes(member, electionTicks - 1);
     for (const from of [2, 3]) {
@@ -81,13 +81,13 @@ describe('§9.6 a pre-vote', () => {
     expect(member.node.basicStatus().role).toBe('preCandidate');
   });
 
-  it("is rejected if the candidate's log is behind", () => {
+  it("a voter rejects a pre-vote request if the requester's log is behind", () => {
     const member = loneMember({ log: [1, 2], config: { preVote: true } });
     member.node.step(messageFrom(2, 'MsgPreVote', { term: 3, index: 5, logTerm: 1 }));
     expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 2, term: 2, reject: true }]);
   });
 
-  it('prevents a partitioned server from disrupting the group when it returns', () => {
+  it('a server that returns from a partition does not disrupt the group', () => {
     for (const preVote of [true, false]) {
       const network = new Network([1, 2, 3], { preVote });
       network.elect(1);
@@ -107,13 +107,13 @@ describe('§9.6 a pre-vote', () => {
     }
   });
 
-  it('is rejected if its term is stale, and the rejection contains the current term', () => {
+  it('a pre-vote request with a stale term is rejected, and the response contains the current term', () => {
     const member = winElection(loneMember({ log: [4], config: { preVote: true } }), 2);
     member.node.step(messageFrom(3, 'MsgPreVote', { term: 3, index: 1, logTerm: 2 }));
     expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 3, term: 5, reject: true }]);
   });
 
-  it('does not count as a vote if it is granted after the real election has started', () => {
+  it('a pre-vote that is granted after the real election has started does not count as a vote', () => {
     const member = loneMember({ voters: [1, 2, 3, 4, 5], config: { preVote: true } });
     member.node.campaign();
     member.drain();

@@ -29,14 +29,14 @@ it('§3.3 a server in any role becomes a follower when it sees a later term', ()
   }
 });
 
-it('§3.3 a message of an earlier term changes nothing', () => {
+it('§3.3 a server ignores a message from an earlier term', () => {
   const member = loneMember({ log: [3] });
   member.node.step(messageFrom(2, 'MsgApp', { term: 2, index: 1, logTerm: 3, entries: entriesOf(2, 2), commit: 2 }));
   expect(member.node.basicStatus()).toMatchObject({ lead: 0, lastIndex: 1, hardState: { term: 3, commit: 0 } });
   expect(member.drain()).toEqual([]);
 });
 
-it('§3.4 a server starts as follower', () => {
+it('§3.4 a server starts as a follower', () => {
   expect(loneMember().node.basicStatus()).toMatchObject({ role: 'follower', lead: 0 });
 });
 
@@ -66,7 +66,7 @@ it('§3.4 a follower that keeps receiving messages from a leader or candidate do
 
 describe('§3.4 a candidate', () => {
   it.each(majorities)(
-    'becomes leader only with a majority (votes from: $grants, voters: $voters, wins: $wins)',
+    'needs a majority to become leader (votes received from: $grants, voters: $voters, wins: $wins)',
     ({ voters, grants, wins }) => {
       const member = winElection(loneMember({ voters }), ...grants);
       expect(member.node.basicStatus().role).toBe(wins ? 'leader' : 'candidate');
@@ -93,15 +93,18 @@ describe('§3.4 a candidate', () => {
     expect(member.node.basicStatus()).toMatchObject({ role: 'follower', hardState: { term: 1, vote: 1 } });
   });
 
-  it.each(['MsgApp', 'MsgHeartbeat', 'MsgSnap'] as const)('becomes follower if a current leader sends %s', (type) => {
-    const member = loneMember();
-    member.node.campaign();
-    member.drain();
-    member.node.step(messageFrom(2, type, { term: 1 }));
-    expect(member.node.basicStatus()).toMatchObject({ role: 'follower', lead: 2, hardState: { term: 1 } });
-  });
+  it.each(['MsgApp', 'MsgHeartbeat', 'MsgSnap'] as const)(
+    'becomes a follower if the leader of the current term sends %s',
+    (type) => {
+      const member = loneMember();
+      member.node.campaign();
+      member.drain();
+      member.node.step(messageFrom(2, type, { term: 1 }));
+      expect(member.node.basicStatus()).toMatchObject({ role: 'follower', lead: 2, hardState: { term: 1 } });
+    },
+  );
 
-  it('stays candidate if the leader of an earlier term sends a message', () => {
+  it('remains a candidate if the leader of an earlier term sends a message', () => {
     const member = loneMember({ log: [1] });
     member.node.campaign();
     member.drain();
@@ -109,7 +112,7 @@ describe('§3.4 a candidate', () => {
     expect(member.node.basicStatus()).toMatchObject({ role: 'candidate', hardState: { term: 2 } });
   });
 
-  it('starts a new election in the next term if there is no decision within another timeout', () => {
+  it('starts a new election in the next term if the current election times out', () => {
     const member = loneMember();
     tickTimes(member, electionTicks);
     member.drain();
@@ -178,7 +181,7 @@ it('§3.8 a candidate counts its own vote only after it is durable', () => {
   expect(member.node.basicStatus().role).toBe('leader');
 });
 
-it('§3.8 a restart changes neither term nor vote', () => {
+it('§3.8 a server keeps its term and vote across a restart', () => {
   const member = loneMember();
   member.node.step(messageFrom(2, 'MsgVote', { term: 3 }));
   member.drain();

@@ -171,7 +171,7 @@ export class SafetyChecker {
       });
       if (half.length > 0 && durable.length * 2 <= half.length) {
         this.report(
-          `durability: ${leader} commits without a quorum: ${index} is an entry that only replicas ${durable.join(' ')} of ${half.join(' ')} have`,
+          `durability: ${leader} commits without a quorum: entry ${index} is stored only on replicas ${durable.join(' ')} (voters: ${half.join(' ')})`,
         );
       }
     }

@@ -7,7 +7,10 @@ import { hardStateInAppend } from '../state/storage-messages.ts';
 import { LogMirror, emptyChain } from './chains.ts';
 import type { Chain, Chains } from './chains.ts';
 
-/** The replicated state. In this simulation it is the applied prefix of the log and its configuration. */
+/**
+ * The replicated state. In this simulation, it consists of the applied prefix of the log and the group configuration at
+ * that point.
+ */
 export interface MachineState {
   readonly applied: LogIndex;
   readonly term: Term;
@@ -23,7 +26,7 @@ export function decodeMachine(data: Uint8Array): MachineState {
   return JSON.parse(new TextDecoder().decode(data)) as MachineState;
 }
 
-/** Modifies a write on its way to the disk, for tests with a disk that loses data. */
+/** Modifies a write before it reaches the disk. Tests use this to simulate a disk that loses data. */
 export type TamperWrite = (write: Message) => Message;
 
 /** Holds the state that survives a crash: log, hard state, and the state machine as of some applied index. */
@@ -109,8 +112,8 @@ export class SimDisk implements Storage {
   }
 
   /**
-   * Saves the applied state as the checkpoint. Does nothing if that state is ahead of the durable commit index, because
-   * a restart resumes from that index.
+   * Saves the applied state as the checkpoint. Does nothing if the applied index is ahead of the durable commit index,
+   * because a restart resumes from the durable commit index.
    */
   save(): void {
     const { applied } = this.machine;

@@ -18,7 +18,7 @@ export interface Faults {
   readonly writesLostByCrash?: number | undefined;
   readonly tamperWrite?: TamperWrite | undefined;
   readonly tamperSend?: ((message: Message) => Message) | undefined;
-  /** Restarts with an empty disk under the old id. */
+  /** Makes the replica restart with an empty disk but keep its ID. */
   readonly wipeOnRestart?: boolean | undefined;
 }
 
@@ -31,7 +31,10 @@ export interface SimNodeOptions {
   readonly send: (message: Message) => void;
 }
 
-/** Runs a replica with its disk, its two storage threads and its state machine. It is down while `raw` is undefined. */
+/**
+ * Runs a replica with its disk, its two storage threads and its state machine. The replica is down while `raw` is
+ * undefined.
+ */
 export class SimNode {
   readonly id: ReplicaId;
   disk: SimDisk;
@@ -45,8 +48,8 @@ export class SimNode {
   /** The replica's in-memory log, reconstructed from its Readys. */
   mirror: LogMirror;
   /**
-   * The index of the last snapshot that the core has accepted. Configuration changes up to it must not be applied
-   * again.
+   * The index of the last snapshot that the Raft core has accepted. Configuration changes up to this index must not be
+   * applied again.
    */
   #restoredTo: LogIndex = 0;
   readonly #options: SimNodeOptions;
@@ -198,7 +201,10 @@ export class SimNode {
     }
   }
 
-  /** A broken invariant crashes the replica, as it would crash the process. The checker reports it as a violation. */
+  /**
+   * Runs `run`. If it throws because an invariant is broken, the replica crashes, as a real process would, and the
+   * checker records a violation.
+   */
   #guard(run: () => void): void {
     try {
       run();
