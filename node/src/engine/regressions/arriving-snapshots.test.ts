@@ -49,14 +49,17 @@ async function snapshotIntoTail(): Promise<{ readonly cluster: CrashCluster; rea
   return { cluster, old };
 }
 
-describe('a snapshot that ends inside a divergent log (openraft eed681d5, tikv#8301)', () => {
-  it('also deletes the later entries from disk, so that a restart cannot revive them', async () => {
+describe('installing a snapshot that ends inside a divergent log (openraft eed681d5, tikv#8301)', () => {
+  it('deletes the entries after the snapshot from disk, so that a restart cannot revive them', async () => {
     const { cluster, old } = await snapshotIntoTail();
     expect(reopenedLog(cluster, old).lastIndex()).toBe(cluster.replica(old).log.lastIndex());
   });
 });
 
-/** Sends a snapshot to the only node. The snapshot has real rows from that node's shard, but its sender is fake. */
+/**
+ * Starts sending a snapshot to a single-node cluster. The snapshot has real rows from the node's own shard, but the
+ * sender is fake.
+ */
 async function arriving(
   shard = 1,
   claimed: Partial<SnapshotMetadata> = {},
@@ -96,7 +99,7 @@ function stagedRows(cluster: CrashCluster): number {
 }
 
 describe('an incoming snapshot (tikv#18570, tikv#11746)', () => {
-  it('leaves nothing behind if its replica is destroyed during the transfer', async () => {
+  it('leaves no staged rows if the target replica is destroyed during the transfer', async () => {
     const { cluster, sink, parts } = await arriving();
     for (const part of parts) sink.part(part);
     expect(stagedRows(cluster)).toBeGreaterThan(0);
@@ -110,7 +113,7 @@ describe('an incoming snapshot (tikv#18570, tikv#11746)', () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  it('is rejected for a replica that is not on this node', async () => {
+  it('is rejected if the target replica is not on this node', async () => {
     const { cluster, header } = await arriving();
     const other = encodeJson({ ...header, to: 98 });
     expect(() => cluster.engine(0).onSnapshot('sender', other)).toThrow(/is not on this node/);
@@ -203,7 +206,7 @@ describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
   });
 
   it.each([{ index: 1_000 }, { term: 100 }, { confState }])(
-    'is rejected if its state does not match a header that claims %j',
+    'is rejected if its header contains %j, which does not match its state',
     async (claimed) => {
       const { cluster, sink, parts } = await arriving(shard, claimed);
       await expectRejected(cluster, sink, parts);
@@ -211,7 +214,7 @@ describe.each([1, metaShardId])('a snapshot of group %d', (shard) => {
   );
 });
 
-it('rejects a snapshot of the meta group with a malformed map', async () => {
+it('a snapshot of the meta group is rejected if its cluster map is malformed', async () => {
   const { cluster, header, sink } = await arriving(metaShardId, { index: 1_000, term: 100 });
   const { index: appliedIndex, term: appliedTerm, confState } = header.metadata;
   const value = encodeJson({ version: 2, appliedIndex, appliedTerm, confState, state: { map: {} } });

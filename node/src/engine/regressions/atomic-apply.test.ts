@@ -80,14 +80,14 @@ async function atEveryRecord(options: CrashClusterOptions): Promise<readonly Out
 }
 
 describe('the rows, the applied index and the Raft configuration (etcd#13766, dragonboat#187)', () => {
-  it('are persisted atomically, no matter where a power failure truncates the write-ahead log', async () => {
+  it('are persisted atomically, regardless of where a power failure truncates the write-ahead log', async () => {
     const outcomes = await atEveryRecord({});
     expect(outcomes.flatMap(({ apart }) => apart)).toEqual([]);
     // Confirms that the power failures actually lost some records.
     expect(new Set(outcomes.map(({ appliedIndex }) => appliedIndex)).size).toBeGreaterThan(stages.length);
   });
 
-  it('would diverge if the store wrote them one by one', async () => {
+  it('become inconsistent if the store does not write batches atomically', async () => {
     const outcomes = await atEveryRecord({ wrapStore: rowByRow });
     expect(new Set(outcomes.flatMap(({ apart }) => apart))).toEqual(new Set(['a', 'b']));
   });

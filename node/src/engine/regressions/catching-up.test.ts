@@ -9,7 +9,7 @@ import { leaveBehind, replicaAt, rolesIn, writeLinks } from './testing/first-sha
 import { HeldSnapshots } from './testing/held-snapshots.ts';
 
 /**
- * Drops the entries of shard 1 that are sent to a node, until the returned function is called. Heartbeats are still
+ * Drops the log entries that shard 1 sends to node `i`, until the returned function is called. Heartbeats are still
  * delivered.
  */
 function withholdEntries(cluster: TestCluster, i: number): () => void {
@@ -39,8 +39,8 @@ async function afterLongSnapshot() {
   return { cluster, leader, follower, snapshots, release, kept: () => machine.appliedIndex - log.firstIndex() };
 }
 
-describe('the log that the leader keeps for a lagging follower (H-I14)', () => {
-  it('is retained after a snapshot until the follower has caught up, and is then compacted', async () => {
+describe("the leader's log while a follower is lagging (H-I14)", () => {
+  it('is retained while the follower catches up after a snapshot, and is then compacted', async () => {
     const { cluster, leader, follower, snapshots, release, kept } = await afterLongSnapshot();
     release();
     await writeLinks(cluster, leader, 5);

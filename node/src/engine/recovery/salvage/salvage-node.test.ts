@@ -55,7 +55,7 @@ async function restored({ bucket, cluster: old }: ChunkCluster, ...codes: readon
 }
 
 describe('a salvage', () => {
-  it('keeps chunks and acknowledged writes, even if the survivor has not learned of the commit (SV-I1)', async () => {
+  it('keeps chunks and acknowledged writes, even if the survivor does not know that a write is committed (SV-I1)', async () => {
     const chunks = await started();
     const { cluster, leader, followers } = chunks;
     const [survivor = 0, other = 0] = followers;
@@ -64,7 +64,7 @@ describe('a salvage', () => {
     const generations = () => chunks.nodes[survivor]?.driver.watch.latest[0]?.view.generations.length;
     await chunks.until('a retired chunk', () => chunks.objects('/chunks/').length > 0 && generations() === 1);
     cluster.crash(other, 0);
-    // Less than a tick passes, so the follower does not record the commit.
+    // Less than one tick passes, so the follower does not record that the write is committed.
     await write({ until: async () => cluster.pass(50) }, engineAt(cluster, leader), create('last', 'https://x/'));
     cluster.crash(leader, 0);
     cluster.crash(survivor, 0);
@@ -79,7 +79,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, ...cold, 'last')).toEqual([...cold, 'last']);
   });
 
-  it('must run on every survivor, and prefers the replica with the later term over the longer log (SV-I2)', async () => {
+  it('must run on every survivor, and prefers a replica with a later term to a replica with a longer log (SV-I2)', async () => {
     const chunks = await started(5);
     const { cluster, leader, followers } = chunks;
     const [follower = 0] = followers;
@@ -109,12 +109,12 @@ describe('a salvage', () => {
     loseAllBut(chunks, chunks.leader);
     expect((await salvage(chunks, [chunks.leader])).isDefaultSource).toBe(true);
     const other = await ChunkCluster.start({ nodes: 1, seed: 99 });
-    await other.until('its uploads', () => other.objects('/manifests/00000001/').length > 0);
+    await other.until('the uploads of the other cluster', () => other.objects('/manifests/00000001/').length > 0);
     for (const name of other.objects('')) chunks.bucket.put(name, defined(other.bucket.get(name), name), 0);
     expect((await salvage(chunks, [chunks.leader])).isDefaultSource).toBe(false);
   });
 
-  it('can be rerun without one of the survivors if that survivor is lost before its upload', async () => {
+  it('can be rerun with fewer survivors if one survivor is lost before it uploads its data', async () => {
     const chunks = await started(5);
     const { leader, followers } = chunks;
     await load(chunks, leader, 'kept');
@@ -125,7 +125,7 @@ describe('a salvage', () => {
     expect(await restored(chunks, 'kept')).toEqual(['kept']);
   });
 
-  it('restores the successor shards of a split even if only the second survivor has them', async () => {
+  it('restores the successor shards of a split, even if only the second survivor has those shards', async () => {
     const split = await ReshardingCluster.start({ nodes: 5, config: { shardReplicas: 5 } });
     const { chunks } = split;
     await split.write(create('a', 'https://x/'), create('z', 'https://x/'));
@@ -168,8 +168,8 @@ describe('a salvage', () => {
   );
 
   it.each([
-    ['the successors of a split', true],
-    ['the predecessor if the survivor’s successors are still being filled (SV-I5)', false],
+    ['the successor shards after a split', true],
+    ['the original shard if a split has not yet filled the successor shards on the survivor (SV-I5)', false],
   ])('restores %s', async (_, isCurrent) => {
     const split = await ReshardingCluster.start({ nodes: 3 });
     const { chunks } = split;
@@ -188,7 +188,7 @@ describe('a salvage', () => {
     expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual(isCurrent ? [1, 1] : [2]);
   });
 
-  it('changes nothing if a lost node is connected, a quorum remains, or the destination check fails (SV-I3)', async () => {
+  it('changes nothing if a "lost" node is still running, a quorum remains, or the destination check fails (SV-I3)', async () => {
     const chunks = await started();
     const { cluster } = chunks;
     await expect(salvage(chunks, [0])).rejects.toThrow('n1, n2 is still running');
@@ -230,7 +230,7 @@ describe('a salvage', () => {
   });
 
   it.each(['the survivor', 'the object store'])(
-    'makes returning nodes reject clients once %s has informed these nodes of the salvage (SV-I4)',
+    'is reported by %s to nodes that come back, and those nodes then reject client requests (SV-I4)',
     async (by) => {
       const chunks = await started();
       const { cluster } = chunks;
