@@ -15,7 +15,10 @@ function zoneCounts(cluster: FakeGroups): number[] {
   return cluster.shards().map((shard) => new Set(nodesOf(cluster, shard).map((id) => cluster.zoneOf(id))).size);
 }
 
-/** Runs the plan to completion. Learners take several rounds to catch up, and other steps are planned meanwhile. */
+/**
+ * Runs the plan to completion. Learners take several rounds to catch up, so the planner takes other steps in the
+ * meantime.
+ */
 function settleSlowly(cluster: FakeGroups, afterRound?: () => void): void {
   for (let round = 0; round < 2_000; round++) {
     const observations = cluster.observe().map((group) => {
@@ -31,7 +34,7 @@ function settleSlowly(cluster: FakeGroups, afterRound?: () => void): void {
 }
 
 describe('replicas that share a zone (P-I16)', () => {
-  it('are spread over all zones again when a lost zone returns, even in the meta group', () => {
+  it('are spread over all zones again when a failed zone recovers, even in the meta group', () => {
     const cluster = new FakeGroups(formed({ nodes: 6, shards: 2, zones: ['a', 'b', 'c', 'a', 'b', 'c'] }));
     for (const id of ['n2', 'n5']) cluster.lose(id);
     cluster.settle();
@@ -43,7 +46,7 @@ describe('replicas that share a zone (P-I16)', () => {
     cluster.expectVoters(3);
   });
 
-  it('are not moved while the unused zone has no ALIVE node, or while the brake is on', () => {
+  it('are not moved while the unused zone has no ALIVE node, or while data movement is paused', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 1, zones: ['a', 'a', 'b'] }));
     cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo('n3', 'c') });
     cluster.unheard.add('n3');
@@ -53,7 +56,7 @@ describe('replicas that share a zone (P-I16)', () => {
     expect(cluster.plan()).toEqual([]);
   });
 
-  it('spread over as many zones as possible after any sequence of node joins, departures and zone changes', () => {
+  it('are spread over as many zones as possible after any sequence of node joins, departures and zone changes', () => {
     const zones = fc.constantFrom('a', 'b', 'c', '');
     const event = fc.record({ kind: fc.constantFrom('join', 'drain', 'return', 'move'), pick: fc.nat(), zone: zones });
     const founders = fc.array(zones, { minLength: 3, maxLength: 7 });
@@ -133,8 +136,8 @@ describe('replicas that share a machine (P-I16)', () => {
           expectBestSpread();
         },
       ),
-      // Five nodes run on three machines without zones. The first case reaches this layout through a scale-up, and the
-      // second case starts with it.
+      // Both examples end with five nodes on three machines, and have no zones. The first example reaches this layout
+      // through a scale-up, and the second starts with it.
       {
         examples: [
           [[], [0, 1, 2], [0, 1], 4],
@@ -165,7 +168,7 @@ describe('a shard with a learner', () => {
     cluster.leaders.set(shard, replicasOf(cluster.map, shard)?.find(({ nodeId }) => nodeId === node)?.id ?? 0);
   }
 
-  it('still spans all zones if the outgoing replica has become the leader', () => {
+  it('still spans all zones if the replica that is being replaced becomes the leader', () => {
     const cluster = moving();
     lead(cluster, 1, 'n0');
     for (let round = 0; round < 4; round++) {

@@ -32,7 +32,7 @@ describe('caches in the cluster map', () => {
     expect(decodeMap(encodeJson(map))?.caches).toEqual(map.caches);
   });
 
-  it('are rejected below feature level 4, beyond the limit of 64 caches, or if the database number is in use', () => {
+  it('cannot be created below feature level 4, above the limit of 64 caches, or with a database number that is in use', () => {
     const full = run(empty, ...Array.from({ length: cacheLimits.count }, (_, i) => put(`c${i}`, 1, i)));
     expect(problemOf(old, put('a'))).toBe('caches require feature level 4');
     expect(problemOf(full, put('a'))).toMatch(/limit of 64 caches/);
@@ -58,7 +58,7 @@ describe('caches in the cluster map', () => {
     [3000, false, ['n2']],
     [5000, true, ['n2']],
   ])(
-    'get a new owner only after a timeout (silent for %i ms, connected: %s, new owners: %j)',
+    'get a new owner only after the old owner times out (silent for %i ms, connected: %s, new owners: %j)',
     (silentMs, isConnected, owners) => {
       const map = mapOf(run(empty, put('a'), put('b')));
       const settings = { suspectAfterMs: 5000, downAfterMs: 15_000, outAfterMs: 60_000, brakePercent: 50 };

@@ -25,7 +25,7 @@ function nodes(count: number, changes: Readonly<Record<number, Partial<NodeInfo>
 const states = ({ nodes: assessed }: ClusterLiveness): string[] => assessed.map(({ state }) => state);
 
 describe('a node', () => {
-  it('is ALIVE, SUSPECT or DOWN based on the age of its last heartbeat, and becomes OUT only when marked OUT', () => {
+  it('is ALIVE, SUSPECT or DOWN depending on the age of its last heartbeat, but is OUT only if explicitly marked', () => {
     const assessed = assessLiveness(
       nodes(6, { 5: { isOut: true } }),
       silence(0, 4_999, 5_000, 14_999, 15_000, 0),
@@ -36,11 +36,11 @@ describe('a node', () => {
   });
 });
 
-describe('the brake (P-I7)', () => {
+describe('the brake that pauses data movement (P-I7)', () => {
   const isPaused = (list: readonly NodeInfo[], historyOf: (id: string) => HeartbeatHistory): boolean =>
     assessLiveness(list, historyOf, settings).brake !== undefined;
 
-  it('is off if one of three or one of five nodes is DOWN, and is on if two of five are DOWN', () => {
+  it('is off if one node is DOWN in a cluster of three or five, and on if two of five nodes are DOWN', () => {
     expect(isPaused(nodes(3), silence(0, 0, 20_000))).toBe(false);
     expect(isPaused(nodes(5), silence(0, 0, 20_000))).toBe(false);
     expect(assessLiveness(nodes(5), silence(0, 20_000, 20_000), settings).brake).toBe(
@@ -69,7 +69,7 @@ describe('the brake (P-I7)', () => {
   });
 });
 
-describe('the brake, with several nodes on a machine', () => {
+describe('the brake, when several nodes share a machine', () => {
   /** Each letter of `layout` names the machine of one node. An upper-case letter means that the node is DOWN. */
   function isBraked(layout: string, brakePercent = settings.brakePercent): boolean {
     const machines = layout.split('');
@@ -90,7 +90,7 @@ describe('the brake, with several nodes on a machine', () => {
 
   it.each([
     ['two of three machines fail', 'AABBc'],
-    ['a machine and another node fail', 'AABbc'],
+    ['a machine fails, and so does a node on another machine', 'AABbc'],
     ['the only machine fails', 'AAA'],
     ['nodes fail on a machine that is still running', 'AAaaa'],
   ])('is on when %s', (_, layout) => {
@@ -110,7 +110,7 @@ describe('planRing', () => {
     return planRing({ map: now, liveness, holds: [], nowMs: 1000, ...more }, settings);
   };
 
-  it('marks a node OUT after prolonged silence, under the current ring epoch', () => {
+  it('marks a node OUT after a long time without heartbeats, and puts the current ring epoch in the command', () => {
     expect(plan(silence(0, 599_999))).toBeUndefined();
     expect(plan(silence(0, 600_000))).toEqual({
       type: 'markOut',
@@ -124,7 +124,7 @@ describe('planRing', () => {
     expect(plan(silence(0, 700_000, 20_000))).toBeUndefined();
   });
 
-  it('does not mark a held node OUT while the hold lasts or while the clock is not trusted', () => {
+  it('does not mark a node OUT until its hold has expired according to a trusted clock', () => {
     const holds = [{ nodeId: 'n1', untilMs: 2000 }];
     expect(plan(silence(0, 700_000), { holds })).toBeUndefined();
     expect(plan(silence(0, 700_000), { holds, nowMs: 0 })).toBeUndefined();

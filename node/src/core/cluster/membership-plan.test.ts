@@ -49,7 +49,7 @@ describe('the membership plan', () => {
     expect(swap.length).toBe(5);
   });
 
-  it('reduces the number of voters to the number of active nodes if a draining node has no replacement', () => {
+  it('if a draining node has no replacement, reduces the number of voters to the number of active nodes', () => {
     const cluster = new FakeGroups(
       applyMetaCommand(formed({ nodes: 3, shards: 2 }), { type: 'setNodeState', nodeId: 'n2', state: 'draining' })
         .state,
@@ -60,7 +60,7 @@ describe('the membership plan', () => {
   });
 
   it.each(['stalled', 'unheard', 'silent'] as const)(
-    "if another voter's node is %s, keeps a draining voter that the quorum needs (P-I15)",
+    'keeps a draining voter to preserve the quorum while another voter is unavailable (case: %s; P-I15)',
     (absence) => {
       const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));
       cluster[absence].add('n1');
@@ -99,7 +99,7 @@ describe('the membership plan', () => {
     expect(new Set(holders())).toEqual(new Set(['n0', 'n1', 'n4']));
   });
 
-  it('drains two of three nodes at once, because a draining voter still counts for the quorum', () => {
+  it('drains two of three nodes at once, because a draining voter still counts toward the quorum', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 2 }));
     for (const nodeId of ['n0', 'n2'])
       cluster.state = run(cluster.state, { type: 'setNodeState', nodeId, state: 'draining' });
@@ -202,7 +202,7 @@ describe('repair', () => {
     }
   });
 
-  it("keeps a lost node's voter until a replacement node joins", () => {
+  it("keeps a failed node's voter until a replacement node joins", () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 2 }));
     cluster.settle();
     cluster.lose('n1');
@@ -235,7 +235,7 @@ describe('repair', () => {
     cluster.expectVoters(3);
   });
 
-  it('transfers leadership away from a DOWN node, but leaves its replicas in place and assigns it no new ones', () => {
+  it('moves leadership off a DOWN node, and neither adds nor removes replicas on that node', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 5 }));
     cluster.settle();
     cluster.silent.add('n2');
@@ -274,7 +274,7 @@ describe('repair', () => {
     expect(cluster.replicasOn('n3')).toBe(2);
   });
 
-  it('leaves three voters in each group if a lost node returns while its replicas are being moved', () => {
+  it('leaves three voters in each group if a failed node recovers while its replicas are being moved', () => {
     const cluster = new FakeGroups(formed({ nodes: 4, shards: 3 }));
     cluster.settle();
     cluster.lose('n0');
