@@ -20,8 +20,8 @@ type ModelLink = Link | 'deleted' | 'expired';
 type Mutation = Extract<HistoryCommand, { readonly dedup: unknown }>;
 
 /**
- * A reference model of a shard that uses plain maps, without generations, rows or windows. It never forgets idempotency
- * keys, so histories that are compared with it must fit in one window.
+ * A reference model of a shard, built on plain maps, without generations, rows or idempotency windows. The model never
+ * forgets an idempotency key, so a test history must fit in one idempotency window.
  */
 export class Model {
   readonly links = new Map<string, ModelLink>();
@@ -53,7 +53,7 @@ export class Model {
     return result;
   }
 
-  /** Returns the link or the removal reason that a read of `code` sees at the model's time. */
+  /** Returns what a read of `code` would see at the model's current time: the link, or the reason for its removal. */
   link(code: string): ModelLink | undefined {
     const link = this.links.get(code);
     const over = typeof link === 'object' && link.expiresAtMs !== undefined && link.expiresAtMs <= this.timeMs;

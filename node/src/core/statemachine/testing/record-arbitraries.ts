@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates link attributes, and the commands and reads of records and link history.
+// Generates link attributes, as well as commands and read operations for records and link history.
 import { eventTypes } from '@shortlink/common/events.ts';
 import { attributesOf, mapBooleanOptions } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributes } from '@shortlink/common/link-attributes.ts';

@@ -64,7 +64,9 @@ export class TestShard {
     return defined(this.applyAll(command)[0], 'result');
   }
 
-  /** Reads at the shard's time, or at a later time of the reader's clock. */
+  /**
+   * Executes a read at `timeMs`, which defaults to the shard's time. Pass a later time to simulate the reader's clock.
+   */
   read(operation: ReadOp, timeMs = this.state.timeMs): ReadResult {
     if (operation.type === 'lifecycle') this.memory.put(shardStateKey(this.scope), encodeShardState(this.state));
     const cold = this.state.chunkSetVersion === 0 ? undefined : new ColdOverlay();
@@ -90,7 +92,7 @@ export class TestShard {
     return runsOf(readChunks(this.memory, this.scope));
   }
 
-  /** Completes the command with the result of its cold check, as a leader does once the shard has chunks. */
+  /** Adds the result of the cold check to the command. A leader does this once the shard has chunks. */
   coldChecked<Checked extends Command>(command: Checked): Checked {
     const { chunkSetVersion, generations } = this.state;
     if (chunkSetVersion === 0) return command;
