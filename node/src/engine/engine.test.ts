@@ -38,7 +38,7 @@ describe('engine', () => {
     }
   });
 
-  it('serves a shard from nodes that hold no replica of it', async () => {
+  it('serves requests for a shard on nodes that have no replica of that shard', async () => {
     const cluster = await formedCluster(5);
     for (let i = 0; i < 5; i++) {
       expect((await write(cluster, engineAt(cluster, i), create(`five${i}`, 'https://a.example/'))).kind).toBe('link');
@@ -65,11 +65,11 @@ describe('engine', () => {
     expect(engineAt(cluster, other).host.replicasByShard.get(1)?.log.firstIndex()).toBeGreaterThan(100);
     cluster.network.heal(engineAt(cluster, offline).nodeId);
     const applied = (i: number): number => engineAt(cluster, i).host.replicasByShard.get(1)?.machine.appliedIndex ?? 0;
-    await cluster.until('the replica to catch up', () => applied(offline) >= applied(other));
+    await cluster.until('the replica catches up', () => applied(offline) >= applied(other));
     expect((await read(cluster, engineAt(cluster, offline), 's299')).kind).toBe('link');
     const hash = (i: number): string | undefined =>
       engineAt(cluster, i).host.replicasByShard.get(1)?.machine.status().stateHash;
-    await cluster.until('equal state', () => applied(offline) === applied(other));
+    await cluster.until('both replicas reach the same applied index', () => applied(offline) === applied(other));
     expect(hash(offline)).toBe(hash(other));
   });
 
@@ -88,19 +88,19 @@ describe('engine', () => {
     expect(log().firstIndex()).toBeGreaterThan(100);
   });
 
-  it('lets a removed node keep serving during the notice period, but reports it as not ready', async () => {
+  it('during the notice period, a removed node keeps serving but reports that it is not ready', async () => {
     const noticeMs = 15_000;
     const cluster = await formedCluster(4, { removalNoticeMs: noticeMs });
     const last = engineAt(cluster, 3);
     const removedId = last.nodeId;
     engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: removedId }, () => {});
     const isMember = (): boolean => engineAt(cluster, 1).volume.map?.nodes.some(({ id }) => id === removedId) === true;
-    await cluster.until('the node to become unready', () => !last.health().ready);
+    await cluster.until('the node becomes unready', () => !last.health().ready);
     const beganMs = cluster.nowMs;
-    await cluster.until('the node to have no replicas', () => last.host.replicasByShard.size === 0, 1000);
+    await cluster.until('the node has no replicas left', () => last.host.replicasByShard.size === 0, 1000);
     expect(isMember()).toBe(true);
     expect((await write(cluster, last, create('meanwhile', 'https://m.example/'))).kind).toBe('link');
-    await cluster.until('the end', () => !isMember(), 1000);
+    await cluster.until('the node leaves the cluster map', () => !isMember(), 1000);
     expect(cluster.nowMs - beganMs).toBeGreaterThanOrEqual(noticeMs - 1000);
   });
 

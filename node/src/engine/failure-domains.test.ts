@@ -3,7 +3,7 @@ import { machineLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { engineAt, formedCluster } from './testing/engine-client.ts';
 
-it('once all nodes are upgraded, the cluster map starts to record machines, and voters spread across them', async () => {
+it("once all nodes are upgraded, the cluster spreads each group's voters across machines", async () => {
   const cluster = await formedCluster(5, { supportedLevel: machineLevel - 1, levelSoakMs: 1000, initialShards: 4 });
   const map = () => engineAt(cluster, 0).volume.map ?? expect.fail('no map');
   const upgrade = async (i: number): Promise<void> => {

@@ -15,7 +15,7 @@ beforeEach(async () => {
   await proposed(create('old', 'https://example.com/'));
 });
 
-/** Lets the next heartbeats arrive. */
+/** Runs the cluster until the next heartbeats have arrived. */
 async function awaitHeartbeats(): Promise<void> {
   await cluster.run(60);
 }
@@ -42,7 +42,7 @@ test.each([0, 1, 2])(
   },
 );
 
-test('link creates are rejected only if no quorum has disk space, and deletes and reads still succeed', async () => {
+test('creating a link fails only if a majority of disks are full; deletes and reads still succeed', async () => {
   cluster.shortagesByNode.set(1, 'rows');
   await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
@@ -56,7 +56,7 @@ test('link creates are rejected only if no quorum has disk space, and deletes an
   expect(await read(cluster, engineAt(cluster, 0), 'old')).toMatchObject({ kind: 'link' });
 });
 
-test("a node's disk shortage stops blocking appends after that node has stopped", async () => {
+test("a node's disk shortage no longer blocks appends once that node has stopped", async () => {
   cluster.shortagesByNode.set(2, 'streams');
   await awaitHeartbeats();
   await expect(proposed(appendStream('log', ['4']))).rejects.toThrow(/^overloaded: /);
@@ -65,7 +65,7 @@ test("a node's disk shortage stops blocking appends after that node has stopped"
   expect(await proposed(appendStream('log', ['4']))).toMatchObject({ verdict: 'done' });
 });
 
-test("a stopped node's full disk still counts, so creates are rejected when a second disk fills up", async () => {
+test('if one node stops with a full disk and a second disk fills up, new links are rejected', async () => {
   cluster.shortagesByNode.set(2, 'rows');
   await awaitHeartbeats();
   await cluster.stop(2);
@@ -83,7 +83,7 @@ test("a stopped node's full disk still counts, so creates are rejected when a se
   expect(await proposed(create('newer', 'https://example.com/'))).toMatchObject({ kind: 'link' });
 });
 
-test('creates are rejected if one node is stopped and another is full, because no quorum has disk space', async () => {
+test('if one node is stopped and another has a full disk, new links are rejected', async () => {
   await cluster.stop(2);
   await cluster.run(400);
   expect(await proposed(create('new', 'https://example.com/'))).toMatchObject({ kind: 'link' });

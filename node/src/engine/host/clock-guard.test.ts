@@ -36,7 +36,7 @@ describe('the clock guard', () => {
     },
   );
 
-  it('trusts the new time once a majority of the cluster agrees with it', () => {
+  it('after a clock jump, trusts the new time once a majority of the nodes agree', () => {
     const { clock, guard, pass } = guarded();
     clock.wallMs += 60_000;
     expect(guard.trustedNowMs(3)).toBeUndefined();
@@ -45,7 +45,7 @@ describe('the clock guard', () => {
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);
   });
 
-  it('distrusts its clock if a majority of the nodes disagrees, even though the clock never jumped', () => {
+  it('distrusts its clock if a majority of the nodes disagree, even though the clock never jumped', () => {
     const { clock, guard, pass } = guarded();
     guard.observe('a', clock.wallMs + 60_000);
     guard.observe('b', clock.wallMs + 60_010);
@@ -66,7 +66,7 @@ describe('the clock guard', () => {
     { nodes: 3, running: 1 },
     { nodes: 7, running: 3 },
   ])(
-    'distrusts its clock at startup if it is ahead of every running peer (peers: $running, nodes: $nodes)',
+    'at startup, distrusts its clock if the clock is ahead of all running peers (peers: $running, nodes: $nodes)',
     ({ nodes, running }) => {
       const { clock, guard } = guarded();
       expect(guard.trustedNowMs(nodes)).toBe(clock.wallMs);
@@ -75,7 +75,7 @@ describe('the clock guard', () => {
     },
   );
 
-  it('trusts its clock at startup if the only running peer has a clock that is ahead, so that one node can lead', () => {
+  it("at startup, trusts its clock if the only running peer's clock is ahead, so that one of the two can lead", () => {
     const { clock, guard } = guarded();
     guard.observe('a', clock.wallMs + 3_600_000);
     expect(guard.trustedNowMs(3)).toBe(clock.wallMs);

@@ -61,7 +61,7 @@ describe('group commit', () => {
     const seen = send(cluster, ['a']);
     await cluster.pass(20);
     expect(seen.completed).toBe(1);
-    // One write for the entry, and one for its effects.
+    // There is one disk write for the log entry, and one for the result of applying it.
     expect(writes.mock.calls.map(([, { sync }]) => sync)).toEqual([true, false]);
     const committed = log.lastIndex();
     send(cluster, ['b']);
@@ -116,7 +116,7 @@ describe('log entries proposed in quick succession (ADR 0040)', () => {
     },
   );
 
-  it('are delayed once by 5 ms if the leader has chosen an unresponsive follower for the quorum', async () => {
+  it('are delayed by 5 ms, only once, if the follower chosen for the quorum is unresponsive', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     // Waits for the 5 ms timer to expire, so that only the 25 ms timer for committed entries is still running.
@@ -130,7 +130,7 @@ describe('log entries proposed in quick succession (ADR 0040)', () => {
     for (const code of ['d', 'e', 'f']) expect(await sendNow(cluster, code)).toEqual({ completed: 1 });
   });
 
-  it('are sent to all replicas immediately if they change a link, because every lease holder must acknowledge them', async () => {
+  it('reach all replicas immediately if they change a link, because every lease holder must acknowledge the change', async () => {
     const cluster = await formedCluster(3);
     for (const code of ['a', 'b']) await sendNow(cluster, code);
     const dedup = { key: new Uint8Array(16).fill(7), fingerprint: new Uint8Array(8) };

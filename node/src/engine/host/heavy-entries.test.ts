@@ -21,7 +21,7 @@ const replicaOf = ({ host }: Engine): Replica => defined(host.replicasByShard.ge
 async function clusterWithBatch(): Promise<{ cluster: TestCluster; leader: Engine; follower: Engine }> {
   const cluster = await formedCluster(3);
   const hasStreams = ({ volume: { map } }: Engine): boolean => map !== undefined && levelOf(map) >= streamLevel;
-  await cluster.until('the level of streams', () => cluster.engines.every(hasStreams));
+  await cluster.until('the feature level allows streams', () => cluster.engines.every(hasStreams));
   const withRole = (isLeader: boolean): Engine =>
     defined(
       cluster.engines.find((engine) => replicaOf(engine).isLeader === isLeader),
@@ -33,7 +33,7 @@ async function clusterWithBatch(): Promise<{ cluster: TestCluster; leader: Engin
   return { cluster, leader: withRole(true), follower: withRole(false) };
 }
 
-/** Records the bytes of stream rows that a node writes in each turn. */
+/** Records how many bytes of stream rows a node writes in each turn. */
 function bytesOfTurns(engine: Engine): readonly number[] {
   const turns: number[] = [];
   const { machine } = replicaOf(engine);
@@ -64,7 +64,7 @@ it('a turn rewrites at most one message batch, even on a follower that is catchi
   await cluster.until('the deletions', () => completed === messages);
   cluster.network.heal(follower.nodeId);
   const applied = (engine: Engine): number => replicaOf(engine).machine.appliedIndex;
-  await cluster.until('the follower', () => applied(follower) === applied(leader));
+  await cluster.until('the follower catches up', () => applied(follower) === applied(leader));
   for (const bytes of turns) {
     expect(Math.max(...bytes)).toBeLessThan(batchBytes);
     expect(bytes.filter((count) => count > 0)).toHaveLength(messages);

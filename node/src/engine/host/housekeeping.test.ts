@@ -55,7 +55,7 @@ it('proposes housekeeping again only after the previous commands have been appli
   expect(leader.round()).toBe(2);
 });
 
-it("proposes no new housekeeping while an earlier proposal is unapplied, even if that proposal's request failed", async () => {
+it("if a proposal's request fails, still waits for that proposal to be applied before proposing again", async () => {
   const leader = startLeader();
   leader.round();
   leader.log.lastIndex = 11;
@@ -74,7 +74,7 @@ it('does not wait for housekeeping entries that another leader has overwritten',
   expect(leader.round()).toBe(2);
 });
 
-it('postpones the search for expired links until other housekeeping has finished, and then searches once', async () => {
+it('postpones the search for expired links until other housekeeping has finished', async () => {
   const leader = startLeader();
   leader.round();
   leader.round(true);
