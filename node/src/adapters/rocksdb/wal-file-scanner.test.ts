@@ -102,7 +102,7 @@ describe('the scan of a truncated log', () => {
 
 describe('the scan of a log with one flipped bit', () => {
   it(
-    'reports corruption for a flip before the last record, and a torn tail for a flip in a short last record',
+    'reports corruption if the bit precedes the last record, and a torn tail if it is in a short last record',
     { tags: ['slow'] },
     () => {
       fc.assert(
@@ -123,7 +123,7 @@ describe('the scan of a log with one flipped bit', () => {
     },
   );
 
-  it('reports corruption if a damaged length field points past later intact records', () => {
+  it('reports corruption if a damaged length field makes a record overlap the intact records that follow it', () => {
     const log = logOf([100, 100, 100, 100]);
     for (const byte of [4, 5]) {
       expect(scan(flipped(log, recordOf(log, 1).start + byte, 0x80))).toMatchObject({
@@ -133,7 +133,7 @@ describe('the scan of a log with one flipped bit', () => {
     }
   });
 
-  it('treats a flip in any block of a long last record as a torn tail', () => {
+  it('reports a torn tail if the bit is in any block of a long last record', () => {
     const log = logOf([100, 100_000]);
     for (const ahead of [5_000, 40_000, 70_000, 95_000]) {
       const verdict = scan(flipped(log, recordOf(log, 1).start + ahead));

@@ -30,7 +30,10 @@ function keyOf(i: number): string {
   return `key${String(i).padStart(6, '0')}`;
 }
 
-/** Returns the path of a store that was killed after `count` synchronous single-key writes. */
+/**
+ * Makes `count` synchronous single-key writes, and returns the path of a copy of the open store, which simulates a
+ * crash.
+ */
 async function crashedStore(count: number, valueBytes = 100): Promise<string> {
   const engine = await RocksKvEngine.open({ path: store });
   for (let i = 0; i < count; i++) {
@@ -84,7 +87,7 @@ function expectedKeys(count: number): string[] {
   return Array.from({ length: count }, (_, i) => keyOf(i));
 }
 
-describe('a store that was killed', () => {
+describe('a store whose process was killed', () => {
   it('has clean logs that contain every acknowledged write', async () => {
     const script = join(import.meta.dirname, 'testing', 'crash-writer.ts');
     const child = spawn(process.execPath, [script, store, '50'], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -120,7 +123,7 @@ describe('a store that was killed', () => {
     expect(checkWal(path).kind).toBe('clean');
   });
 
-  it('opens with a prefix of its writes when the newest log is truncated', async () => {
+  it('opens with all writes except the last if the end of the newest log is truncated', async () => {
     const path = await crashedStore(30);
     const log = newestLog(path);
     truncateSync(log, statSync(log).size - 5);
@@ -136,7 +139,7 @@ describe('a store that was killed', () => {
     expect(await keysOf(path)).toEqual(expectedKeys(29));
   });
 
-  it('is rejected after mid-log corruption, where plain RocksDB silently loses writes', async () => {
+  it('is rejected if the middle of its log is corrupt, whereas plain RocksDB silently loses writes', async () => {
     const path = await crashedStore(100);
     const alone = join(root, 'alone');
     const log = newestLog(path);
@@ -158,7 +161,7 @@ describe('a store that was killed', () => {
   });
 
   it(
-    'after random corruption, is reported as clean only if every write is still readable',
+    'is reported as clean after random corruption only if every write is still readable',
     { tags: ['slow'] },
     async () => {
       const count = 60;
@@ -216,7 +219,7 @@ describe('checkWal', () => {
     });
   });
 
-  it('allows a newer log after a torn tail only if an earlier startup accepted exactly that torn tail', () => {
+  it('accepts a torn log that is followed by a newer log only if an earlier startup accepted the same torn tail', () => {
     const directory = logs({ '000009.log': torn });
     const first = checkWal(directory);
     const accepted = first.kind === 'tornTail' ? first.tails : [];
@@ -227,7 +230,7 @@ describe('checkWal', () => {
     expect(checkWal(directory, accepted).kind).toBe('corrupt');
   });
 
-  it('remembers an accepted torn tail if the process crashes between recovery and the removal of the old log', async () => {
+  it('still accepts a torn tail if the process crashes after recovery but before the old log is deleted', async () => {
     const path = await crashedStore(10);
     const log = newestLog(path);
     truncateSync(log, statSync(log).size - 5);

@@ -60,7 +60,7 @@ function read(handle: RocksHandle): void {
   defined(parentPort, 'parent').postMessage('reading');
   const continueReading = (): void => {
     for (let i = 0; i < 1000; i++) reader.get('state', key);
-    // Read buffers are freed only between event loop iterations.
+    // Yield to the event loop, because read buffers are freed only between its iterations.
     setImmediate(continueReading);
   };
   continueReading();

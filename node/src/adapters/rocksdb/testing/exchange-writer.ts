@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a store (`write DIR`) or checks one (`check DIR`). The checked store was written by this program on another
-// platform. The platform tests run the program with the bindings for x64 and arm64.
+// Writes a store (`write DIR`), or checks a store that this program wrote on another platform (`check DIR`). The
+// platform tests run the program with the bindings for x64 and arm64.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@shortlink/common/assert.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A worker that reads the main thread's store. Each message is a key in `state`, and each reply is its value or an
-// error.
+// A worker thread that reads the main thread's store. It receives a key of the `state` column family, and replies with
+// the value or an error.
 import { parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';

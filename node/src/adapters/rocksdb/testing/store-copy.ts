@@ -5,9 +5,9 @@ import { basename, join } from 'node:path';
 const copyAttempts = 100;
 
 /**
- * Takes a consistent copy of a store, which may be open. If a background compaction changes the files meanwhile, the
- * function retries. It skips the lock file, because closing any descriptor for a file releases the process's POSIX lock
- * on that file.
+ * Takes a consistent copy of a store, which may be open. Retries if a background compaction changes the files during
+ * the copy. The lock file is not copied, because closing it after the copy would release the process's POSIX lock on
+ * it.
  */
 export function copyStoreFiles(from: string, to: string): void {
   for (let attempt = 0; attempt < copyAttempts; attempt++) {
@@ -43,7 +43,7 @@ function ignoreMissing<T>(error: unknown, value: T): T {
   throw error;
 }
 
-/** Path of the newest log that is not empty. */
+/** Returns the path of the newest write-ahead log that is not empty. */
 export function newestLog(directory: string): string {
   const names = readdirSync(directory).filter(
     (name) => name.endsWith('.log') && statSync(join(directory, name)).size > 0,

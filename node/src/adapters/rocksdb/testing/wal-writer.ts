@@ -26,8 +26,8 @@ export function logBatch(sequence: number, count: number, body: Uint8Array): Uin
 }
 
 /**
- * Writes a log file according to the format specification, in the legacy or (with `recycledNumber`) the recyclable
- * layout.
+ * Encodes a log file according to the format specification. Uses the recyclable layout if `recycledNumber` is given,
+ * and the legacy layout otherwise.
  */
 export function writeLog(payloads: readonly Uint8Array[], recycledNumber?: number): WrittenLog {
   const headerBytes = recycledNumber === undefined ? 7 : 11;
