@@ -37,7 +37,7 @@ async function start(level: number) {
 
 const matching = (...patterns: string[]): unknown[] => patterns.map((text) => expect.stringMatching(text) as unknown);
 
-test('below level 5, golink links are imported without path forwarding; a reimport at level 5 reports the difference', async () => {
+test('below feature level 5, links from golink are imported without path forwarding', async () => {
   const { origin, shards, get } = await start(4);
   const file = golinks({ alias: '/docs', docs: `${url}docs`, app: `${url}#/app` });
   const rows = matching(...[2, 3, 1].map((line) => `^${line} created: .*${notForwarded}`));
@@ -49,13 +49,13 @@ test('below level 5, golink links are imported without path forwarding; a reimpo
   expect((await importTo(origin, file)).rows).toEqual(matching('^2 exists: .*forwardPath', '^3 exists: .*urlTemplate'));
 });
 
-test('below level 5, a row with an explicit URL template or forwardPath is invalid', async () => {
+test('below feature level 5, a row is invalid if it explicitly sets a URL template or forwardPath', async () => {
   const { origin } = await start(4);
   for (const file of [golinks({ bug: `${url}{{.Path}}` }), JSON.stringify({ code: 'a', url, forwardPath: true })])
     expect(await importTo(origin, file)).toEqual({ exitCode: 2, rows: matching('^1 invalid: .*level 5') });
 });
 
-test('below level 5, a wildcard in _redirects is skipped', async () => {
+test('below feature level 5, a wildcard rule in _redirects is skipped', async () => {
   const { origin, get } = await start(4);
   const file = `/a ${url}a\n/docs/* ${url}:splat\n/find/* ${url}?q=:splat`;
   const rows = matching('^2 skipped: .*level 5', '^3 skipped: .*level 5');

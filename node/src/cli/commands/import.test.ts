@@ -38,7 +38,7 @@ old.test/late,https://example.com/,,,,,2021-01-01,,
 old.test/bad,javascript:alert(1),,,,,,,
 old.test/tea,https://example.com/other,,,,,,,`;
 
-test('imports the valid rows and reports the others, and a repeated import changes nothing', async () => {
+test('imports the valid rows, reports the other rows, and is idempotent', async () => {
   const { importText, report, get, request, exported } = await start();
   const counts = { created: 3, skipped: 1, invalid: 1, conflict: 1 };
   expect(await report(csv, '--dry-run')).toMatchObject(counts);
@@ -66,7 +66,7 @@ test('imports the valid rows and reports the others, and a repeated import chang
   expect(ranking.links[0]).toMatchObject({ code: 'tea', clicks: 7 });
 });
 
-test('--on-conflict fail stops the import, and --on-conflict rename picks the same new code in every run', async () => {
+test('on a conflict, --on-conflict either stops the import (fail) or picks a deterministic new code (rename)', async () => {
   const { importText, report, get, request } = await start();
   await request('POST', '/api/v1/links', { body: { code: 'gone', url: 'https://example.com/' } });
   await request('DELETE', '/api/v1/links/gone');
@@ -82,15 +82,18 @@ test('--on-conflict fail stops the import, and --on-conflict rename picks the sa
   expect(await report(text, '--on-conflict', 'rename')).toMatchObject({ exists: 3, rows: [{ code }] });
 });
 
-test.each(['ndjson', 'csv'])('a %s export round-trips unchanged through another cluster', async (format) => {
-  const [source, target] = [await start(), await start()];
-  await source.importText(csv);
-  const text = await source.exported(format);
-  expect(await target.report(text)).toMatchObject({ created: 3, invalid: 0 });
-  expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
-});
+test.each(['ndjson', 'csv'])(
+  'links are unchanged after they are exported as %s and imported into another cluster',
+  async (format) => {
+    const [source, target] = [await start(), await start()];
+    await source.importText(csv);
+    const text = await source.exported(format);
+    expect(await target.report(text)).toMatchObject({ created: 3, invalid: 0 });
+    expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
+  },
+);
 
-test("CSV exports escape formulas, and a Shlink CSV export omits a link if it cannot express the link's restrictions", async () => {
+test('CSV exports escape formulas, and Shlink CSV exports omit links that the format cannot represent', async () => {
   const { importText, exported } = await start();
   await importText(csv);
   await importText('code,url\n-dash,https://example.com/');
@@ -229,7 +232,7 @@ test('NDJSON exports preserve history and tombstones, so imported changes and de
   expect(await source.exported('csv')).not.toContain('deleted');
 });
 
-test('each row is imported into the domain of its short URL, and a malformed rule fails only its own row', async () => {
+test('each row is imported into the domain of its short URL, even if another row has a malformed rule', async () => {
   const { request, report, get } = await start();
   await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { aliases: ['www.a.example'] } });
   const text = `short url,url,rules\nWWW.a.example/caf%C3%A9,${url}a,\nb.example/bad,${url},[1]\nb.example/café,${url}b,`;
@@ -261,7 +264,7 @@ test('a golink alias inherits the URL template of its target link', async () => 
 });
 
 test.each([[], ['--dry-run']])(
-  'aliases get the destination of their target link, and alias loops are rejected %s',
+  'aliases get the destination of their target link, and alias loops are rejected (flags: %s)',
   async (...flags) => {
     const { request, report, get } = await start();
     await request('PUT', '/api/v1/domains/go.example', { token: adminToken, body: {} });
@@ -298,7 +301,7 @@ about,/team,`;
   },
 );
 
-test("an alias is invalid if its target's code already belongs to an unrelated link", async () => {
+test('an alias is invalid if an unrelated link already uses the code that the alias points to', async () => {
   const { report, request } = await start();
   await request('POST', '/api/v1/links', { body: { code: 'taken', url: `${url}unrelated` } });
   const text = `code,url\ntaken,${url}\nalias,https://go.example.com/taken`;

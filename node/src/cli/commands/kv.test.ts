@@ -46,7 +46,7 @@ async function silentAddress(): Promise<{ readonly host: string; readonly connec
   return { host: `127.0.0.1:${(server.address() as AddressInfo).port}`, connections: () => connections };
 }
 
-test('values are set, read and deleted', async () => {
+test('sets, reads and deletes a value', async () => {
   expect(await run(['set', 'colour', 'blue'])).toMatchObject({ exitCode: 0, err: '' });
   expect(await run(['get', 'colour'])).toMatchObject({ exitCode: 0, out: 'blue' });
   expect(await run(['get', 'colour', '--consistency', 'stale'])).toMatchObject({ exitCode: 0, out: 'blue' });
@@ -65,7 +65,7 @@ test('stale reads report their age on stderr, even for a missing key', async () 
   }
 });
 
-test('tries the next node when one accepts the connection but never responds', { tags: ['slow'] }, async () => {
+test('tries the next node if a node accepts the connection but never responds', { tags: ['slow'] }, async () => {
   const silent = await silentAddress();
   const result = await run(['set', 'a', 'b', '--timeout', '1h'], `${silent.host},${address}`);
   expect(result).toMatchObject({ exitCode: 0, err: '' });
@@ -140,24 +140,27 @@ test('ignores http_proxy, as the other commands do', async () => {
 });
 
 describe('the token', () => {
-  test.each(['\r', '\r\n', '\n', ' '])('may end with %j, as it does when read from a file', async (end) => {
-    expect(await run(['set', 'a', 'b'], address, `${apiToken}${end}`)).toMatchObject({ exitCode: 0, err: '' });
-  });
+  test.each(['\r', '\r\n', '\n', ' '])(
+    'may end with %j, which is common when the token is read from a file',
+    async (end) => {
+      expect(await run(['set', 'a', 'b'], address, `${apiToken}${end}`)).toMatchObject({ exitCode: 0, err: '' });
+    },
+  );
 
-  test('is rejected without being shown if it is invalid', async () => {
+  test('is not printed when it is rejected as invalid', async () => {
     const result = await run(['set', 'a', 'b'], address, 'geh\reim');
     expect(result).toMatchObject({ exitCode: 2, out: '' });
     expect(result.err).toBe('shortlink: --token (from SHORTLINK_TOKEN): is not a valid HTTP header value: use ASCII');
   });
 
-  test('is rejected by the key-value commands if it is valid for HTTP but not for gRPC', async () => {
+  test('is rejected by the key-value commands if it has characters that HTTP allows but gRPC does not', async () => {
     const result = await run(['get', 'a'], address, 'gehüim');
     expect(result).toMatchObject({ exitCode: 2, out: '' });
     expect(result.err).toBe('shortlink: the token contains characters that gRPC cannot send; use ASCII');
   });
 });
 
-test('reports an unavailable node and the reason in one line', async () => {
+test('if a node is unavailable, prints its address and the reason on one line', async () => {
   const unavailable = createServer().listen(0, '127.0.0.1');
   await once(unavailable, 'listening');
   const host = `127.0.0.1:${(unavailable.address() as AddressInfo).port}`;
