@@ -40,7 +40,7 @@ describe('§4.1 single-server changes', () => {
     expect(member.node.status().confState.voters).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('take effect when they are applied; until then, commits use the quorum of the old configuration', () => {
+  it('use the old quorum for commits until the change is applied', () => {
     const member = leaderWith([1, 2, 3]);
     member.node.proposeConfChange(remove(3));
     member.drain();
@@ -107,7 +107,7 @@ describe('§4.2.1 new servers', () => {
 });
 
 describe('§4.2.2 a leader that is removed', () => {
-  it('continues to lead until its removal is committed, and then sends heartbeats but drops proposals', () => {
+  it('continues to send heartbeats after its removal is committed, but drops proposals', () => {
     const member = leaderWith([1, 2, 3]);
     member.node.proposeConfChange(remove(1));
     member.drain();
@@ -163,7 +163,7 @@ describe('§4.3 joint consensus', () => {
     { acks: [2, 4], commits: true },
     { acks: [3, 5], commits: true },
   ])(
-    'commits an entry only with both the old and the new majority (acknowledged by: $acks, commits: $commits)',
+    'needs both the old and the new majority to commit (acknowledged by: $acks, committed: $commits)',
     ({ acks, commits }) => {
       const member = jointLeader();
       const before = member.node.basicStatus().hardState.commit;
@@ -178,7 +178,7 @@ describe('§4.3 joint consensus', () => {
     { votes: [4, 5], wins: false },
     { votes: [2, 5], wins: true },
   ])(
-    'elects a leader only with both the old and the new majority (votes from: $votes, wins: $wins)',
+    'needs both the old and the new majority to elect a leader (votes from: $votes, elected: $wins)',
     ({ votes, wins }) => {
       const joint = { ...votersOnly([1, 4, 5]), votersOutgoing: [1, 2, 3] };
       const member = winElection(new Member(1, emptyStorage(joint)), ...votes);

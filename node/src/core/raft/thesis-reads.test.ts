@@ -24,7 +24,7 @@ function acknowledgeHeartbeats(member: Member, ...from: readonly number[]): void
 }
 
 describe('§6.4 a read-only query', () => {
-  it('uses as its read index the commit index that was current when the query arrived', () => {
+  it('uses the commit index at the time of its arrival as its read index', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('ctx'));
     const heartbeats = sent(member, 'MsgHeartbeat');
@@ -68,7 +68,7 @@ describe('§6.4 a read-only query', () => {
     expect(member.readStates.map(({ requestContext }) => requestContext)).toEqual([bytes('a')]);
   });
 
-  it('is dropped when the leader steps down before it is confirmed', () => {
+  it('is dropped if the leader steps down before confirming the query', () => {
     const member = readyLeader();
     member.node.readIndex(bytes('ctx'));
     const [heartbeat] = sent(member, 'MsgHeartbeat');
@@ -88,7 +88,7 @@ describe('§6.4 a read-only query', () => {
     expect(member.node.basicStatus().lastIndex).toBe(lastIndex);
   });
 
-  it('is dropped at a follower without a leader', () => {
+  it('is dropped by a follower that knows of no leader', () => {
     const member = loneMember();
     member.node.readIndex(bytes('ctx'));
     expect(member.node.hasReady()).toBe(false);
@@ -132,7 +132,7 @@ describe('§6.4 a read-only query', () => {
   });
 });
 
-describe("§6.4 a forwarded read in which the follower vouches for the leader's term", () => {
+describe("§6.4 a forwarded read that carries the follower's term as confirmation of the leader", () => {
   const config = { vouchedReads: true } as const;
 
   function leaderOf(voters: readonly number[]): Member {
@@ -161,7 +161,7 @@ describe("§6.4 a forwarded read in which the follower vouches for the leader's 
     expect(member.drain()).toMatchObject([{ type: 'MsgReadIndexResp', to: 2, index: 1 }]);
   });
 
-  it('needs heartbeats unless the leader and the follower form a quorum of both the old and the new voters', () => {
+  it('needs a round of heartbeats if the leader and the follower alone do not form a quorum', () => {
     const member = leaderOf([1, 2, 3, 4, 5]);
     member.node.step(readFrom(2, 1));
     expect(sent(member, 'MsgHeartbeat').map(({ to }) => to)).toEqual([2, 3, 4, 5]);

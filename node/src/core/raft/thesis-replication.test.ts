@@ -13,7 +13,7 @@ import {
 import { bytes, Member, Network } from './testing/network.ts';
 
 describe('§3.5 a leader', () => {
-  it('appends a command to its log and sends it to all others in parallel', () => {
+  it('appends a command to its log and sends the entry to all followers in parallel', () => {
     const member = winElection(loneMember(), 2);
     for (const from of [2, 3]) member.node.step(messageFrom(from, 'MsgAppResp', { term: 1, index: 1 }));
     member.drain();
@@ -31,7 +31,7 @@ describe('§3.5 a leader', () => {
     { voters: 5, acks: 1, commits: false },
     { voters: 5, acks: 2, commits: true },
   ])(
-    'commits an entry only with a majority (voters: $voters, acknowledging followers: $acks, commits: $commits)',
+    'needs a majority to commit an entry (voters: $voters, followers that acknowledge: $acks, committed: $commits)',
     ({ voters, acks, commits }) => {
       const ids = Array.from({ length: voters }, (_, at) => at + 1);
       const member = winElection(loneMember({ voters: ids }), ...ids.slice(1));
@@ -50,7 +50,7 @@ describe('§3.5 a leader', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(2);
   });
 
-  it('commits all preceding entries when it commits an entry, including those of earlier leaders', () => {
+  it('commits the entries of earlier leaders by committing a later entry of its own term', () => {
     const member = winElection(loneMember({ log: [1, 2, 2] }), 2);
     member.node.step(messageFrom(3, 'MsgAppResp', { term: 3, index: 4 }));
     member.drain();
@@ -103,20 +103,17 @@ describe('§3.5 a leader', () => {
 
 describe('§3.5 the consistency check', () => {
   it.each([
-    { name: 'the same last entry', index: 2, logTerm: 2, reject: false },
-    { name: 'an earlier common entry', index: 1, logTerm: 1, reject: false },
-    { name: 'the start of the log', index: 0, logTerm: 0, reject: false },
-    { name: 'another term at the index', index: 2, logTerm: 3, reject: true },
-    { name: 'an index beyond the log', index: 5, logTerm: 3, reject: true },
-  ])(
-    'rejects an append only if the preceding entry does not match (case: $name, rejected: $reject)',
-    ({ index, logTerm, reject }) => {
-      const member = loneMember({ log: [1, 2] });
-      member.node.step(messageFrom(2, 'MsgApp', { term: 3, index, logTerm, entries: entriesOf(index + 1, 3) }));
-      expect(sent(member, 'MsgAppResp')).toMatchObject([{ to: 2, reject, index: reject ? index : index + 1 }]);
-      expect(member.storage.lastIndex()).toBe(reject ? 2 : index + 1);
-    },
-  );
+    { name: 'that entry is last in the log', index: 2, logTerm: 2, reject: false },
+    { name: 'that entry is earlier in the log', index: 1, logTerm: 1, reject: false },
+    { name: 'the append starts at index 1', index: 0, logTerm: 0, reject: false },
+    { name: 'that entry has a different term', index: 2, logTerm: 3, reject: true },
+    { name: 'that entry is missing', index: 5, logTerm: 3, reject: true },
+  ])('checks the entry that precedes an append when $name (rejected: $reject)', ({ index, logTerm, reject }) => {
+    const member = loneMember({ log: [1, 2] });
+    member.node.step(messageFrom(2, 'MsgApp', { term: 3, index, logTerm, entries: entriesOf(index + 1, 3) }));
+    expect(sent(member, 'MsgAppResp')).toMatchObject([{ to: 2, reject, index: reject ? index : index + 1 }]);
+    expect(member.storage.lastIndex()).toBe(reject ? 2 : index + 1);
+  });
 
   it('deletes a conflicting entry and all later ones, and keeps matching entries', () => {
     const cases = [
@@ -170,12 +167,12 @@ describe('§3.5 the consistency check', () => {
 describe('§3.5 figure 3.6: a new leader makes the log of each follower equal to its own', () => {
   const leaderLog = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
   it.each([
-    { name: '(a) lacks an entry', log: [1, 1, 1, 4, 4, 5, 5, 6, 6] },
-    { name: '(b) lacks many', log: [1, 1, 1, 4] },
-    { name: '(c) has one more', log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6] },
-    { name: '(d) has entries of a later term', log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7] },
-    { name: '(e) lacks some entries and has conflicting entries', log: [1, 1, 1, 4, 4, 4, 4] },
-    { name: '(f) was leader twice and committed nothing', log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3] },
+    { name: '(a) the follower lacks one entry', log: [1, 1, 1, 4, 4, 5, 5, 6, 6] },
+    { name: '(b) the follower lacks many entries', log: [1, 1, 1, 4] },
+    { name: '(c) the follower has one extra entry', log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6] },
+    { name: '(d) the follower has entries of a later term', log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7] },
+    { name: '(e) the follower lacks some entries and has conflicting entries', log: [1, 1, 1, 4, 4, 4, 4] },
+    { name: '(f) the follower was leader twice and committed nothing', log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3] },
   ])('$name', ({ log }) => {
     const config = { random: (): number => 0 };
     const storage = storageWithLog([1, 2, 3], ...leaderLog);
