@@ -117,7 +117,7 @@ describe('cached links (H-I12)', () => {
     }
   });
 
-  it('are invalidated after a change is written to RocksDB, but before the writer receives its response', async () => {
+  it('are invalidated after a change reaches RocksDB and before the client receives the response', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));
@@ -143,7 +143,7 @@ describe('cached links (H-I12)', () => {
     expect(seen.slice(1).toSorted()).toEqual(['answered: https://a.example/1 1', 'view: https://a.example/1 1']);
   });
 
-  it('are not cached if they change during the read', async () => {
+  it('do not include a link that changed while it was being read', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));
@@ -163,7 +163,7 @@ describe('cached links (H-I12)', () => {
     expect(cache.find('a', view)).toBeUndefined();
   });
 
-  it('are not cached if the read view predates a seal and a subsequent update of the link', async () => {
+  it('do not include a link that was read through a view from before a seal and an update', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));
@@ -179,7 +179,7 @@ describe('cached links (H-I12)', () => {
     expect(await resolveOne(kv, cache, viewOf(engine))).toEqual(found('https://a.example/1'));
   });
 
-  it('are not cached if the slot was replaced during the read', async () => {
+  it('do not include a link whose slot was replaced during the read', async () => {
     const cluster = await formedCluster(1);
     const engine = engineAt(cluster, 0);
     await write(cluster, engine, create('a', 'https://a.example/0'));

@@ -20,7 +20,7 @@ import { encodeList } from '../wire/shard-payload.ts';
 const url = 'https://example.com/';
 const slow = { tags: ['slow'], timeout: 300_000 };
 
-/** A cluster with automatic splits, which measures load over a window of 20 ticks. */
+/** A cluster that splits shards automatically and measures load over a window of 20 ticks. */
 class Balanced {
   readonly cluster: TestCluster;
   readonly random = seededRandom(1);
@@ -40,7 +40,7 @@ class Balanced {
     return defined(engineAt(this.cluster, 0).volume.map, 'map');
   }
 
-  /** Returns a random code whose first character is one of `first`. */
+  /** Returns a random code that starts with one of the characters in `first`. */
   code(first = '0123456789abcdefghijklmnopqrstuvwxyz'): string {
     return first.charAt(this.random() * first.length) + Math.floor(this.random() * 36 ** 7).toString(36);
   }
@@ -81,7 +81,7 @@ function put(key: string): Command {
 
 describe('automatic splits and merges', () => {
   it(
-    'split a hot key range until each of five nodes handles under 40 % of all writes as leader, and then stop',
+    'split a hot key range, and stop once none of the five nodes is the leader for 40 % or more of the writes',
     slow,
     async () => {
       const balanced = await Balanced.start(5, {});
@@ -124,7 +124,7 @@ describe('automatic splits and merges', () => {
     },
   );
 
-  it('split a large shard at the median of its data, and neither split nor merge the halves afterwards', async () => {
+  it('split a large shard at the median of its data, and then leave both halves unchanged', async () => {
     const balanced = await Balanced.start(1, { splitSizeBytes: 150_000, splitWrites: 1e6, mergeAfterMs: 2000 });
     await balanced.load(2, 100, () => create(balanced.code('xy'), `${url}${'a'.repeat(900)}`));
     await balanced.cluster.until('a split', () => balanced.map.shards.length === 2);

@@ -5,7 +5,7 @@ import { formed, mapOf } from '../../core/cluster/testing/maps.ts';
 import { Relay } from './relay.ts';
 import type { FromRelay, ToRelay } from './relay.ts';
 
-it('NC-I2: if a node runs an older release, the relay sends it no packets and reports no connection events for it', () => {
+it('NC-I2: if a node runs an older release, the relay neither sends to that node nor reports its connection events', () => {
   const map = mapOf(formed({ nodes: 3, shards: 1 }));
   const [, current = '', older = ''] = map.nodes.map(({ id }) => id);
   const levels = new Map([

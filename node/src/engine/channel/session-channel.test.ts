@@ -66,7 +66,7 @@ it('restarts the session on both nodes if the last packet is lost, and does not 
   expect(b.events).toEqual(['up', 'down', 'up']);
 });
 
-it('distinguishes requests that were not sent from those with an unknown outcome', async () => {
+it('distinguishes a request that was never sent from a request whose outcome is unknown', async () => {
   const { network, a, b } = await pair();
   const oversized = new Uint8Array(limits.channelMessageMaxBytes + 1);
   const outcomes = [
@@ -103,7 +103,7 @@ it('limits the bytes in flight, rejects sends while the queue is full, and calls
   expect(b.events).toHaveLength(1 + accepted);
 });
 
-it('ends the session with a node that stops acknowledging', async () => {
+it('ends the session if the peer stops acknowledging packets', async () => {
   const { network, a } = await pair();
   network.drops = (from) => from === 'b';
   a.channel.send('b', utf8('1'));
@@ -111,7 +111,7 @@ it('ends the session with a node that stops acknowledging', async () => {
   expect(a.events).toEqual(['up', 'down']);
 });
 
-it('NC-I1: reports the session as down whenever a message is skipped, and reconnects after any faults', async () => {
+it('NC-I1: never skips a message without reporting the session as down, and reconnects after any faults', async () => {
   const step = fc.constantFrom('send', 'send', 'send', 'wait', 'tick', 'dropA', 'dropB', 'stopDrops', 'cut', 'heal');
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {

@@ -29,8 +29,8 @@ export class ChannelNetwork {
   };
 
   /**
-   * Starts a process for the node and connects it to all other nodes. Call `listen` on the returned channel before the
-   * clock advances.
+   * Starts a process for the node and connects that process to all other nodes. Call `listen` on the returned channel
+   * before the clock advances.
    */
   open(self: NodeId): NodeChannel {
     const process: Process = { receive: undefined };

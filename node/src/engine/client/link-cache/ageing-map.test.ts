@@ -18,7 +18,7 @@ it('stays within its byte limit and keeps frequently used entries', () => {
   expect(map.get('cold999')).toBe(value);
 });
 
-it('does not count the bytes of a replaced value', () => {
+it("stops counting a value's bytes once the value is replaced", () => {
   const map = new AgeingMap<typeof value>(10_000);
   for (let i = 0; i < 10; i++) map.set('a', { bytes: i * 10 });
   expect(map.bytes).toBe(90);
