@@ -14,7 +14,7 @@ it.each<MetaCommand>([
   { type: 'setNodeState', nodeId: 'n1', state: 'draining' },
   { type: 'order', operatorEpoch: 1, order: { type: 'hold', nodeId: 'n1', durationMs: 1000 } },
   { type: 'order', operatorEpoch: 1, order: { type: 'drain', nodeId: 'n1' } },
-])('$type is accepted with an actor, which does not change its effect', (command) => {
+])('a $type command may name an actor, and the actor does not change the outcome', (command) => {
   const outcome = applyMetaCommand(state, command, 1);
   expect(outcome.result.ok).toBe(true);
   expect(applyMetaCommand(state, { ...command, actor: 'root' }, 1)).toEqual(outcome);

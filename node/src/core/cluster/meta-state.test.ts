@@ -114,14 +114,14 @@ describe('the meta group’s state', () => {
     expect(result).toEqual({ ok: false, message: `replica ${third?.id} is the last one of shard 0` });
   });
 
-  it('rejects removing a node that holds replicas, and draining the last active node', () => {
+  it('rejects the removal of a node that holds replicas, and rejects a drain of the last active node', () => {
     const state = formed({ nodes: 2, shards: 1 });
     expect(applyMetaCommand(state, { type: 'removeNode', nodeId: 'n0' }).result.ok).toBe(false);
     const drained = run(state, { type: 'setNodeState', nodeId: 'n0', state: 'draining' });
     expect(applyMetaCommand(drained, { type: 'setNodeState', nodeId: 'n1', state: 'draining' }).result.ok).toBe(false);
   });
 
-  it("if a new node takes an existing node's name, drains the existing node because its volume is lost", () => {
+  it("drains a node if a new node takes its name, because the old node's volume has been lost", () => {
     const state = run(formed({ nodes: 3, shards: 1 }), { type: 'putNode', node: { ...nodeInfo('fresh'), name: 'n1' } });
     const map = mapOf(state);
     expect(map.nodes.find((node) => node.id === 'n1')?.state).toBe('draining');
@@ -175,7 +175,7 @@ describe('initial shards', () => {
     expect(shardOfKey(streamPoint('{zz}.notes'))).toBe(3);
   });
 
-  it('own every routing key exactly once', () => {
+  it('assign every routing key to exactly one shard', () => {
     const map = mapOf(formed({ nodes: 3, shards: 4 }));
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 12 }), (key) => {
@@ -188,7 +188,7 @@ describe('initial shards', () => {
     );
   });
 
-  it('divide generated codes evenly', () => {
+  it('each receive an equal share of the generated codes', () => {
     const map = mapOf(formed({ nodes: 3, shards: 4 }));
     const alphabet = '0123456789abcdefghijklmnopqrstuvwxyz';
     const counts = new Map<number, number>();

@@ -21,7 +21,10 @@ function drain(nodeId: string): MetaCommand {
   return { type: 'setNodeState', nodeId, state: 'draining' };
 }
 
-/** Creates a cluster. Nodes n0 to n2 have no region, and `nodes` more nodes (us0, us1, …) are in region us. */
+/**
+ * Creates a cluster with three nodes that have no region (n0 to n2), and `nodes` more nodes (us0, us1, …) in the region
+ * `us`.
+ */
 function withUs(nodes: number, shards = 4): MetaState {
   const raised = run(formed({ nodes: 3, shards }), { type: 'raiseLevel', to: 4, members: ['n0', 'n1', 'n2'] });
   return run(raised, ...Array.from({ length: nodes }, (_, i) => put(`us${i}`, 'us')));
@@ -38,7 +41,7 @@ function rejection(state: MetaState, command: MetaCommand): string | undefined {
   return result.ok ? undefined : result.message;
 }
 
-/** Describes the meta group and each shard, as in "3 eu voter, 2 us reader". */
+/** Returns a summary of the replicas of the meta group and of each shard, such as "3 eu voter, 2 us reader". */
 function layout(map: ClusterMap): readonly string[] {
   return [map.meta, ...map.shards.map(({ replicas }) => replicas)].map((replicas) => {
     const kinds = Map.groupBy(replicas, ({ nodeId, role }) => `${regionOfNode(map, nodeId) || '-'} ${role}`);
@@ -68,7 +71,7 @@ describe('readers (RG-I1)', () => {
     expect(['us0', 'us1', 'us2', 'us3'].map((id) => groups.replicasOn(id))).toEqual([1, 1, 1, 1]);
   });
 
-  it('do not replace a voter that is lost', () => {
+  it('are not promoted to replace a failed voter', () => {
     const groups = settled(new FakeGroups(withUs(3, 1)));
     groups.lose('n0');
     expect(layout(settled(groups).map)).toEqual(['3 - voter', '3 - voter, 2 us reader']);
@@ -98,7 +101,7 @@ describe('readers (RG-I1)', () => {
     expect(areHomesHealthy(groups.map, groups.liveness())).toBe(false);
   });
 
-  it('are assigned to both shards after a split, and both shards keep the home region', () => {
+  it('are assigned to both shards that result from a split, and both shards keep the home region', () => {
     const groups = settled(settled(new FakeGroups(withUs(3, 2))), twoHomes);
     const plan = { kind: 'split', shard: 2, at: utf8('r') } as const;
     const map = mapOf(
@@ -114,7 +117,7 @@ describe('readers (RG-I1)', () => {
 });
 
 describe('home regions', () => {
-  it('each get a share of the shards, and a region loses its shards when it stops being a home', () => {
+  it("share the shards, and a region's shards move elsewhere when it is no longer a home region", () => {
     const groups = settled(settled(new FakeGroups(withUs(3))), twoHomes);
     expect(layout(groups.map)).toEqual(['3 eu voter', inEu, inEu, inUs, inUs]);
     expect(layout(settled(groups, { type: 'setShardHome', shard: 1, region: 'us' }).map)[1]).toBe(inUs);
@@ -127,7 +130,7 @@ describe('home regions', () => {
     ]);
   });
 
-  it('the first home can be replaced by another region only once every node has a region', () => {
+  it('keep the same first home until every node has a region', () => {
     const groups = settled(new FakeGroups(withUs(3, 1)), put('n0', 'eu'));
     const move: MetaCommand = { type: 'setRegions', homes: ['us'] };
     groups.state = run(groups.state, put('n1', 'eu'));
@@ -152,11 +155,11 @@ describe('home regions', () => {
     [put('n0', 'us'), 'is in the first home region, but its node.region is us, which is another region'],
     [put('us0', 'ap'), 'is a member of region us, but its node.region is ap'],
     [put('us0', undefined), 'is a member of region us, but its node.region is not set'],
-  ])('%j is rejected', (command, message) => {
+  ])('reject the invalid command %j', (command, message) => {
     expect(rejection(withUs(2), command)).toContain(message);
   });
 
-  it('require enough shards and at least one node each, and a shard cannot be assigned to any other region', () => {
+  it('need enough shards and at least one node each, and are the only regions to which a shard can be assigned', () => {
     expect(rejection(withUs(3, 1), twoHomes)).toContain('too few shards');
     expect(rejection(withUs(3), { type: 'setShardHome', shard: 1, region: 'us' })).toContain('region us is not a home');
     expect(rejection(run(withUs(3), twoHomes, drain('us0'), drain('us1')), drain('us2'))).toContain(
@@ -165,19 +168,19 @@ describe('home regions', () => {
   });
 
   it.each<MetaCommand>([put('us0', 'us'), { type: 'setRegions', homes: ['eu'] }])(
-    '%j needs feature level 4',
+    'need feature level 4 for the command %j',
     (command) => {
       expect(rejection(formed({ nodes: 3, shards: 1 }), command)).toContain('regions require feature level 4');
     },
   );
 
-  it('only nodes in the first home region can own a cache', () => {
+  it('exclude nodes outside the first home from owning a cache', () => {
     expect(ownerCandidates(mapOf(run(withUs(3), twoHomes)))).toEqual(['n0', 'n1', 'n2']);
   });
 });
 
 describe('isolation between regions (RG-I5)', () => {
-  it("one region's brake does not prevent marking a node OUT in another region", () => {
+  it('a node can be marked OUT even while data movement is paused in another region', () => {
     const map = mapOf(withUs(3));
     const settings = { suspectAfterMs: 1, downAfterMs: 2, outAfterMs: 3, brakePercent: 34 };
     const plan = (isDown: (id: string) => boolean) => {

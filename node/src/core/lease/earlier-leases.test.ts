@@ -13,19 +13,19 @@ function group(acked: Record<number, number>) {
   return { known, leases };
 }
 
-it('a new leader releases a change once each member has acknowledged the change or reported that it has no lease', () => {
+it('a new leader makes a change visible once each member has acknowledged it or has reported holding no lease', () => {
   const { known, leases } = group({ 1: 9, 2: 8, 3: 0 });
   expect(leases.ackedByAll(laterMs)).toBe(0);
   known.set(3, 7);
   expect(leases.ackedByAll(laterMs)).toBe(7);
   leases.markLeaseFree(3);
   expect(leases.ackedByAll(laterMs)).toBe(8);
-  // A member may have acquired a lease during an intervening term.
+  // Another leader may have granted a lease to a member since this replica was last the leader.
   leases.becomeLeader();
   expect(leases.ackedByAll(laterMs)).toBe(7);
 });
 
-it("after a restart, a member's removal or a snapshot, a new leader holds back changes for one lease duration", () => {
+it('a new leader delays changes for one lease duration after a restart, a snapshot or the removal of a member', () => {
   const { known, leases } = group({ 1: 9, 2: 9 });
   expect(leases.ackedByAll(laterMs - 1)).toBe(0);
   expect(leases.ackedByAll(laterMs)).toBe(9);

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { LeaseEligibility } from './lease-eligibility.ts';
 
-/** Returns the state after one second in which the leader released one entry per millisecond. */
+/** Returns the state after one second in which the leader made one log entry visible per millisecond. */
 function afterOneSecond(): LeaseEligibility {
   const eligibility = new LeaseEligibility();
   for (let nowMs = 100; nowMs <= 1000; nowMs += 100) eligibility.tick(nowMs, nowMs);
@@ -26,7 +26,7 @@ it.each([
   },
 );
 
-it('once a replica is found to lag, it gets no lease until it acknowledges the entries that were already released', () => {
+it('a lagging replica gets no lease until it has acknowledged all entries that were visible when it fell behind', () => {
   const eligibility = afterOneSecond();
   const admits = (acked: number) => eligibility.admits({ id: 2, acked, roundTripMs: 0, delayMs: undefined }, leader);
   expect([admits(1), admits(999), admits(1000)]).toEqual([false, false, true]);

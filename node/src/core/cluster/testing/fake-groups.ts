@@ -29,7 +29,10 @@ export class FakeGroups {
   readonly full = new Set<NodeId>();
   /** Nodes that count as ALIVE, although their replicas do not respond to the leaders. */
   readonly stalled = new Set<NodeId>();
-  /** The brake of the first home region. The brakes of other regions are derived from `silent`. */
+  /**
+   * The reason why data movement is paused in the first home region, if it is paused. For other regions, the reason is
+   * derived from `silent`.
+   */
   brake: string | undefined;
   weights: ReadonlyMap<number, number> = new Map();
 

@@ -16,7 +16,7 @@ export function nodeInfo(id: string, zone = ''): NodeDescription {
   };
 }
 
-/** Creates the state of a cluster of nodes n0… right after its formation. */
+/** Returns the state of a newly formed cluster whose nodes are named n0, n1 and so on. */
 export function formed(options: {
   readonly nodes: number;
   readonly shards: number;
