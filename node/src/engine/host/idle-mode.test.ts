@@ -74,7 +74,7 @@ test('idle nodes replace an unresponsive leader within the normal election timeo
   expect(others.filter(({ replicas }) => replicas.leads(shard))).toHaveLength(1);
 });
 
-test('a node is not idle while its log grows or while a read waits for an unreachable leader', async () => {
+test('a node is not idle if its log is growing or a read is waiting for an unreachable leader', async () => {
   const cluster = await formedCluster(3);
   await cluster.run(50);
   const rests = cluster.engines.map((engine) => new IdleMode(engine, times));

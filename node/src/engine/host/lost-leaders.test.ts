@@ -9,7 +9,7 @@ it('a new leader is elected quickly when connections to the old one break', asyn
     const cluster = await formedCluster(3, {}, seed);
     const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
     const others = cluster.engines.filter((engine) => engine !== old);
-    if (old === undefined) throw new Error('a leader');
+    if (old === undefined) throw new Error('the shard has no leader');
     cluster.network.cut(old.nodeId);
     const startMs = cluster.nowMs;
     await cluster.until('a new leader', () => others.some(({ replicas }) => replicas.leads(shard)));
@@ -23,7 +23,8 @@ it('failover is quick even if the first follower to campaign has a stale log', a
     const cluster = await formedCluster(3, {}, seed);
     const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
     const [ahead, behind] = cluster.engines.filter((engine) => engine !== old);
-    if (old === undefined || ahead === undefined || behind === undefined) throw new Error('a leader and two followers');
+    if (old === undefined || ahead === undefined || behind === undefined)
+      throw new Error('expected a leader and two followers');
     const send = old.deps.peers.send.bind(old.deps.peers);
     old.deps.peers.send = (to, frame) => (to === behind.nodeId ? undefined : send(to, frame));
     await write(cluster, old, create('a', 'https://example.com/'));
@@ -36,13 +37,13 @@ it('failover is quick even if the first follower to campaign has a stale log', a
   }
 });
 
-it('failover is quick with five replicas, whichever two followers lack the last entry', async () => {
+it('with five replicas, failover is quick even if any two followers lack the last entry', async () => {
   const pairs = [0, 1, 2].flatMap((i) => [1, 2, 3].filter((j) => j > i).map((j) => [i, j]));
   for (const pair of pairs) {
     const cluster = await formedCluster(5, { shardReplicas: 5 });
     const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
     const others = cluster.engines.filter((engine) => engine !== old);
-    if (old === undefined) throw new Error('a leader');
+    if (old === undefined) throw new Error('the shard has no leader');
     const behind = pair.map((i) => others[i]?.nodeId);
     const send = old.deps.peers.send.bind(old.deps.peers);
     old.deps.peers.send = (to, frame) => (behind.includes(to) ? undefined : send(to, frame));
@@ -58,7 +59,7 @@ it('a candidate does not start a second election while the vote responses are de
   const cluster = await formedCluster(3);
   const old = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   const others = cluster.engines.filter((engine) => engine !== old);
-  if (old === undefined) throw new Error('a leader');
+  if (old === undefined) throw new Error('the shard has no leader');
   const term = (): number =>
     Math.max(...others.map(({ replicas }) => replicas.byShard.get(shard)?.status().hardState.term ?? 0));
   const before = term();
@@ -85,7 +86,7 @@ it('a single disconnected follower does not disrupt the group', async () => {
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   const follower = cluster.engines.find((engine) => engine !== leader);
   const term = leader?.replicas.byShard.get(shard)?.status().hardState.term;
-  if (leader === undefined || follower === undefined) throw new Error('a leader and a follower');
+  if (leader === undefined || follower === undefined) throw new Error('expected a leader and a follower');
   cluster.network.cut(follower.nodeId);
   await cluster.run(30);
   cluster.network.heal(follower.nodeId);
@@ -98,7 +99,7 @@ it('a single disconnected follower does not disrupt the group', async () => {
 it('followers return to the normal election timeout if the leader reconnects quickly', async () => {
   const cluster = await formedCluster(3);
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
-  if (leader === undefined) throw new Error('a leader');
+  if (leader === undefined) throw new Error('the shard has no leader');
   const term = (): number | undefined => leader.replicas.byShard.get(shard)?.status().hardState.term;
   const before = term();
   for (let times = 0; times < 5; times++) {

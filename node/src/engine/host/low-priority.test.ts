@@ -43,7 +43,7 @@ it.each([
     },
   ],
 ] as const)(
-  'if its %s is nearly full, a shard rejects counter updates but still accepts link writes',
+  'if storage (%s) is nearly full, a shard rejects counter updates but still accepts link writes',
   (full, capacity) => {
     const verdicts = [counts, link].map((command) => fullnessFor(additionOf([command]) ?? 'rows', capacity)?.full);
     expect(verdicts).toEqual([full, undefined]);

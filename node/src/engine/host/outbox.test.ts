@@ -23,7 +23,7 @@ function newOutbox() {
 }
 
 describe('commit notices', () => {
-  it('are held until another message is sent to the same node, and only the newest notice per shard is kept', () => {
+  it('are held until another message goes to the same node, and only the newest is kept for each shard', () => {
     const { outbox, frames, counted } = newOutbox();
     outbox.notice('a', { shard: 1, message: message('MsgApp', 5) });
     outbox.notice('a', { shard: 1, message: message('MsgApp', 6) });
@@ -80,7 +80,7 @@ it('delayed appends are all sent with the next frame, in order', () => {
 });
 
 describe('delayed appends', () => {
-  it('wait up to 5 ms each while uncommitted, and up to 25 ms in total once committed', () => {
+  it('wait up to 5 ms if their entries are uncommitted, and up to 25 ms in total if they are committed', () => {
     const { outbox, time } = newOutbox();
     outbox.appendLater('a', { shard: 1, message: message('MsgApp', 1) });
     outbox.notice('a', { shard: 2, message: message('MsgApp', 9) });

@@ -6,7 +6,9 @@ import type { Machine } from '../machines/machine.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import type { Releases } from './proposal-queue.ts';
 
-/** A machine that encodes results as text. A result reveals a change if it starts with "changed". */
+/**
+ * A fake state machine that encodes results as text. A result that starts with "changed" counts as revealing a change.
+ */
 const machine = {
   isHeavyRequest: () => false,
   resultsRevealChange: (results: readonly unknown[], from: number, count: number) =>
@@ -46,12 +48,12 @@ function queued(bytes = 10) {
 }
 
 describe('the proposal queue', () => {
-  it('returns to each request only its own results from a shared log entry', () => {
+  it('when requests share a log entry, gives each request only its own results', () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');
     const [a, b] = queue.takeBundle(machine);
-    if (a === undefined || b === undefined) throw new Error('two requests wait');
+    if (a === undefined || b === undefined) throw new Error('expected two queued requests');
     queue.appended(5, 2, [
       { request: a, from: 0, count: 2, affectsLinks: true },
       { request: b, from: 2, count: 1, affectsLinks: true },
@@ -60,12 +62,12 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['a ok x,y', 'b ok z']);
   });
 
-  it('holds a response until the change that it reveals is released, but sends other responses immediately', () => {
+  it('holds a response that reveals a change until the read leases release that change', () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');
     const [a, b] = queue.takeBundle(machine);
-    if (a === undefined || b === undefined) throw new Error('two requests wait');
+    if (a === undefined || b === undefined) throw new Error('expected two queued requests');
     queue.appended(5, 2, [
       { request: a, from: 0, count: 1, affectsLinks: true },
       { request: b, from: 1, count: 1, affectsLinks: true },
@@ -77,22 +79,22 @@ describe('the proposal queue', () => {
     expect(responses).toEqual(['b ok created', 'a ok changed']);
   });
 
-  it('reports that a write failed when another leader’s entry replaced it', () => {
+  it('reports that a write failed if another leader’s entry has replaced the write', () => {
     const { queue, responses, add } = queued();
     add('a');
     const [a] = queue.takeBundle(machine);
-    if (a === undefined) throw new Error('a request waits');
+    if (a === undefined) throw new Error('expected a queued request');
     queue.appended(5, 2, [{ request: a, from: 0, count: 1, affectsLinks: true }]);
     queue.settle(entry(5, 3), ['x'], machine, leases);
     expect(responses).toEqual(['a unavailable the leader changed before the write was committed']);
   });
 
-  it("reports a write's outcome as unknown if this replica reuses the write's log index in a later term", () => {
+  it("if this replica reuses a write's log index in a later term, reports the write's outcome as unknown", () => {
     const { queue, responses, add } = queued();
     add('a');
     add('b');
     const [a, b] = queue.takeBundle(machine);
-    if (a === undefined || b === undefined) throw new Error('two requests wait');
+    if (a === undefined || b === undefined) throw new Error('expected two queued requests');
     queue.appended(5, 2, [{ request: a, from: 0, count: 1, affectsLinks: true }]);
     queue.appended(5, 4, [{ request: b, from: 0, count: 1, affectsLinks: true }]);
     expect(responses).toEqual(['a timeout the leader changed; the outcome is unknown']);
@@ -115,7 +117,7 @@ describe('the proposal queue', () => {
     const { queue, responses, add } = queued();
     add('proposed', 100);
     const [proposed] = queue.takeBundle(machine);
-    if (proposed === undefined) throw new Error('a request waits');
+    if (proposed === undefined) throw new Error('expected a queued request');
     queue.appended(5, 2, [{ request: proposed, from: 0, count: 1, affectsLinks: true }]);
     add('waiting', 100);
     queue.expire(99);

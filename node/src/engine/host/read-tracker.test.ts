@@ -13,7 +13,7 @@ function tracked() {
   };
   const start = (): Uint8Array => {
     const context = tracker.startRound();
-    if (context === undefined) throw new Error('no round');
+    if (context === undefined) throw new Error('no read round was started');
     return context;
   };
   return { tracker, served, failed, add, start };

@@ -37,7 +37,7 @@ function responseTo(to: number): Message {
 const persistFirst = ['sendEarly', 'persist', 'sendDurable', 'apply', 'respond'];
 const persistLast = ['sendEarly', 'apply', 'respond', 'persist', 'sendDurable'];
 
-it('persists the batch first if another replica is waiting for a message that depends on it', async () => {
+it('persists the batch first if a message to another replica depends on the batch', async () => {
   expect(await orderOf(appending({ responses: [responseTo(self), responseTo(2)] }))).toEqual(persistFirst);
 });
 
@@ -45,7 +45,7 @@ it.each([
   { bytes: 300, order: ['sendEarly', 'persist', 'sendDurable', 'flushed', 'apply', 'respond'] },
   { bytes: 3000, order: persistFirst },
 ])(
-  'flushes acknowledgements before the apply step, but only if the entries are small ($bytes bytes)',
+  'flushes acknowledgements before applying entries only if the entries are small ($bytes bytes)',
   async ({ bytes, order }) => {
     const work = appending({ responses: [responseTo(2)] });
     const entry = { type: 'normal', index: 1, term: 1, data: new Uint8Array(bytes) } as const;
