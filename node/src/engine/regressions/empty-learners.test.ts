@@ -20,7 +20,7 @@ it('in a small shard, a learner is not promoted while its snapshot is in flight 
   await cluster.until('the promotion', () => voters() === 2);
 });
 
-it('while a replica waits for a snapshot, it does not count as caught up even if it has entries', async () => {
+it('a replica that is waiting for a snapshot does not count as caught up, even if it has log entries', async () => {
   const cluster = await formedCluster(3, { compactEntries: 10 });
   const { leader, follower } = await rolesIn(cluster);
   await leaveBehind(cluster, leader, follower);

@@ -8,7 +8,7 @@ import type { ReplicaKey } from '../storage/engine-keys.ts';
 import { CrashCluster } from './testing/crash-cluster.ts';
 
 describe('a failed write or fsync (cockroach#37102)', () => {
-  it('stops the engine, which acknowledges no pending or later write', async () => {
+  it('stops the engine, and no pending or later write is acknowledged', async () => {
     const cluster = await new CrashCluster().form();
     await cluster.created(0, 'before');
     cluster.disks[0]?.failNextWrite();
@@ -42,7 +42,7 @@ describe('a corrupt log record (nats#7549, etcd#14098)', () => {
   it.each([
     { name: 'the last entry', key: (replica: ReplicaKey, last: number) => entryKey(replica, last) },
     { name: 'the hard state', key: (replica: ReplicaKey) => hardStateKey(replica) },
-  ])('prevents startup and is not mistaken for a shorter log (corrupt record: $name)', async ({ key }) => {
+  ])('prevents startup and is not mistaken for the end of the log (corrupt record: $name)', async ({ key }) => {
     const cluster = await new CrashCluster().form();
     await cluster.created(0, 'a');
     const { key: replica, log } = cluster.replica(0);

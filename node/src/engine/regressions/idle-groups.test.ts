@@ -23,11 +23,12 @@ async function idleTraffic(initialShards: number, ticks: number): Promise<{ fram
   return seen;
 }
 
-it('idle groups keep heartbeating in shared frames (cockroach#9383, cockroach#129688, tikv#16429)', async () => {
+it('idle groups keep sending heartbeats, batched in shared frames (cockroach#9383, cockroach#129688, tikv#16429)', async () => {
   const ticks = 8;
   const few = await idleTraffic(1, ticks);
   const many = await idleTraffic(24, ticks);
-  // Every tick, each shard and the meta group exchange a heartbeat and a response with two followers.
+  // On every tick, the leader of each group (the shards and the meta group) exchanges a heartbeat and a response with
+  // two followers.
   expect(few.messages).toBeGreaterThanOrEqual(4 * 2 * ticks);
   expect(many.messages).toBeGreaterThanOrEqual(4 * 25 * ticks);
   // The three nodes send at most a few frames per tick in each direction, regardless of the number of groups.
@@ -45,6 +46,6 @@ it('every idle group finds a new leader when a node dies (tikv#10017)', async ()
     const shards = alive.flatMap((engine) => [...engine.host.replicasByShard.values()].filter((r) => r.isLeader));
     return new Set(shards.map((replica) => replica.shard)).size;
   };
-  await cluster.until('leaders of all groups', () => led() === 9, 100);
+  await cluster.until('a leader in every group', () => led() === 9, 100);
   expect(led()).toBe(9);
 });

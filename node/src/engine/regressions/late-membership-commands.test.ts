@@ -29,7 +29,7 @@ async function threeVoters() {
 }
 
 it.each(['addLearnerNode', 'removeNode'] as const)(
-  'a %s command is rejected if it was planned for an earlier configuration (P-I11)',
+  'the %s command is rejected if it was planned for an earlier Raft configuration (P-I11)',
   async (type) => {
     const { cluster, replica, follower, sendChange } = await threeVoters();
     const now = replica.machine.confState;
@@ -40,7 +40,7 @@ it.each(['addLearnerNode', 'removeNode'] as const)(
   },
 );
 
-it('if a late command from release 0.1 demotes a voter, that replica is promoted again', async () => {
+it('if a delayed command from release 0.1 demotes a voter, that replica is promoted again', async () => {
   const { cluster, replica, follower, sendChange } = await threeVoters();
   expect(await sendChange({ type: 'addLearnerNode', nodeId: follower }, undefined)).toBe('ok');
   await cluster.until('a learner', () => replica.machine.confState.learners.includes(follower));
@@ -48,7 +48,7 @@ it('if a late command from release 0.1 demotes a voter, that replica is promoted
   expect(replica.machine.confState.voters).toHaveLength(3);
 });
 
-it('a partitioned leader rejects an observe command if the command needs a quorum confirmation (P-I13)', async () => {
+it('a partitioned leader rejects an `observe` command that requires confirmation from a quorum (P-I13)', async () => {
   const { cluster } = await threeVoters();
   const leader = defined(
     cluster.engines.find(({ replicas }) => replicas.leads(1)),

@@ -43,10 +43,10 @@ async function replaceLeader(fleet: RingFleet): Promise<void> {
     'successor',
   );
   old.replicas.byShard.get(metaShardId)?.raw.transferLeader(successor.id);
-  await fleet.cluster.until('a successor', () => fleet.view !== undefined && fleet.leader !== old);
+  await fleet.cluster.until('a new leader', () => fleet.view !== undefined && fleet.leader !== old);
 }
 
-it('a deposed leader does not remove a node whose drain has since been canceled (P-I12)', async () => {
+it("a deposed leader does not remove a node after the node's drain has been canceled (P-I12)", async () => {
   const fleet = await RingFleet.of(5);
   const idle = fleet.living.filter(({ replicas }) => replicas.byShard.size === 0).map(({ nodeId }) => nodeId);
   const kept = defined(idle.toSorted()[1], 'second node without replicas');
@@ -63,7 +63,7 @@ it('a deposed leader does not remove a node whose drain has since been canceled 
   expect(fleet.map.nodes.map(({ id }) => id)).toContain(kept);
 });
 
-it('a deposed leader does not destroy a replica that has since become a voter (P-I12)', async () => {
+it('a deposed leader does not destroy a replica that was promoted to voter in the meantime (P-I12)', async () => {
   const fleet = await RingFleet.of(6, { initialShards: 2, shardReplicas: 2 });
   const { cluster } = fleet;
   const idle = defined(
@@ -71,7 +71,7 @@ it('a deposed leader does not destroy a replica that has since become a voter (P
     'node without replicas',
   );
   cluster.network.cut(idle.nodeId);
-  await cluster.until('DOWN', () => fleet.stateOf(idle) === 'DOWN');
+  await cluster.until('the node to be marked DOWN', () => fleet.stateOf(idle) === 'DOWN');
   const pause = pauseAfter(fleet.leader, 'removeReplica');
   proposeAll(
     fleet,

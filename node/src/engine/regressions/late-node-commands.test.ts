@@ -10,10 +10,10 @@ import type { ForwardStatus } from '../../ports/peers.ts';
 import type { Engine } from '../engine.ts';
 import { RingFleet } from '../testing/ring-fleet.ts';
 
-// Applying these commands must have the same effect as in release 0.1. The leader therefore has to reject outdated
-// commands before they enter the log (P-I14).
+// When these commands are applied, they must have the same effect as in release 0.1. The leader therefore has to reject
+// outdated commands before they enter the log (P-I14).
 
-const timings = ['applied', 'in the log', 'in the same bundle'] as const;
+const timings = ['already applied', 'logged but uncommitted', 'queued in the same bundle'] as const;
 type Timing = (typeof timings)[number];
 
 /**
@@ -33,10 +33,10 @@ async function race(
       { kind: 'write', shard: metaShardId, payload: encodeJson([command]), timeoutMs: 20_000 },
       (status) => void responses.set(command, status),
     );
-  if (timing === 'in the log') cluster.network.cut(leader.nodeId);
+  if (timing === 'logged but uncommitted') cluster.network.cut(leader.nodeId);
   submit(first);
-  if (timing !== 'in the same bundle') await cluster.pass(10);
-  expect(responses.has(first)).toBe(timing === 'applied');
+  if (timing !== 'queued in the same bundle') await cluster.pass(10);
+  expect(responses.has(first)).toBe(timing === 'already applied');
   submit(second);
   await cluster.pass(10);
   cluster.network.heal(leader.nodeId);
@@ -46,7 +46,7 @@ async function race(
 }
 
 function rejectionAt(timing: Timing): ForwardStatus {
-  return timing === 'in the log' ? 'unavailable' : 'refused';
+  return timing === 'logged but uncommitted' ? 'unavailable' : 'refused';
 }
 
 function stateOf({ map }: RingFleet, nodeId: string): string | undefined {
@@ -67,7 +67,7 @@ describe('a node whose name was taken over by a replacement', () => {
     supportedLevel: 1,
   });
 
-  it('does not cause a drain of the replacement by returning with a different address', async () => {
+  it('can come back with a different address without causing the replacement to be drained', async () => {
     const fleet = await RingFleet.of(3);
     const old = fleet.other;
     await fleet.kill(old);
@@ -77,19 +77,22 @@ describe('a node whose name was taken over by a replacement', () => {
     expect([stateOf(fleet, old.nodeId), stateOf(fleet, 'new')]).toEqual(['draining', 'active']);
   });
 
-  it.each(timings)("cannot update its entry in the map when its replacement's join command is %s", async (timing) => {
-    const fleet = await RingFleet.of(3);
-    const old = fleet.other;
-    const update: MetaCommand = { type: 'putNode', node: { ...old.self.current, weight: 50 } };
-    expect(await race(fleet, timing, successorOf(old), update)).toBe(rejectionAt(timing));
-    expect(stateOf(fleet, 'new')).toBe('active');
-  });
+  it.each(timings)(
+    "cannot update its entry in the cluster map if the replacement's join command is %s",
+    async (timing) => {
+      const fleet = await RingFleet.of(3);
+      const old = fleet.other;
+      const update: MetaCommand = { type: 'putNode', node: { ...old.self.current, weight: 50 } };
+      expect(await race(fleet, timing, successorOf(old), update)).toBe(rejectionAt(timing));
+      expect(stateOf(fleet, 'new')).toBe('active');
+    },
+  );
 
-  it('does not prevent the replacement from updating its own entry in the map', async () => {
+  it("does not block updates to the replacement's entry in the cluster map", async () => {
     const fleet = await RingFleet.of(3);
     const old = fleet.other;
     const update: MetaCommand = { type: 'putNode', node: { ...nodeInfo('new', 'b'), name: old.self.current.name } };
-    expect(await race(fleet, 'applied', successorOf(old), update)).toBe('ok');
+    expect(await race(fleet, 'already applied', successorOf(old), update)).toBe('ok');
   });
 });
 
@@ -109,12 +112,12 @@ describe('a node that was removed', () => {
     const update = defined(propose.mock.calls[0]?.[0], 'update');
     await remove(fleet, idle);
     for (let i = 0; i < maxEvents; i++) void fleet.leader.member.driver.propose(other);
-    await fleet.cluster.until('no event of the removal', () => !fleet.kinds().includes('nodeRemoved'));
-    expect(await race(fleet, 'applied', other, update)).toBe('refused');
+    await fleet.cluster.until('the removal event to be discarded', () => !fleet.kinds().includes('nodeRemoved'));
+    expect(await race(fleet, 'already applied', other, update)).toBe('refused');
     expect(stateOf(fleet, idle.nodeId)).toBeUndefined();
   });
 
-  it.each(timings)('is not added back by an update from release 0.1 when the removal command is %s', async (timing) => {
+  it.each(timings)('is not re-added by an update from release 0.1 if the removal command is %s', async (timing) => {
     const { fleet, idle } = await withIdleNode();
     const { nodeId } = idle;
     await fleet.propose({ type: 'setNodeState', nodeId, state: 'draining' });
@@ -127,7 +130,7 @@ describe('a node that was removed', () => {
     const { fleet, idle } = await withIdleNode();
     await remove(fleet, idle);
     const admitted: MetaCommand = { type: 'putNode', node: idle.self.current, supportedLevel: 1 };
-    expect(await race(fleet, 'applied', { type: 'putNode', node: nodeInfo('new') }, admitted)).toBe('ok');
+    expect(await race(fleet, 'already applied', { type: 'putNode', node: nodeInfo('new') }, admitted)).toBe('ok');
     expect([stateOf(fleet, 'new'), stateOf(fleet, idle.nodeId)]).toEqual(['active', 'active']);
   });
 });

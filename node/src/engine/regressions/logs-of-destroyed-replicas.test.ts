@@ -13,7 +13,7 @@ function logRows(cluster: TestCluster, i: number, key: ReplicaKey): number {
   return engineAt(cluster, i).deps.kv.scan('raft', entryRange(key, 0, Number.MAX_SAFE_INTEGER), { limit: 100 }).length;
 }
 
-it('if a crash left the log of a destroyed replica behind, startup deletes that log', async () => {
+it('if a crash leaves behind the log of a destroyed replica, the log is deleted at startup', async () => {
   const cluster = await formedCluster(1);
   await writeLinks(cluster, 0, 5);
   const { key } = replicaAt(cluster, 0);
