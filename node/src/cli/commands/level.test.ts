@@ -25,7 +25,7 @@ const cluster = {
 };
 
 describe('level', () => {
-  test('shows the feature level, and names the nodes that prevent raising it', async () => {
+  test('shows the feature level, and names the nodes that do not support the next level', async () => {
     const api = await apiWithBodies(cluster);
     const { out, exitCode } = await runCli(['level', '--api', api.url]);
     expect(exitCode).toBe(0);

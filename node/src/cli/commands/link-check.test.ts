@@ -63,7 +63,7 @@ test("if a link's destination is on the blocklist, reports the link without cont
   expect([exitCode, server.connections()]).toEqual([1, 0]);
 });
 
-test('--tag-broken tags a link while its destination is dead, and writes only when that status changes', async () => {
+test('--tag-broken tags a link while its destination is dead, and updates the link only if the tag must change', async () => {
   let status = 404;
   const { origin } = await startLoopback(() => status);
   await api.links.create({ code: 'page', url: origin, tags: ['docs'] }, options);

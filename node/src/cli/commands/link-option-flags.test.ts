@@ -20,7 +20,7 @@ test('parses --rule with irregular case and spacing, and prints rules in the sam
   expect(out).toContain(`device=ios country=AT,CH ${url}`);
 });
 
-test('empty values and --no-* flags remove options', async () => {
+test('an empty flag value or a --no-* flag removes the corresponding link option', async () => {
   const empty = ['--valid-from', '--expired-url', '--max-visits', '--rule'].flatMap((flag) => [flag, '']);
   const { body } = await update(...empty, '--no-password', '--no-forward-query');
   const nulls = { validFrom: null, expiredUrl: null, maxVisits: null, password: null };

@@ -28,7 +28,7 @@ describe('link create', () => {
   const hintOffer = { status: 412, headers: { 'x-shortlink-near': '0123abcd' } };
 
   test.each([[[committed]], [[hintOffer, committed]]])(
-    'if a create fails, prints the flags that make a retry safe (%#)',
+    'if creating a link fails, prints the flags that make a retry safe (case %#)',
     async (replies) => {
       const api = await apiWith(...replies);
       const argv = ['link', 'create', link.url, '--ack', 'all', '--api', api.url];
@@ -42,7 +42,7 @@ describe('link create', () => {
     },
   );
 
-  test('tries the next node when one is down', async () => {
+  test('tries the next node if a node is down', async () => {
     const down = await apiWith('drop');
     down.close();
     const api = await apiWith({ status: 201, body: link });
@@ -121,7 +121,7 @@ test('stale reads report their age on stderr, even for a missing link', async ()
   expect((await runCli(['link', 'get', 'abc', ...stale])).err).toMatch(
     /^shortlink: changes from the last \d+ s .*\nshortlink: No$/,
   );
-  // The reported age is the largest age of any page.
+  // The command reports the maximum age across all pages.
   const listed = await runCli(['link', 'list', '--creator-id', 'me', '--all', ...stale]);
   expect(listed.err).toMatch(/changes from the last 72\d\d s may be missing$/);
 });
@@ -193,7 +193,7 @@ test('escapes special URL characters in codes', async () => {
   expect(api.seen).toHaveLength(3);
 });
 
-test('link update clears an expiry with null and sends the expected revision', async () => {
+test('link update sends --no-expiry as a null expiry time, and --if-revision as an If-Match header', async () => {
   const api = await apiWith({ status: 200, body: link });
   await runCli(['link', 'update', 'abc', '--no-expiry', '--disabled', 'true', '--if-revision', '7', '--api', api.url]);
   expect(api.seen[0]?.body).toEqual({ expiresAt: null, disabled: true });

@@ -38,7 +38,7 @@ test('an invalid store URL or endpoint is a usage error', async () => {
   expect(await check('s3://chunks', '--endpoint', 'nonsense')).toMatchObject({ exitCode: 2, out: '' });
 });
 
-test('a server that ignores the preconditions of conditional writes is reported as unsafe', async () => {
+test('a server is reported as unsafe if it ignores the preconditions of conditional writes', async () => {
   const stub = new StubS3();
   await stub.listen();
   const { endpoint, credentialsFile } = stub.settings();
@@ -56,7 +56,7 @@ test('a server that ignores the preconditions of conditional writes is reported 
   await stub.close();
 });
 
-test('if a store is unavailable or inaccessible, the check prints the error and does not call the store unsafe', async () => {
+test('if a store is unavailable or inaccessible, the check prints the error instead of an UNSAFE verdict', async () => {
   const stub = new StubS3();
   await stub.listen();
   const { endpoint, credentialsFile } = stub.settings();

@@ -20,7 +20,7 @@ async function regionList(ring: object | null, liveness: string | null, ...flags
   return (await runCli(['region', 'list', '--api', api.url, ...flags])).out;
 }
 
-test("region list reports an unreachable home region, and shows the other region's lag as unknown", async () => {
+test("if the home region is unreachable, region list reports this and shows the other region's lag as unknown", async () => {
   expect(await regionList(null, null)).toMatch(/^eu .* unreachable.*\nus .* unknown +unknown$/m);
   expect(JSON.parse(await regionList(null, null, '--output', 'json'))).toMatchObject({
     list: [{ problem: expect.stringContaining('unreachable') }, { problem: 'unknown' }],
