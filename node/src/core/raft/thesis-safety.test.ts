@@ -16,7 +16,7 @@ describe('§3.6.1 a voter', () => {
     { voter: [2], candidate: [1, 1], grants: false },
     { voter: [], candidate: [], grants: true },
   ])(
-    "grants its vote only if the candidate's log is up to date (voter: $voter, candidate: $candidate, grants: $grants)",
+    "votes only for a candidate whose log is up to date (voter's log: $voter, candidate's log: $candidate, granted: $grants)",
     ({ voter, candidate, grants }) => {
       const member = loneMember({ log: voter });
       const log = { index: candidate.length, logTerm: candidate.at(-1) ?? 0 };
@@ -74,7 +74,7 @@ it('§3.6.3 a candidate that lacks a committed entry cannot win', () => {
   expect(network.get(3).appliedTexts()).toEqual(['committed']);
 });
 
-it('§3.6.3 all servers apply the same entries in the same order, across changes of leaders', () => {
+it('§3.6.3 all servers apply the same entries in the same order, even when the leader changes', () => {
   const network = new Network([1, 2, 3, 4, 5]);
   for (let round = 0; round < 12; round++) {
     network.isolate(1 + ((round + 3) % 5));

@@ -33,7 +33,7 @@ it('§3.4 a candidate chooses a new random timeout for its next attempt', () => 
   expect(member.node.basicStatus().hardState.term).toBe(2);
 });
 
-it('§3.4 random timeouts end split votes within a few rounds', () => {
+it('§3.4 random timeouts resolve split votes within a few rounds', () => {
   for (let seed = 0; seed < 50; seed++) {
     const network = new Network([1, 2, 3, 4, 5], { random: seededRandom(seed) });
     let ticks = 0;
@@ -46,7 +46,7 @@ it('§3.4 random timeouts end split votes within a few rounds', () => {
   }
 });
 
-it('§3.4 a leader sends heartbeats to all others every heartbeat interval', () => {
+it('§3.4 a leader sends a heartbeat to each follower once per heartbeat interval', () => {
   const member = winElection(loneMember({ config: { heartbeatTicks: 3 } }), 2);
   const heartbeats: number[] = [];
   for (let tick = 1; tick <= 9; tick++) {
@@ -56,7 +56,7 @@ it('§3.4 a leader sends heartbeats to all others every heartbeat interval', () 
   expect(heartbeats).toEqual([0, 0, 2, 0, 0, 2, 0, 0, 2]);
 });
 
-it('§3.9 a leader whose heartbeats arrive keeps its leadership and term', () => {
+it('§3.9 a leader keeps its role and term as long as its heartbeats reach the followers', () => {
   const network = new Network([1, 2, 3], { checkQuorum: true });
   network.elect(1);
   for (let tick = 0; tick < 50 * electionTicks; tick++) {

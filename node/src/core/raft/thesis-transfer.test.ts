@@ -6,7 +6,7 @@ import { loneMember, messageFrom, sent, tickTimes, winElection } from './testing
 import { bytes, Network, testConfig } from './testing/network.ts';
 
 describe('§3.10 leadership transfer', () => {
-  it('stops proposals at the old leader', () => {
+  it('makes the current leader drop new proposals', () => {
     const member = winElection(loneMember(), 2);
     member.node.transferLeader(2);
     expect(member.node.propose([bytes('x')])).toBe('proposalDropped');
@@ -62,7 +62,7 @@ describe('§3.10 leadership transfer', () => {
     expect(member.node.propose([bytes('x')])).toBe('ok');
   });
 
-  it('is replaced by a request for a different target, but keeps its timeout if the same target is requested again', () => {
+  it('keeps its original deadline if the same target is requested again', () => {
     const member = winElection(loneMember(), 2);
     member.node.transferLeader(2);
     tickTimes(member, testConfig.electionTicks - 1);
@@ -77,7 +77,7 @@ describe('§3.10 leadership transfer', () => {
   });
 
   it.each([
-    { target: 1, name: 'itself' },
+    { target: 1, name: 'the leader itself' },
     { target: 9, name: 'an unknown replica' },
     { target: 3, name: 'a learner' },
   ])('is ignored if the target is $name', ({ target }) => {

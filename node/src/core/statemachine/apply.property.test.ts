@@ -17,7 +17,7 @@ import { Model } from './testing/model.ts';
 import { OverlappingMerges } from './testing/overlapping-merges.ts';
 import { TestShard } from './testing/test-shard.ts';
 
-/** Converts the steps to log entries, which may be batched in any way. */
+/** Converts each step to one log entry. The caller may apply the entries in batches of any size. */
 function logOf(steps: readonly Step[], windowMs: number): CommittedEntry[] {
   let timeMs = 1000;
   return steps.map(({ elapsedMs, commands }, i) => {
@@ -54,7 +54,7 @@ describe('a replica', () => {
     );
   });
 
-  it('computes a different state hash than another replica if one row differs', () => {
+  it("has a state hash that differs from another replica's hash if one row differs", () => {
     fc.assert(
       fc.property(history, (steps) => {
         const log = logOf(steps, 1_000_000);

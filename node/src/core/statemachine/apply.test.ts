@@ -8,7 +8,7 @@ import { createLink, createLinks, kvPut, newLinkRows } from './testing/commands.
 import { TestShard } from './testing/test-shard.ts';
 
 describe('applying an entry', () => {
-  it("changes only the applied index and term if it is a leader's no-op entry", () => {
+  it("changes only the applied index and term if the entry is a leader's no-op", () => {
     const shard = new TestShard();
     shard.apply(createLink('a'));
     const before = structuredClone(shard.state);
@@ -54,7 +54,7 @@ describe('applying an entry', () => {
     expect(shard.memory.rows()).toHaveLength(0);
   });
 
-  it.each([25, 23])('stops the replica if a 24-byte URL has the length prefix %i', (length) => {
+  it.each([25, 23])('stops the replica if the length prefix of a 24-byte URL is %i', (length) => {
     const shard = new TestShard();
     const url = 'https://example.com/last';
     const { data } = shard.entry(createLinks(['aaaa1111'], { rows: newLinkRows([{ url, creatorId: 'ada' }]) }));
@@ -74,10 +74,10 @@ describe('the state hash check', () => {
     return shard;
   }
 
-  it('compares against the hash that the replica recorded for that index', () => {
+  it('compares the given hash with the hash that the replica recorded at the same index', () => {
     const shard = shardAt(130);
     const mark = newestStateHash(shard.memory, shard.scope, shard.state.appliedIndex);
-    if (mark === undefined) throw new Error('there is no mark');
+    if (mark === undefined) throw new Error('the shard has no state hash sample');
     expect(mark.index).toBe(128);
     const check = { type: 'stateHashCheck', ...mark } as const;
     const different = { ...check, hash: '0123456789abcdef' };

@@ -6,7 +6,7 @@ import { noLimit } from '../model/types.ts';
 import { Inflights } from './inflights.ts';
 
 describe('the window of unacknowledged appends', () => {
-  it('is full at its maximum number of messages', () => {
+  it('is full when it holds the maximum number of messages', () => {
     const window = new Inflights(2, noLimit);
     window.add(1, 10);
     expect(window.full()).toBe(false);
@@ -15,7 +15,7 @@ describe('the window of unacknowledged appends', () => {
     expect(() => window.add(3, 10)).toThrow('full window');
   });
 
-  it('is full at its byte limit, which the last message may exceed', () => {
+  it('is full once its byte limit is reached or exceeded', () => {
     const window = new Inflights(10, 100);
     window.add(1, 99);
     expect(window.full()).toBe(false);
