@@ -52,12 +52,12 @@ test('at the hot data limit, every node rejects writes with a descriptive error 
   }
 });
 
-test('rejects stream appends earlier than link writes, and never rejects commands that free space', async () => {
+test('rejects stream appends at a lower limit than link writes, and never rejects commands that free space', async () => {
   await proposed(appendStream('log', ['1', '2']));
   await seal(waitingGenerationsMax);
   let rejection: unknown;
   for (let i = 0; rejection === undefined; i++) {
-    // This write throws if links are rejected before stream appends are.
+    // If link writes are rejected earlier than stream appends, this write throws.
     await written(`link-${i}`);
     await proposed(appendStream('log', ['3'])).catch((error: unknown) => (rejection = error));
   }
@@ -71,7 +71,7 @@ test('rejects stream appends earlier than link writes, and never rejects command
   expect(await proposed(changeStream('log', 'delete'))).toMatchObject({ verdict: 'done' });
 });
 
-test('lifecycle commands are accepted at the hot data limit, and retiring a generation unblocks writes', async () => {
+test('at the hot data limit, a generation can still be retired, which unblocks writes', async () => {
   await seal(waitingGenerationsMax);
   await written('last', maxHotBytes);
   const oneMore = { type: 'seal', generation: waitingGenerationsMax + 1, format } as const;

@@ -33,7 +33,7 @@ function storedBytes({ deps: { kv } }: Engine): number {
 }
 
 it(
-  'a 20 MiB message survives a failover during its upload, and deleting it frees space on all nodes',
+  'a 20 MiB message survives a failover during its upload, and its space is freed when it is deleted',
   { tags: ['slow'] },
   async () => {
     const cluster = await clusterWithStreams();
@@ -61,7 +61,7 @@ it(
     const [leader = 0] = leadersOf(cluster).filter((i) => i !== failed);
     await during(cluster, servingThread(engineAt(cluster, leader)).janitor.round());
     cluster.start(failed);
-    await cluster.until('space to be freed on all nodes', () =>
+    await cluster.until('all nodes free the space', () =>
       cluster.engines.every((engine) => storedBytes(engine) < 10_000),
     );
   },
@@ -77,7 +77,7 @@ it('an interrupted upload leaves no data behind', async () => {
   const work = large.append('films', {}, { headers: [], pieces: dying }, options);
   await expect(during(cluster, work)).rejects.toThrow('gone');
   expect((await during(cluster, streams.head('films', query)))?.next).toBe(1);
-  await cluster.until('space to be freed on all nodes', () =>
+  await cluster.until('all nodes free the space', () =>
     cluster.engines.every((engine) => storedBytes(engine) < 10_000),
   );
 });
@@ -88,8 +88,6 @@ it('without an object store, trimmed messages are freed on all nodes', async () 
   const messages = [{ headers: [], value: new Uint8Array(mib / 2) }];
   for (let i = 0; i < 10; i++) await during(cluster, streams.append('films', { create, messages }, options));
   await during(cluster, streams.change('films', { action: 'trim', number: 10 }, options));
-  await cluster.until('space to be freed on all nodes', () =>
-    cluster.engines.every((engine) => storedBytes(engine) < mib),
-  );
+  await cluster.until('all nodes free the space', () => cluster.engines.every((engine) => storedBytes(engine) < mib));
   expect((await during(cluster, streams.read('films', 0, query)))?.messages).toMatchObject([{ number: 10 }]);
 });

@@ -77,7 +77,7 @@ async function leasedCluster() {
   await cluster.until('leases', () => cluster.engines.every(isLeased));
   const engines = cluster.engines.toSorted((a, b) => Number(b.replicas.leads(shard)) - Number(a.replicas.leads(shard)));
   const [leader, follower, other] = engines;
-  if (leader === undefined || follower === undefined || other === undefined) throw new Error('three nodes');
+  if (leader === undefined || follower === undefined || other === undefined) throw new Error('expected three nodes');
   const visitors = await Promise.all(engines.map(async (engine) => visitorsAt(cluster, engine)));
   return { cluster, leader, follower, other, visitors };
 }
@@ -98,7 +98,7 @@ it('a follower keeps its lease even if it is always one entry behind the quorum'
   for (let tick = 0; tick < (2 * leaseLengthMs) / 100; tick++) {
     await cluster.pass(100);
     leader.tick();
-    // The second entry is sent to only one follower at first (ADR 0040).
+    // At first, the leader sends the second entry to only one follower (ADR 0040).
     await createNow(`first${tick}`);
     await createNow(`second${tick}`);
     for (const engine of cluster.engines) if (engine !== leader) engine.tick();
@@ -107,7 +107,7 @@ it('a follower keeps its lease even if it is always one entry behind the quorum'
   expect(visitors.map(({ now }) => now())).toEqual([old, old, old]);
 });
 
-/** Transfers the leadership as an administrator does. */
+/** Transfers leadership with an admin command. */
 async function transferTo(cluster: TestCluster, from: Engine, to: Engine): Promise<void> {
   const responses: string[] = [];
   from.admin({ type: 'transferLeadership', shard, toNodeId: to.nodeId }, ({ type }) => responses.push(type));
@@ -136,8 +136,8 @@ describe('read leases', () => {
     await write(cluster, leader, create('b', next));
     await cluster.run(2);
     expect([visitor?.first(), visitor?.first('b'), visitor?.now('b')]).toEqual([old, next, next]);
-    // Until the partitioned replica acknowledges the change or loses its lease, the other replicas serve neither the
-    // old nor the new link under their leases.
+    // The other replicas serve neither version of the link under their leases until the partitioned replica
+    // acknowledges the change or loses its lease.
     cluster.network.cut(other.nodeId);
     const response = write(cluster, leader, update('a', next));
     await cluster.run(2);
@@ -168,7 +168,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', old)))).toBeLessThan(500);
   });
 
-  it('hide the keys that a transaction wrote until no node serves the old version of its link (L-I3)', async () => {
+  it("hide a transaction's keys until no node serves the old version of the link that it updated (L-I3)", async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const dedup = { key: new Uint8Array(16).fill(1), fingerprint: new Uint8Array(8) };
@@ -184,7 +184,7 @@ describe('read leases', () => {
     expect(await Promise.all(responses)).toMatchObject([{ row: { version: 1 } }, { row: { version: 1 } }]);
   });
 
-  it('delay a rejection if it would reveal an unreleased change, but do not delay writes to other keys (L-I3)', async () => {
+  it('delay an error response only if it would reveal an unreleased change (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     await write(cluster, leader, create('b', old));
     cluster.network.cut(other.nodeId);
@@ -205,7 +205,7 @@ describe('read leases', () => {
     await change;
   });
 
-  it('delay the "taken" response for a just-deleted code until no node serves the deleted link (L-I3)', async () => {
+  it('delay the "taken" response for a deleted code until no node serves the deleted link (L-I3)', async () => {
     const { cluster, leader, other, visitors } = await leasedCluster();
     cluster.network.cut(other.nodeId);
     const { dedup } = update('a', next);
@@ -227,7 +227,7 @@ describe('read leases', () => {
     await change;
   });
 
-  it('expire before a new leader releases a change, if the old leader granted them', async () => {
+  it('from the old leader expire before the new leader acknowledges a change', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     cluster.network.cut(leader.nodeId);
     await cluster.until('a new leader', () => [follower, other].some(({ replicas }) => replicas.leads(shard)));
@@ -272,7 +272,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, follower, update('a', next)))).toBeLessThan(500);
   });
 
-  it('expire before a new leader releases a change, even if a removed replica holds them', async () => {
+  it('of a removed replica expire before a new leader acknowledges a change', async () => {
     const { cluster, leader, follower, other, visitors } = await leasedCluster();
     // The replica does not learn that it was removed.
     cluster.network.cut(other.nodeId);
@@ -289,19 +289,19 @@ describe('read leases', () => {
     expect(visitors[2]?.now()).toBeUndefined();
   });
 
-  it('are not renewed while a configuration change is unapplied, because it may remove lease holders', async () => {
+  it('are not renewed while a configuration change is pending, because the change may remove lease holders', async () => {
     const { cluster, leader } = await leasedCluster();
     const raw = leader.replicas.byShard.get(shard)?.raw;
-    if (raw === undefined) throw new Error('a replica');
+    if (raw === undefined) throw new Error('the node has no replica of the shard');
     Object.defineProperty(raw, 'isReconfiguring', { value: true });
     const areHeld = (): boolean[] =>
       cluster.engines.map(({ replicas }) => replicas.byShard.get(shard)?.leases.isHeld === true);
-    await cluster.until('the end of all leases', () => !areHeld().includes(true));
+    await cluster.until('all leases expire', () => !areHeld().includes(true));
     await cluster.run(20);
     expect(areHeld()).toEqual([false, false, false]);
   });
 
-  it('are returned when a node shuts down, so that changes do not wait for them to expire', async () => {
+  it('are given up when a node shuts down, so that changes need not wait for lease expiry', async () => {
     const { cluster, leader, other } = await leasedCluster();
     const drained = other.drain(5);
     await cluster.run(2);
@@ -311,7 +311,7 @@ describe('read leases', () => {
     expect(await tookMs(cluster, async () => write(cluster, leader, update('a', next)))).toBeLessThan(500);
   });
 
-  it('are not acquired and delay no changes if the feature is disabled', async () => {
+  it('are not acquired and do not delay changes if the feature is disabled', async () => {
     const cluster = await formedCluster(3, { hasLeases: false });
     await write(cluster, engineAt(cluster, 0), create('a', old));
     await cluster.run(60);
@@ -324,7 +324,7 @@ describe('read leases', () => {
   it('are not renewed for a lagging replica, so that the replica delays only the first change', async () => {
     const { cluster, leader, other } = await leasedCluster();
     const raw = other.replicas.byShard.get(shard)?.raw;
-    if (raw === undefined) throw new Error('a replica');
+    if (raw === undefined) throw new Error('the node has no replica of the shard');
     const step = raw.step.bind(raw);
     raw.step = (message) => (message.type === 'MsgApp' ? 'ok' : step(message));
     const change = async (url: string): Promise<number> =>
@@ -346,13 +346,14 @@ describe('read leases', () => {
     }
   });
 
-  it('delay reads only briefly if a release notice is lost, even on a node without leases', async () => {
+  it('delay reads only briefly if the leader\'s "released" message is lost, even on a node without leases', async () => {
     const cluster = await formedCluster(3, { hasLeases: false });
     await write(cluster, engineAt(cluster, 0), create('a', old));
     await cluster.run(60);
     const follower = cluster.engines.find(({ replicas }) => !replicas.leads(shard));
     const leases = follower?.replicas.byShard.get(shard)?.leases;
-    if (follower === undefined || leases === undefined) throw new Error('a follower');
+    if (follower === undefined || leases === undefined)
+      throw new Error('expected a follower with a replica of the shard');
     const visitors = await visitorsAt(cluster, follower);
     const receive = leases.receive.bind(leases);
     leases.receive = (message) => (message.kind === 'released' ? undefined : receive(message));
