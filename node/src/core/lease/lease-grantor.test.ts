@@ -5,7 +5,10 @@ import { LeaseGrantor } from './lease-grantor.ts';
 import type { LeaseRequest } from './lease-message.ts';
 import { leaseLengthMs } from './lease-times.ts';
 
-/** Creates the lease grantor of leader 1, and a map from each member to its acknowledged index. */
+/**
+ * Creates the lease grantor of replica 1, which is the leader. Also returns a map from each member to its acknowledged
+ * index.
+ */
 function leader(incoming: readonly number[], outgoing: readonly number[] = []) {
   const acked = new Map<number, number>();
   const grantor = new LeaseGrantor(1, {
@@ -28,11 +31,11 @@ it('a leader grants no lease until a quorum has confirmed its leadership', () =>
   expect(grantor.grant(requestOf(2, round), 1300)).toBe(leaseLengthMs - 300);
 });
 
-it('a lease expires one lease duration after the latest quorum-confirmed round, despite renewals', () => {
+it('renewals cannot extend a lease beyond one lease duration after the last round that a quorum confirmed', () => {
   const { grantor } = leader([1, 2, 3, 4, 5]);
   const round = grantor.newRound(1000);
   for (const id of [2, 3]) grantor.recordRequest(requestOf(id, round));
-  // From now on only one follower is left, which does not make a quorum.
+  // From now on, only one follower responds, which is not enough for a quorum.
   for (const nowMs of [1500, 2500, 2999]) {
     grantor.recordRequest(requestOf(2, grantor.newRound(nowMs)));
     expect(nowMs + grantor.grant(requestOf(2, 0), nowMs)).toBe(1000 + leaseLengthMs);
@@ -62,7 +65,7 @@ it('changes wait for a lease holder until the lease expires, even if the holder 
   expect(grantor.ackedByHolders(3500)).toBe(Number.POSITIVE_INFINITY);
 });
 
-it('a returned lease is forgotten, unless a newer one was granted since', () => {
+it('the leader forgets a lease that its holder gives up, unless the holder has since been granted a newer lease', () => {
   const { grantor } = leader([1]);
   grantor.grant(requestOf(2, 0, 5), 1000);
   grantor.returned(2, 4);

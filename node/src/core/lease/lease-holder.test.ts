@@ -21,7 +21,7 @@ function grantOf(requestId: number, more: Partial<LeaseGrant> = {}): LeaseGrant 
   };
 }
 
-it('a lease starts once the granted index is settled, and lasts for its duration minus the drift margin', () => {
+it("a lease becomes valid once the grant's log index is settled, and expires early by the clock drift margin", () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask));
@@ -45,7 +45,7 @@ it('a lease keeps its number if it is renewed in time, and gets a new number aft
   expect(holder.lease(3600)?.number).toBe(2);
 });
 
-it('ignores a grant for another term or another request', () => {
+it('a lease holder ignores a grant for another term or another request', () => {
   const holder = new LeaseHolder(1);
   const { ask } = holder.ask(term, 1000);
   holder.granted(grantOf(ask, { term: term - 1 }));
@@ -55,7 +55,7 @@ it('ignores a grant for another term or another request', () => {
   expect(new LeaseHolder(2).ask(term, 1000).ask).not.toBe(ask);
 });
 
-it('requests a lease again immediately if the leader needs a confirmation, or after a leader change', () => {
+it('a lease holder repeats its request immediately if the leader needs a confirmation or the leader has changed', () => {
   const holder = new LeaseHolder(1);
   const first = holder.ask(term, 1000);
   expect(first.round).toBe(0);

@@ -15,12 +15,12 @@ const chunk = (generations: readonly [number, number], sizeBytes: number): Chunk
 interface Outcome {
   /** Bytes written by merges for each byte that was sealed. */
   readonly amplification: number;
-  /** The largest number of runs before a merge. `after` is the largest number after a merge. */
+  /** The largest number of runs seen before a merge. The `after` field holds the largest number seen after a merge. */
   readonly before: number;
   readonly after: number;
 }
 
-/** Adds one generation for each of `sizes` in order, and applies the merge policy after each. */
+/** For each size in `sizes`, adds a generation of that size and then applies the merge policy. */
 function play(sizes: readonly number[], { maxCandidates } = policy): Outcome {
   let chunks: ChunkRecord[] = [];
   let written = 0;
@@ -41,7 +41,10 @@ function play(sizes: readonly number[], { maxCandidates } = policy): Outcome {
   return { amplification: written / sizes.reduce((sum, size) => sum + size, 0), before, after };
 }
 
-/** The minimum possible write amplification (binomial merging), with k runs after each merge. */
+/**
+ * Returns the lowest possible write amplification for `n` generations if at most `k` runs may remain after each merge.
+ * Binomial merging achieves this minimum.
+ */
 function leastAmplification(n: number, k: number): number {
   let left = n;
   let cost = 0;
@@ -89,7 +92,7 @@ describe('the merge policy', () => {
     }
   });
 
-  it('respects maxCandidates for any generation sizes, and write amplification stays within about twice the optimum', () => {
+  it('respects maxCandidates and keeps write amplification within about twice the optimum, for any generation sizes', () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 100_000 })), { maxLength: 300 }),
@@ -102,7 +105,7 @@ describe('the merge policy', () => {
     );
   });
 
-  it('merges no more chunks at once than one log entry can list', () => {
+  it('never merges more chunks than one log entry can list', () => {
     const run = (generation: number, count: number): ChunkRecord[] =>
       Array.from({ length: count }, (_, i) => {
         const key = Uint8Array.of(0x10, i >> 8, i & 0xff);
@@ -115,7 +118,7 @@ describe('the merge policy', () => {
   });
 });
 
-it('gives merge outputs the target size, but enlarges them if there would be too many', () => {
+it('merge outputs have the target size, but are made larger if there would otherwise be too many outputs', () => {
   expect(outputBytes([chunk([1, 1], 2000 * mib)], policy)).toBe(256 * mib);
   expect(outputBytes([chunk([1, 1], 512_000 * mib)], policy)).toBe(512 * mib);
 });

@@ -26,7 +26,7 @@ describe('a chunk set', () => {
     expect(candidatesMax([])).toBe(0);
   });
 
-  it('has at most one candidate per run for a key, found by key range', () => {
+  it('uses key ranges to find at most one candidate chunk per run for a key', () => {
     const [, , old] = runsOf(set);
     if (old === undefined) throw new Error('no run');
     const names = [0x0f, 0x10, 0x30, 0x31, 0x3f, 0x40, 0x61, 0x80, 0x81].map(

@@ -54,7 +54,7 @@ describe('MERGED', () => {
     dropped: { rows: 3, checksum: '03' },
   };
 
-  it('is accepted once, for the pending merge, while all inputs are in the chunk set', () => {
+  it('is accepted only once, only for the pending merge, and only if all inputs are still in the chunk set', () => {
     expect(mergedProblem(merged, pending, inputs)).toBeUndefined();
     expect(mergedProblem(merged, undefined, [])).toBe('late');
     expect(mergedProblem({ ...merged, merge: 8 }, pending, inputs)).toBe('late');
@@ -96,7 +96,7 @@ describe('REPLACE', () => {
   const done: MergeRecord = { ...pending, result };
   const replace: Replace = { type: 'replace', merge: 7, node: 'n2', placement };
 
-  it('CL-I10: requires a verifier other than the merging node, enough copies, and balanced totals', () => {
+  it('CL-I10: requires enough copies, matching row totals, and verification by a node that did not run the merge', () => {
     expect(replaceProblem(replace, done, inputs)).toBeUndefined();
     expect(replaceProblem(replace, undefined, [])).toBe('late');
     expect(replaceProblem({ ...replace, merge: 6 }, done, inputs)).toBe('late');
@@ -104,7 +104,10 @@ describe('REPLACE', () => {
     expect(replaceProblem(replace, done, [old, undefined])).toBe('stale');
     expect(replaceProblem({ ...replace, node: 'n1' }, done, inputs)).toBe('sameNode');
     const alone = { ...placement, nodes: ['n1'] };
-    expect(replaceProblem({ ...replace, node: 'n1', placement: alone }, done, inputs), 'alone').toBeUndefined();
+    expect(
+      replaceProblem({ ...replace, node: 'n1', placement: alone }, done, inputs),
+      'the only node may verify its own merge',
+    ).toBeUndefined();
     const without = { ...placement, nodes: ['n1', 'n2'] };
     expect(replaceProblem({ ...replace, placement: without }, done, inputs), 'n3 is OUT').toBe('tooFewHolders');
     const dropped = { rows: 0, checksum: '01' };
@@ -127,5 +130,5 @@ it('checksums are sums modulo 2^256', () => {
   const all = 'f'.repeat(64);
   expect(isBalanced([count(all), count('02')], [count('01')], count('00'))).toBe(true);
   expect(isBalanced([count(all), count('02')], [count('02')], count('00'))).toBe(false);
-  expect(isBalanced([count('02')], [count('02')], count('00')), 'rows').toBe(false);
+  expect(isBalanced([count('02')], [count('02')], count('00')), 'the row counts differ').toBe(false);
 });

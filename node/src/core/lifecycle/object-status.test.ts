@@ -43,8 +43,8 @@ it('CL-I14: an object is an orphan only if no current or future log entry can re
     [name(5, 50, 1), 'referenced'],
     [name(4, 60, 1), 'referenced'],
     [name(3, 30, 1), 'garbage'],
-    // These objects come from other attempts: an export of a generation that is still hot, or a run of the merge that
-    // is in progress.
+    // These objects come from other attempts at work that is not finished yet. The work is either the export of a
+    // generation that is still hot, or the current merge.
     [name(5, 50, 2), 'pending'],
     [name(6, 99, 1), 'pending'],
     [name(4, 60, 2), 'pending'],
@@ -60,16 +60,28 @@ const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 
 it.each([
-  { what: 'young', minAgeMs: 3000, shardMs: 2999, knownMs: 2999, wait: 'age' },
-  { what: 'old in an idle shard', minAgeMs: 3000, shardMs: 0, knownMs: 3000, wait: undefined },
+  { what: 'below the minimum age', minAgeMs: 3000, shardMs: 2999, knownMs: 2999, wait: 'age' },
   {
-    what: 'unlinked by an entry that waited a day for its majority',
+    what: 'old enough, although the clock of its idle shard has not advanced',
+    minAgeMs: 3000,
+    shardMs: 0,
+    knownMs: 3000,
+    wait: undefined,
+  },
+  {
+    what: 'recent, although its log entry took a day to commit',
     minAgeMs: hourMs,
     shardMs: dayMs,
     knownMs: hourMs - 1,
     wait: 'age',
   },
-  { what: 'older than this process', minAgeMs: dayMs, shardMs: dayMs, knownMs: hourMs, wait: undefined },
+  {
+    what: 'old enough, although this process started only an hour ago',
+    minAgeMs: dayMs,
+    shardMs: dayMs,
+    knownMs: hourMs,
+    wait: undefined,
+  },
   {
     what: 'older than this process but below the minimum age',
     minAgeMs: dayMs,
@@ -82,7 +94,7 @@ it.each([
   expect(garbageWait(garbage, { timeMs: garbage.unlinkedAtMs + shardMs }, rule)).toBe(wait);
 });
 
-it('CL-I13: garbage is not deleted until a published manifest no longer references it', () => {
+it('CL-I13: garbage is deleted only after a manifest that omits it has been published', () => {
   const rule = { minAgeMs: 3000, knownForMs: () => 3000 };
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 5 })).toBe('manifest');
   expect(garbageWait(garbage, { timeMs: 9000 }, { ...rule, isPublished: (version) => version >= 4 })).toBeUndefined();

@@ -57,7 +57,7 @@ function input(records: readonly GenerationRecord[], fields: Partial<PlanInput> 
 const names = (work: readonly LifecycleWork[]): string[] =>
   work.map((one) => (one.kind === 'propose' ? one.command.type : one.kind));
 
-it("if shard time is ahead of the node's clock, seals a generation based on its locally measured age", () => {
+it("if the shard's clock is ahead of the node's clock, a generation is sealed based on its locally measured age", () => {
   const base = input([]);
   const ahead = { ...base, view: { ...base.view, generations: [generation(9, 'active', { startedAtMs: 3_600_000 })] } };
   expect(names(planGenerations({ ...ahead, activeForMs: 59_999 }))).toEqual([]);
@@ -86,9 +86,10 @@ describe('a leader', () => {
     const disagreeing = votes.map(({ replica }) => ({ replica, digest: 'b'.repeat(64) }));
     expect(names(planGenerations(input([record({ ...other, votes: disagreeing })])))).toEqual(['export']);
     const divided = disagreeing.map((vote) => (vote.replica === 1 ? vote : { ...vote, digest }));
-    expect(names(planGenerations(input([record({ ...other, votes: divided })]))), 'this replica differs').toEqual([
-      'retire',
-    ]);
+    expect(
+      names(planGenerations(input([record({ ...other, votes: divided })]))),
+      'only the digest of this replica differs',
+    ).toEqual(['retire']);
   });
 
   it('proposes to retire only the oldest generation, and includes the current chunk set version', () => {
@@ -99,7 +100,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('seals the active generation by size or age, but not if it is empty or the sealed backlog is full', () => {
+  it('seals the active generation by size or age, unless it is empty or too many sealed generations are waiting', () => {
     const sealing = (active: Partial<GenerationSummary>, waiting = 0): string[] => {
       const base = input([]);
       const older = Array.from({ length: waiting }, (_, i) => generation(i + 1, 'sealed'));

@@ -153,7 +153,7 @@ export class FakeGroups {
     for (const shard of this.shards()) {
       const planned = (replicasOf(this.map, shard) ?? []).map(({ id }) => id).toSorted((a, b) => a - b);
       const voters = (this.voters.get(shard) ?? []).toSorted((a, b) => a - b);
-      const text = `shard ${shard}: planned ${planned.join()}, voters ${voters.join()}`;
+      const text = `shard ${shard} has unexpected voters: ${planned.join()} in the map, ${voters.join()} in Raft`;
       if (voters.length !== count || JSON.stringify(voters) !== JSON.stringify(planned)) throw new Error(text);
       if (this.learners.get(shard)?.length !== 0) throw new Error(`shard ${shard} has learners`);
     }
