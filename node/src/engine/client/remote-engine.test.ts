@@ -34,7 +34,7 @@ function setUp() {
   };
 }
 
-test('requests without a response time out on one shared timer', () => {
+test('all pending requests share one timer, and time out if the engine does not respond', () => {
   const { engine, responses, due, barrier, endTimers } = setUp();
   barrier();
   engine.released(1, 500, (isReleased) => void responses.push(isReleased));
@@ -47,7 +47,7 @@ test('requests without a response time out on one shared timer', () => {
   expect([responses, due]).toEqual([['failed', false, 'timeout'], []]);
 });
 
-test('requests do not time out because of a stall in the calling thread', () => {
+test('a stall in the calling thread does not make a request time out', () => {
   const { responses, due, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(1);
@@ -56,7 +56,7 @@ test('requests do not time out because of a stall in the calling thread', () => 
   expect([responses, due]).toEqual([['elsewhere'], []]);
 });
 
-test('only one request at a time is sent to a hung engine, until the engine responds', () => {
+test('while the engine is hung, only one request at a time is sent to it', () => {
   const { posted, responses, barrier, respond, endTimers } = setUp();
   barrier();
   endTimers(100);

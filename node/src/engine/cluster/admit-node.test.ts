@@ -12,7 +12,7 @@ it.each([
   { homes: undefined, own: undefined, joining: 'us', isAdmitted: true },
   { homes: undefined, own: undefined, joining: undefined, isAdmitted: true },
 ])(
-  "if a member's region is not yet in the cluster map, the member rejects joining nodes from that region: %j",
+  'a member rejects a joining node from its own region until that region is in the cluster map: %j',
   async ({ homes, own, joining, isAdmitted }) => {
     const founded = mapOf(formed({ nodes: 1, shards: 1 }));
     const map = { ...founded, level: regionLevel, ...(homes && { regions: { homes, readers: 2 } }) };

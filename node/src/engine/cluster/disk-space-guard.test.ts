@@ -6,7 +6,7 @@ import { DiskSpaceGuard } from './disk-space-guard.ts';
 
 const downAfterMs = 1000;
 
-it('if a node crashes with a full disk, it counts as full until it returns and reports free space', () => {
+it('if a node crashes with a full disk, its disk counts as full until the node is back and has free space', () => {
   const node = (id: string) => {
     const addresses = { peer: id, redirect: id, api: id, grpc: id };
     return { id, name: id, zone: '', weight: 100, addresses };

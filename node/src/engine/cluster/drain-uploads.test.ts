@@ -35,8 +35,8 @@ function remove(chunks: ChunkCluster): string {
   return nodeId;
 }
 
-describe('before a node is removed', () => {
-  it('the hot rows of its shards are uploaded before its replicas move to other nodes', async () => {
+describe('removing a node', () => {
+  it("uploads the hot rows of the node's shards before its replicas are moved", async () => {
     const chunks = await loaded();
     const before = replicas(chunks).map(({ nodeId }) => nodeId);
     const removal = remove(chunks);
@@ -54,7 +54,7 @@ describe('before a node is removed', () => {
       expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
   });
 
-  it('each of its shards is sealed only once, even if writes continue', async () => {
+  it("seals each of the node's shards only once, even if writes continue", async () => {
     const chunks = await loaded();
     const removal = remove(chunks);
     let written = 0;
@@ -70,7 +70,7 @@ describe('before a node is removed', () => {
     expect(retired(chunks)).toBe(1);
   });
 
-  it('an unavailable object store delays the removal only until the timeout', async () => {
+  it('continues after a timeout if the object store is unavailable', async () => {
     const faults = { next: () => ({ delayMs: 0, fault: 'torn' as const }) };
     const chunks = await loaded({ faults, config: { drainUploadMs: 20_000 } });
     const before = replicas(chunks).map(({ nodeId }) => nodeId);
@@ -88,7 +88,7 @@ describe('before a node is removed', () => {
     expect(retired(chunks)).toBe(0);
   });
 
-  it('the removal does not wait for uploads if the node is unresponsive', async () => {
+  it('does not wait for uploads if the node is unresponsive', async () => {
     const faults = { next: () => ({ delayMs: 0, fault: 'torn' as const }) };
     const ring = { suspectAfterMs: 1000, downAfterMs: 2000, outAfterMs: 600_000, brakePercent: 34 };
     const chunks = await loaded({ faults, config: { drainUploadMs: 10_000_000, ring } });

@@ -69,7 +69,7 @@ describe('the failure detector', () => {
     expect(stateOf('n1', 7)).toMatchObject({ steadyMs: 0, hasHeartbeat: false });
   });
 
-  it('does not count a stall of its own thread as silence of other nodes', () => {
+  it('does not treat other nodes as silent after its own thread has stalled', () => {
     detector.onHeartbeat('n1', facts);
     stateOf('n1');
     nowMs += 60_000;

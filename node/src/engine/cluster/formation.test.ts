@@ -6,8 +6,8 @@ import { TestCluster } from '../testing/test-cluster.ts';
 
 const reason = 'formation is refused: the bucket holds cluster X';
 
-describe("when the bucket holds another cluster's manifests", () => {
-  it('no cluster forms, and every node reports why', async () => {
+describe('the bucket check before formation', () => {
+  it("blocks formation if the bucket holds another cluster's manifests, and every node reports the reason", async () => {
     const cluster = new TestCluster(3);
     cluster.rejection = reason;
     await cluster.run(100);
@@ -17,7 +17,7 @@ describe("when the bucket holds another cluster's manifests", () => {
     }
   });
 
-  it('nodes report that they are waiting for an unresponsive object store', async () => {
+  it('makes every node report that it is waiting if the object store does not respond', async () => {
     const cluster = new TestCluster(3);
     cluster.rejection = new Promise(() => {});
     await cluster.run(100);
@@ -25,7 +25,7 @@ describe("when the bucket holds another cluster's manifests", () => {
       expect(engine.health().waitingFor).toMatch('confirmation that the object store');
   });
 
-  it('a cluster forms once those manifests have been removed from the bucket', async () => {
+  it("allows formation once the other cluster's manifests have been removed", async () => {
     const cluster = new TestCluster(3);
     cluster.rejection = reason;
     await cluster.run(30);
@@ -33,13 +33,13 @@ describe("when the bucket holds another cluster's manifests", () => {
     await cluster.until('formation', () => cluster.engines.every((engine) => engine.health().ready));
   });
 
-  it('a member that lost its disk still joins its cluster', async () => {
+  it('does not prevent a member that lost its disk from rejoining its cluster', async () => {
     const cluster = await formedCluster(3);
     cluster.rejection = reason;
     await cluster.stop(2);
     cluster.platters[2] = new FakePlatter();
     cluster.start(2);
-    await cluster.until('the new node', () => engineAt(cluster, 2).volume.clusterId !== undefined);
+    await cluster.until('the new node to join', () => engineAt(cluster, 2).volume.clusterId !== undefined);
     expect(engineAt(cluster, 2).volume.clusterId).toBe(engineAt(cluster, 0).volume.clusterId);
   });
 });
@@ -62,10 +62,10 @@ describe('an initial node that lost its disk', () => {
     return cluster;
   }
 
-  it('contacts the join addresses before forming a new cluster alone', async () => {
+  it('tries the join addresses first, instead of forming a new cluster alone', async () => {
     const cluster = await grown();
     cluster.start(0, { joinAddresses: ['n0:1', 'n1:1', 'n2:1'] });
-    await cluster.until('the new node', () => engineAt(cluster, 0).volume.clusterId !== undefined);
+    await cluster.until('the new node to join', () => engineAt(cluster, 0).volume.clusterId !== undefined);
     expect(engineAt(cluster, 0).volume.clusterId).toBe(engineAt(cluster, 1).volume.clusterId);
   });
 
@@ -77,7 +77,7 @@ describe('an initial node that lost its disk', () => {
     await cluster.run(100);
     expect(engineAt(cluster, 0).volume.clusterId).toBeUndefined();
     for (const i of [1, 2]) cluster.network.heal(engineAt(cluster, i).nodeId);
-    await cluster.until('the new node', () => engineAt(cluster, 0).volume.clusterId !== undefined);
+    await cluster.until('the new node to join', () => engineAt(cluster, 0).volume.clusterId !== undefined);
     expect(engineAt(cluster, 0).volume.clusterId).toBe(engineAt(cluster, 1).volume.clusterId);
   });
 });
@@ -100,7 +100,7 @@ describe('the zone of a node', () => {
     expect(zones(cluster)?.map(([, zone]) => zone)).toEqual(['', '', '']);
     engineAt(cluster, 1).self.useZone('east');
     await cluster.until(
-      'the zone',
+      'the zone to appear in the cluster map',
       () => zones(cluster)?.some(([name, zone]) => name === 'n1' && zone === 'east') === true,
     );
   });

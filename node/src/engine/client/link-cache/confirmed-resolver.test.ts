@@ -45,7 +45,7 @@ function shardOf(response: (code: string) => ReadResult | Error | 'outdated') {
   return { cache, reads, requests, open };
 }
 
-it('without chunks, all uncached codes are resolved in one read', async () => {
+it('if the shard has no chunks, all uncached codes are resolved in one read', async () => {
   const { cache, reads, requests, open } = shardOf(linkOf);
   cache.put('b', cache.stamp(shard, 'b'), { slot: 3, resolution: found('b') });
   const resolved = new ConfirmedResolver(cache, reads, shard, ['a', 'b', 'c']).resolve(hot);
@@ -55,7 +55,7 @@ it('without chunks, all uncached codes are resolved in one read', async () => {
   expect(requests).toEqual(['ac']);
 });
 
-it('with chunks, codes are resolved independently', async () => {
+it('if the shard has chunks, each code is resolved independently', async () => {
   const { cache, reads, requests, open } = shardOf(linkOf);
   cache.put('b', cache.stamp(shard, 'b'), { slot: 3, resolution: found('b') });
   const [a, b, c] = (await new ConfirmedResolver(cache, reads, shard, ['a', 'b', 'c']).resolve(cold)) ?? [];
@@ -77,14 +77,14 @@ it('if the chunk set changes during a read, the code is read again through a new
   expect(cache.find('a', cold)).toBeUndefined();
 });
 
-it('without chunks, an outdated view fails the whole batch', async () => {
+it('if the shard has no chunks, an outdated view makes the whole batch fail', async () => {
   const { cache, reads, open } = shardOf(() => 'outdated');
   const resolved = new ConfirmedResolver(cache, reads, shard, ['a']).resolve(hot);
   open('a');
   expect(await resolved).toBeUndefined();
 });
 
-it('an unavailable chunk leaves only the codes in that chunk unresolved', async () => {
+it('if a chunk is unavailable, only the codes in that chunk remain unresolved', async () => {
   const { cache, reads, open } = shardOf((code) =>
     code === 'a' ? new ServiceError('unavailable', 'the store is unavailable') : linkOf(code),
   );

@@ -32,7 +32,7 @@ it('returns a cached entry until the version of its code is incremented', () => 
   expect(cache.find('a', view)).toEqual(found('https://a.example/2'));
 });
 
-it('ignores an entry if the link changed between taking the version stamp and caching the entry', () => {
+it('ignores an entry if the link changed after its version stamp was taken', () => {
   const { versions, cache } = cached();
   const stamp = cache.stamp(shard, 'a');
   versions.increment(shard, utf8('a'));
@@ -87,7 +87,7 @@ it('does not evict cached links to make space for "not found" results', () => {
   expect(cache.takeStats().bytes).toBeLessThanOrEqual(maxBytes / 16 + 600);
 });
 
-it('counts bytes once when a code is cached again', () => {
+it("does not count an entry's bytes twice when the same code is cached again", () => {
   const { cache, keep } = cached();
   keep('a', found('https://a.example/'));
   const { bytes } = cache.takeStats();
