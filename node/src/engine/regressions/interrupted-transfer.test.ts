@@ -17,7 +17,9 @@ it('a leadership transfer to an unreachable node blocks writes only briefly (has
   await cluster.run(20);
   await cluster.created([0, 1, 2].find((i) => i !== target && cluster.replica(i).isLeader) ?? leader, 'after');
   cluster.network.heal(toNodeId);
-  await cluster.until('the write to reach every node', () => [0, 1, 2].every((i) => cluster.holds(i, 'after')));
+  await cluster.until('replication of the write to every node', () =>
+    [0, 1, 2].every((i) => cluster.holds(i, 'after')),
+  );
 });
 
 it('if the target of a leadership transfer fails during a drain, the cluster keeps serving', async () => {

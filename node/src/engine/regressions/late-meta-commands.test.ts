@@ -71,7 +71,7 @@ it('a deposed leader does not destroy a replica that was promoted to voter in th
     'node without replicas',
   );
   cluster.network.cut(idle.nodeId);
-  await cluster.until('the node to be marked DOWN', () => fleet.stateOf(idle) === 'DOWN');
+  await cluster.until('the node is marked DOWN', () => fleet.stateOf(idle) === 'DOWN');
   const pause = pauseAfter(fleet.leader, 'removeReplica');
   proposeAll(
     fleet,

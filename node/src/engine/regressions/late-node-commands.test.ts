@@ -112,7 +112,7 @@ describe('a node that was removed', () => {
     const update = defined(propose.mock.calls[0]?.[0], 'update');
     await remove(fleet, idle);
     for (let i = 0; i < maxEvents; i++) void fleet.leader.member.driver.propose(other);
-    await fleet.cluster.until('the removal event to be discarded', () => !fleet.kinds().includes('nodeRemoved'));
+    await fleet.cluster.until('the removal event is discarded', () => !fleet.kinds().includes('nodeRemoved'));
     expect(await race(fleet, 'already applied', other, update)).toBe('refused');
     expect(stateOf(fleet, idle.nodeId)).toBeUndefined();
   });

@@ -39,6 +39,6 @@ it('after a follower installs a snapshot, it receives entries instead of another
   cluster.network.heal(handler.nodeId);
   // Writes continue during and after the snapshot transfer.
   for (let i = 60; i < 120; i++) await cluster.created(leader, `l${i}`);
-  await cluster.until('the follower to catch up', () => cluster.holds(offline, 'l119'));
+  await cluster.until('the follower catches up', () => cluster.holds(offline, 'l119'));
   expect(install.count).toBe(1);
 });

@@ -27,6 +27,9 @@ it('if a node is waiting for a snapshot, it forwards reads until it has caught u
 
   snapshots.finish();
   const { appliedIndex } = replicaAt(cluster, leader).machine;
-  await cluster.until('the follower', () => replicaAt(cluster, follower).machine.appliedIndex >= appliedIndex);
+  await cluster.until(
+    'the follower catches up',
+    () => replicaAt(cluster, follower).machine.appliedIndex >= appliedIndex,
+  );
   expect(await barrier()).toBe('view');
 });

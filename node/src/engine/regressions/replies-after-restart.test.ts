@@ -21,7 +21,7 @@ async function restartWithoutReplies(cluster: CrashCluster, i: number): Promise<
   return replies;
 }
 
-it('if the reply to a request arrives after a restart, it does not complete a newer request (H-I16)', async () => {
+it('if a request was sent before a restart, its late reply does not complete a newer request (H-I16)', async () => {
   const cluster = await new CrashCluster({ nodes: 3 }).form();
   await cluster.run(40);
   const leader = cluster.leader();

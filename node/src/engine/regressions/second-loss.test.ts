@@ -4,13 +4,13 @@ import { RingFleet, outTicks } from '../testing/ring-fleet.ts';
 
 describe('a permanently lost node', () => {
   it.each([1, 2, 3, 4, 5, 6])(
-    'stays OUT when the meta group leader also fails, and the next leader repairs both losses (seed %i)',
+    'stays OUT if the meta group leader fails too, and the next leader restores full replication (seed %i)',
     async (seed) => {
       const fleet = await RingFleet.of(5, { initialShards: 3 }, seed);
       const victim = fleet.other;
       await fleet.kill(victim);
-      await fleet.cluster.until('OUT', () => fleet.node(victim)?.isOut === true, outTicks);
-      await fleet.cluster.until('repair', () => fleet.isFullyReplicated(3), 400);
+      await fleet.cluster.until('the node is marked OUT', () => fleet.node(victim)?.isOut === true, outTicks);
+      await fleet.cluster.until('the first repair', () => fleet.isFullyReplicated(3), 400);
       await fleet.kill(fleet.leader);
       await fleet.cluster.until('a second repair', () => fleet.isFullyReplicated(3), 400);
       expect(fleet.kinds()).not.toContain('nodeBack');

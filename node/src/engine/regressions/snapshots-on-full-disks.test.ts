@@ -7,7 +7,7 @@ import { HeldSnapshots } from './testing/held-snapshots.ts';
 const mib = 2 ** 20;
 
 describe('a node whose disk is full (P-I18, H-I15)', () => {
-  it('gets no replicas from rebalancing, even shortly after disk space has been freed', async () => {
+  it('gets no replicas from rebalancing, and this continues for a while after disk space is freed', async () => {
     const cluster = await formedCluster(3, { initialShards: 4 });
     cluster.shortagesByNode.set(3, 'rows');
     const { replicas } = cluster.start(3);
@@ -17,7 +17,7 @@ describe('a node whose disk is full (P-I18, H-I15)', () => {
     expect(replicas.byShard.size).toBe(0);
   });
 
-  it('still gets a replica of an under-replicated shard if no other node can take that replica', async () => {
+  it('still gets a replica of an under-replicated shard if no other node is available', async () => {
     const cluster = await formedCluster(1);
     cluster.shortagesByNode.set(1, 'rows');
     const { replicas } = cluster.start(1);

@@ -18,7 +18,7 @@ function replicaAt(cluster: TestCluster, node: number, shard: number): Replica {
   return defined(engineAt(cluster, node).replicas.byShard.get(shard), 'replica');
 }
 
-/** Returns the node whose replica leads the shard and has not diverged. Returns -1 if there is no such node. */
+/** Returns the index of the node whose replica leads the shard and has not diverged, or -1 if there is no such node. */
 function leaderOf(cluster: TestCluster, shard: number): number {
   return [0, 1, 2].findIndex((node) => {
     const { isLeader, healthy } = replicaAt(cluster, node, shard);
@@ -56,18 +56,18 @@ describe('a replica that cannot lead (P-I17)', () => {
     await cluster.run(300);
     expect(terms() - before).toBeLessThan(25);
     cluster.aheadMsByNode.clear();
-    await cluster.until('the node to lead a shard', () => [1, 2, 3].some((shard) => leaderOf(cluster, shard) === node));
+    await cluster.until('the node leads a shard', () => [1, 2, 3].some((shard) => leaderOf(cluster, shard) === node));
   });
 
   it.each([1, 2])(
-    'is skipped when a leader with a wrong clock transfers leadership (follower %i has diverged)',
+    'is not chosen when a leader transfers leadership because of a wrong clock (follower %i has diverged)',
     async (follower) => {
       const cluster = await balanced(1);
       const leader = leaderOf(cluster, 1);
       const successor = (leader + 3 - follower) % 3;
       diverge(cluster, (leader + follower) % 3, 1);
       cluster.aheadMsByNode.set(leader, hourMs);
-      await cluster.until('the other follower to lead', () => leaderOf(cluster, 1) === successor, 15);
+      await cluster.until('the other follower becomes leader', () => leaderOf(cluster, 1) === successor, 15);
       expect((await write(cluster, engineAt(cluster, successor), create('a', 'https://a.example/'))).kind).toBe('link');
     },
   );

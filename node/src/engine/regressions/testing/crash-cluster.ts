@@ -23,7 +23,7 @@ import { decodeList, encodeList } from '../../wire/shard-payload.ts';
 export interface CrashClusterOptions {
   readonly nodes?: number | undefined;
   readonly config?: Partial<EngineConfig> | undefined;
-  /** Replaces the store of node `i` by a faulty one. */
+  /** Replaces the store of node `i` with a faulty store. */
   readonly wrapStore?: ((disk: FakeDisk, i: number) => KvEngine) | undefined;
   readonly turn?: ((i: number) => Turn | undefined) | undefined;
 }
@@ -56,7 +56,7 @@ export class CrashCluster {
     for (let i = 0; i < (options.nodes ?? 1); i++) this.start(i);
   }
 
-  /** Starts node `i` with the data on its platter. */
+  /** Starts node `i` with the data that is on its simulated disk. */
   start(i: number): Engine {
     const initial = Array.from({ length: this.#options.nodes ?? 1 }, (_, at) => ({
       name: `n${at}`,

@@ -11,7 +11,7 @@ export function replicaAt(cluster: TestCluster, i: number): Replica {
   return defined(engineAt(cluster, i).replicas.byShard.get(1), `replica on node ${i}`);
 }
 
-/** Creates links through node `i`, each in an entry of its own. */
+/** Creates links through node `i`, with one log entry per link. */
 export async function writeLinks(cluster: TestCluster, i: number, count: number): Promise<void> {
   for (let left = count; left > 0; left--)
     await write(cluster, engineAt(cluster, i), create(`k${links++}`, 'https://example.com/'));

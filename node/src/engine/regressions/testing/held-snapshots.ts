@@ -9,13 +9,13 @@ interface Stream {
 }
 
 /**
- * Intercepts the snapshots of shard 1 that the running nodes send. Their parts are delivered only when the test calls
- * `finish`.
+ * Intercepts the snapshots that running nodes send for shard 1. The snapshot parts are delivered only when the test
+ * calls `finish`.
  */
 export class HeldSnapshots {
-  /** Streams that a receiver has opened. */
+  /** The number of streams that receivers have opened. */
   opened = 0;
-  /** Parts that have arrived. */
+  /** The number of parts that have arrived. */
   parts = 0;
   /** The errors with which receivers rejected a stream or a part. */
   readonly rejections: string[] = [];
