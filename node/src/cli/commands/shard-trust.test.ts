@@ -34,7 +34,7 @@ it('clears the diverged flag of one shard, but only while the node is stopped', 
   expect(records).toEqual([record(1), { ...record(2), diverged: true }]);
 });
 
-it('rejects a directory without a volume, and a non-numeric shard', async () => {
+it('rejects a directory that has no volume, and rejects a non-numeric shard ID', async () => {
   expect(await trust('1')).toMatchObject({ exitCode: 3, err: expect.stringContaining('no volume found') });
   expect(await trust('one')).toMatchObject({ exitCode: 2 });
   expect(readdirSync(directory)).toEqual([]);

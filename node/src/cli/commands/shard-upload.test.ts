@@ -45,7 +45,7 @@ describe('shard upload', () => {
     expect(requests(api)).toEqual(['POST /api/v1/admin/shards:upload']);
   });
 
-  test('exits with an error that names each failed shard, and still shows the other shards', async () => {
+  test("if a shard fails, exits with an error that names the shard, and still prints the other shards' results", async () => {
     const error = { title: 'Node overloaded', detail: '16 generations already wait for the object store' };
     const api = await apiWith(ok({ results: [upload(1, 7, 7), { shard: 2, error }] }));
     const result = await runCli(['shard', 'upload', '--all', '--api', api.url]);
@@ -72,7 +72,7 @@ describe('shard upload', () => {
 });
 
 describe('shard upload --wait', () => {
-  test('waits for the retirement of the generations that it sealed, but not for newer generations', async () => {
+  test('waits until the generations that the command sealed are retired, and ignores newer generations', async () => {
     const api = await apiWith(
       ok({ results: [upload(1, 7, 7), upload(2, null, null)] }),
       ok(page(1, { 6: [['readback', 1]], 7: [['export', 1]] })),
@@ -92,22 +92,26 @@ describe('shard upload --wait', () => {
     expect(new Set(requests(api).slice(1))).toEqual(new Set(['GET /api/v1/chunks?shard=1&limit=0']));
   });
 
-  test('reports the pending steps on timeout, oldest generation first', { tags: ['slow'] }, async () => {
-    const waits: [string, number][] = [
-      ['votes', 1],
-      ['export', 1],
-    ];
-    const api = await apiWith(ok(upload(1, 7, 7)), ok(page(1, { 6: waits, 7: [['older', 1]] })));
-    const result = await runCli(['shard', 'upload', '1', '--wait', '--timeout', '2000', '--api', api.url]);
-    expect(result.exitCode).toBe(5);
-    expect(result.err.split('\n')).toEqual([
-      'shortlink: timed out after 2000 ms; the upload continues in the background',
-      'shortlink: generation 6 of shard 1 waits for digests from 1 more replica and its upload to the object store',
-      'shortlink: generation 7 of shard 1 waits for 1 older generation',
-    ]);
-  });
+  test(
+    "on timeout, reports each generation's pending steps, starting with the oldest generation",
+    { tags: ['slow'] },
+    async () => {
+      const waits: [string, number][] = [
+        ['votes', 1],
+        ['export', 1],
+      ];
+      const api = await apiWith(ok(upload(1, 7, 7)), ok(page(1, { 6: waits, 7: [['older', 1]] })));
+      const result = await runCli(['shard', 'upload', '1', '--wait', '--timeout', '2000', '--api', api.url]);
+      expect(result.exitCode).toBe(5);
+      expect(result.err.split('\n')).toEqual([
+        'shortlink: timed out after 2000 ms; the upload continues in the background',
+        'shortlink: generation 6 of shard 1 waits for digests from 1 more replica and its upload to the object store',
+        'shortlink: generation 7 of shard 1 waits for 1 older generation',
+      ]);
+    },
+  );
 
-  test('shows progress and the pending step on a terminal', { tags: ['slow'] }, async () => {
+  test('on a terminal, shows the progress and the pending step', { tags: ['slow'] }, async () => {
     const steps = ['export', 'readback', 'placement', 'holders', 'retire'] as const;
     const api = await apiWith(
       ok(upload(1, 7, 7)),

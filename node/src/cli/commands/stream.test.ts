@@ -46,7 +46,7 @@ test('messages are appended, read, listed, trimmed and deleted', async () => {
   expect(await stream('read', 'news')).toMatchObject({ exitCode: 3, out: '' });
 });
 
-test('a file of any size round-trips as one message', async () => {
+test('a small or large file is appended as one message and read back unchanged', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-stream-'));
   const [video, long, note] = ['film', 'long', 'note'].map((name) => join(directory, name)) as [string, string, string];
   const value = randomBytes(3 * 1024 * 1024 + 1);
@@ -68,7 +68,7 @@ test('a file of any size round-trips as one message', async () => {
   expect((await stream('read', 'films')).out).toContain('3145729 bytes');
   expect(await stream('append', 'films', '--file', long)).toMatchObject({
     exitCode: 2,
-    // A node can report the full size only if the client declares the size before it sends the first piece.
+    // A node can report the message's full size only if the client declares the size before sending any data.
     err: expect.stringContaining('message must be at most 8388608 bytes (streams.maxMessageBytes), got 20971520'),
   });
   expect(await stream('append', 'films', '--file', join(directory, 'none'))).toMatchObject({ exitCode: 1, out: '' });
@@ -89,7 +89,7 @@ test('JSON output escapes terminal control characters', async () => {
 });
 
 describe('read', () => {
-  test('prints how to continue when it reaches its limit', async () => {
+  test('prints the --from value for the next read if the output stops at --limit', async () => {
     await stream('append', 'news', 'one', 'two', 'three', '--create');
     const result = await stream('read', 'news', '--limit', '2', '--output', 'json');
     expect(JSON.parse(result.out)).toMatchObject([{ number: 1 }, { number: 2 }]);
@@ -98,7 +98,7 @@ describe('read', () => {
     expect(await streamJson('read', 'news', '--from', '4')).toEqual([]);
   });
 
-  test('reports that requested messages were deleted', async () => {
+  test('prints a notice if some of the requested messages were deleted', async () => {
     await stream('append', 'news', 'one', 'two', 'three', '--create');
     await stream('trim', 'news', '3');
     expect((await stream('read', 'news', '--from', '2')).err).toBe('shortlink: the messages before 3 are deleted');
@@ -160,7 +160,7 @@ test.each([
   expect(result.err).toContain(message);
 });
 
-/** Runs `shortlink stream follow` until `stop` is called, which simulates a closed output pipe. */
+/** Runs `shortlink stream follow` until `stop` is called. `stop` simulates a closed output pipe. */
 function follow(args: readonly string[], addresses = `127.0.0.1:${grpc.port}`) {
   const cli = startCli(['stream', 'follow', ...args, '--grpc', addresses], { SHORTLINK_TOKEN: apiToken });
   const stop = async (): Promise<number> => {
@@ -176,7 +176,7 @@ describe('follow', () => {
     await stream('append', 'news', 'one', '--create');
   });
 
-  test('prints each message as it arrives, without control characters', async () => {
+  test('prints each message as it arrives, and escapes control characters', async () => {
     const lines = follow(['news', '--from', '1', '--json']);
     const texts = follow(['news', '--from', '1']);
     await expect.poll(() => [lines.out.length, texts.out.length]).toEqual([1, 1]);
@@ -188,7 +188,7 @@ describe('follow', () => {
     expect(await Promise.all([lines.stop(), texts.stop()])).toEqual([0, 0]);
   });
 
-  test('resumes on another node, and prints each message once', async () => {
+  test('if its node fails, resumes on another node without repeating a message', async () => {
     const { links, kv, watches, streams, streamTails } = grpc;
     const failing = await startGrpc({ links, kv, watches, streams, streamTails });
     const { out, err, stop } = follow(['news', '--from', '1'], `127.0.0.1:${failing.port},127.0.0.1:${grpc.port}`);

@@ -38,7 +38,7 @@ test("team set requires --adopt if links already belong to the new team's ID", a
   expect((await run('team set ops --adopt')).exitCode).toBe(0);
 });
 
-test('an interrupted bulk transfer can be rerun, and the transfer skips and reports blocked links', async () => {
+test('a bulk transfer can be rerun after an interruption, and reports the blocked links that it skips', async () => {
   const from = `user:${(await signedIn(api, 'ann', ['members'])).id}`;
   await run('team set ops');
   for (let i = 0; i < 20; i++) await api.links.create({ url, code: `a${i}`, creatorId: from }, options);
@@ -63,7 +63,7 @@ test('link transfer rejects invalid argument combinations, and warns if the new 
   expect((await run('link transfer a --to typo@example.com')).err).toContain('used as a creator ID');
 });
 
-test("--from EMAIL transfers the user's links, and also any link with that address as its creator ID", async () => {
+test("--from EMAIL transfers both the user's links and any link whose creator ID is the email address", async () => {
   const [email, ann] = ['ann@example.com', `user:${(await signedIn(api, 'ann', ['members'])).id}`];
   await api.links.create({ url, code: 'a', creatorId: email }, options);
   expect((await run(`link transfer --from ${email} --to ${email}`)).out).toBe('transferred 1 link to ann');
