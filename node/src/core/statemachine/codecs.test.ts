@@ -85,7 +85,7 @@ describe('an entry', () => {
     expect(decodeEntry(fromHex(toHex(bytes))).commands).toEqual([{ ...command, coldVersion: undefined }]);
   });
 
-  it('encodes each actor name before the first command of that actor', () => {
+  it("encodes an actor's name once, before that actor's first command", () => {
     const plain = ['k0', 'k1', 'k2', 'k3'].map((key) => kvDelete(key));
     const commands = ['ann', 'ann', undefined, 'bo'].map(
       (name, i) => ({ ...plain[i], actors: actorsOf([name]) }) as Command,

@@ -9,8 +9,8 @@ import { routingPoint } from './routing-point.ts';
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const allOfTwo = [...digits].flatMap((a) => [...digits].map((b) => a + b));
 /**
- * Generates range bounds. Their bytes may be code characters, or may lie between or outside the ranges of code
- * characters. A bound may be shorter or longer than a code.
+ * Generates range bounds. Each byte is either a character that is valid in a code or any other byte value. A bound may
+ * be shorter or longer than a code.
  */
 const bound = fc
   .array(fc.oneof(fc.constantFrom(...utf8('0589:AZ`abyz{')), fc.integer({ min: 0, max: 255 })), { maxLength: 4 })
@@ -26,7 +26,7 @@ function sequence(bytes: Uint8Array): RandomBytes {
 }
 
 describe('the codes in a key range', () => {
-  it('are counted exactly for all bounds', () => {
+  it('are counted exactly, whatever the bounds of the range', () => {
     fc.assert(
       fc.property(range, (within) => {
         const expected = allOfTwo.filter((code) => inRange(within, utf8(code)));

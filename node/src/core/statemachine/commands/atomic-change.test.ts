@@ -19,7 +19,10 @@ function change(...parts: readonly ChangePart[]): AtomicChange {
   return { type: 'atomicChange', dedup: dedup(), parts };
 }
 
-/** Returns the link, key and streams under the routing key `hello` as clients see them, without revisions. */
+/**
+ * Returns what clients see of the link, the key and the streams that have the routing key `hello`. Revisions are
+ * omitted.
+ */
 function seen(shard: TestShard) {
   const link = shard.read({ type: 'link', code: 'hello' });
   const pair = shard.read({ type: 'kvGet', key: utf8('hello') });
@@ -99,20 +102,24 @@ describe.each([
 
   const sent = (sequence: number) => appendStream(log, ['x'], { producer: { id: 'p', epoch: 0, sequence } });
   it.each<[string, ChangePart, object]>([
-    ['the link has another revision', updateLink('hello', { disabled: true, ifRevision: 9 }), { actual: 1 }],
-    ['the link to delete has another revision', deleteLink('hello', { ifRevision: 9 }), { actual: 1 }],
-    ['the code is already in use', createLink('hello'), { kind: 'taken' }],
-    ['the key exists', kvPut('hello', 'x', { ifRevision: 0 }), { actual: 2 }],
-    ['the key to delete has another revision', kvDelete('hello', { ifRevision: 1 }), { actual: 2 }],
     [
-      'the next message has another number',
+      'the link to update has an unexpected revision',
+      updateLink('hello', { disabled: true, ifRevision: 9 }),
+      { actual: 1 },
+    ],
+    ['the link to delete has an unexpected revision', deleteLink('hello', { ifRevision: 9 }), { actual: 1 }],
+    ['the code is already in use', createLink('hello'), { kind: 'taken' }],
+    ['the key to create already exists', kvPut('hello', 'x', { ifRevision: 0 }), { actual: 2 }],
+    ['the key to delete has an unexpected revision', kvDelete('hello', { ifRevision: 1 }), { actual: 2 }],
+    [
+      'the append expects the wrong message number',
       appendStream(log, ['x'], { expected: 7 }),
       { verdict: 'expected', next: 2 },
     ],
-    ['the stream has another fence', appendStream(log, ['x'], { fence: 'other' }), { verdict: 'fence' }],
+    ['the fence does not match', appendStream(log, ['x'], { fence: 'other' }), { verdict: 'fence' }],
     ['the producer has skipped a batch', sent(3), { verdict: 'gap', sequence: 1 }],
     ['the producer has sent the batch before', sent(0), { verdict: 'repeated' }],
-    ['stream not found', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
+    ['the stream to delete does not exist', changeStream('{hello}.other', 'delete'), { verdict: 'notFound' }],
   ])('has no effect if one part is rejected: %s', (_why, rejected, reason) => {
     const shard = filled(isCold);
     const before = rowsOf(shard);
@@ -121,7 +128,7 @@ describe.each([
     expect(rowsOf(shard)).toEqual(before);
   });
 
-  it('must be proposed again if a generation was retired after the leader checked for cold rows', () => {
+  it("must be proposed again if a generation is retired between the leader's cold-row check and the apply", () => {
     const shard = filled(isCold);
     const command = change(appendStream('{hello}.new', ['half']), kvPut('hello', 'new', { ifRevision: 2 }));
     const checked = shard.coldChecked(command);
@@ -147,7 +154,7 @@ describe.each([
   });
 });
 
-it("a transaction that deletes a link keeps the link's streams, unless it deletes them explicitly", () => {
+it("a transaction that deletes a link keeps the link's streams, unless it also contains deletes for those streams", () => {
   const shard = filled(false);
   shard.apply(change(deleteLink('hello'), appendStream(log, ['gone'])));
   expect(seen(shard)).toMatchObject({ link: 'gone', streams: [{ texts: ['old', 'gone'] }, 'notFound'] });
@@ -165,7 +172,7 @@ it('a transaction requires the same routing key in all parts, and an explicit co
   expect(problemOf()).toBe('a transaction must have 1 to 100 parts, got 0');
 });
 
-it('if a transaction changes links, the changes are reported to redirect caches and to watches on a creator', () => {
+it("a transaction's link changes are reported to redirect caches and to watches on the link's creator", () => {
   const shard = filled(false);
   const command = change(kvPut('hello', ''), deleteLink('hello'));
   expect(changedLinks(shard.entry(command).data)).toEqual(['hello']);
@@ -229,7 +236,10 @@ describe('a transaction that closes an already closed stream', () => {
     });
   });
 
-  it.each([{}, { fence: 'mine', expected: 3 }, { order: '5' }])('takes effect with the conditions %o', (conditions) => {
-    expect(closeAgain(conditions)).toMatchObject({ result: { kind: 'atomicChange' }, value: 'new' });
-  });
+  it.each([{}, { fence: 'mine', expected: 3 }, { order: '5' }])(
+    'takes effect if its conditions are %o',
+    (conditions) => {
+      expect(closeAgain(conditions)).toMatchObject({ result: { kind: 'atomicChange' }, value: 'new' });
+    },
+  );
 });

@@ -29,7 +29,7 @@ describe('a key', () => {
     expect(get(shard, 'k')).toMatchObject({ createRevision: 4, revision: 4, version: 1 });
   });
 
-  it('is put and deleted only at the expected revision, where 0 means absent', () => {
+  it('is written or deleted only if it has the expected revision, where 0 means that the key is absent', () => {
     const shard = new TestShard();
     expect(shard.apply(kvPut('k', 'v', { ifRevision: 1 }))).toEqual({ kind: 'revisionMismatch', actual: 0 });
     expect(shard.apply(kvPut('k', 'v', { ifRevision: 0 })).kind).toBe('kv');
@@ -60,7 +60,7 @@ describe('a key', () => {
 });
 
 describe('a batch of operations', () => {
-  it('takes effect under one revision', () => {
+  it('applies all of its operations at a single revision', () => {
     const shard = new TestShard();
     shard.applyAll(kvPut('a', '1'), kvPut('b', '2'));
     const batch = kvBatch(operation('a', '3', 1), operation('b', undefined), operation('c', '4', 0));
@@ -80,7 +80,7 @@ describe('a batch of operations', () => {
     expect(shard.state.revision).toBe(1);
   });
 
-  it('checks all conditions before writing, and keeps the result of the last operation on each key', () => {
+  it('checks all conditions before writing, and the last operation on each key wins', () => {
     const shard = new TestShard();
     expect(shard.apply(kvBatch(operation('a', '1', 0), operation('a', '2', 0))).kind).toBe('kvBatch');
     expect(get(shard, 'a')?.value).toEqual(utf8('2'));
@@ -88,7 +88,7 @@ describe('a batch of operations', () => {
     expect(get(shard, 'a')).toBeUndefined();
   });
 
-  it('leaves the revision unchanged if it changes nothing', () => {
+  it('does not advance the revision if no row changes', () => {
     const shard = new TestShard();
     shard.apply(kvPut('a', '1'));
     expect(shard.apply(kvBatch(operation('x', undefined)))).toEqual({ kind: 'kvBatch', revision: 1 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { kvPut, kvWrites, operation } from '../../testing/commands.ts';
 import { TestShard } from '../../testing/test-shard.ts';
 
-it('the writes in a kvWrites command succeed or fail independently, and each sees the earlier writes', () => {
+it('each write in a kvWrites command succeeds or fails independently, and sees the writes before it', () => {
   const shard = new TestShard();
   shard.apply(kvPut('there', '1'));
   const command = kvWrites(

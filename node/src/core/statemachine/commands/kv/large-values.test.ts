@@ -29,7 +29,7 @@ function largestRead({ memory }: TestShard, work: () => unknown): number {
   return Math.max(...getMany.mock.results.map((result) => (result.type === 'return' ? bytesOf(result.value) : 0)));
 }
 
-it('applying a batch reads the old values in small groups to limit memory use', () => {
+it('when a batch is applied, the old values are read in small groups to limit memory use', () => {
   const shard = filled();
   expect(largestRead(shard, () => shard.apply(deleteAll))).toBeLessThan(33 * valueBytes);
   expect(shard.state.generations).toMatchObject([{ rows: 0, bytes: 0 }]);
@@ -52,7 +52,7 @@ it('StateTx does not keep the full old values in memory after reading them', () 
   expect(bytesOf(pairs.map(({ key }) => tx.get(key)))).toBeLessThan(valueBytes);
 });
 
-it("a generation's byte count is correct after a large value is replaced, even following a rollback", () => {
+it("a generation's byte count stays correct when a large value is overwritten after a rolled-back transaction", () => {
   const shard = filled();
   const parts = [kvPut('k0', 'taken back'), kvPut('k0', 'refused', { ifRevision: 0 })];
   shard.applyAll({ type: 'atomicChange', dedup: dedup(), parts }, kvPut('k0', 'short'), kvPut('k1', 'short'));
