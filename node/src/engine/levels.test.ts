@@ -57,15 +57,19 @@ async function oldCluster(levelSoakMs = soakMs): Promise<TestCluster> {
 }
 
 describe('the feature level of a cluster', () => {
-  it('starts at the newest level in a new cluster and in all its shards', async () => {
+  it('is the newest level if the cluster is new, and all shards use that level', async () => {
     const cluster = await formedCluster(3);
-    await cluster.until('the level of all shards', () => shardLevels(cluster).every((level) => level === newestLevel));
+    await cluster.until('all shards reach the expected level', () =>
+      shardLevels(cluster).every((level) => level === newestLevel),
+    );
     expect(levelsOf(cluster)).toEqual(Array(3).fill(newestLevel));
   });
 
-  it('is applied to the shards immediately, even if expired links are collected rarely', async () => {
+  it('is applied to the shards immediately, even if the collection interval for expired links is long', async () => {
     const cluster = await formedCluster(3, { collectTicks: 864_000 });
-    await cluster.until('the level of all shards', () => shardLevels(cluster).every((level) => level === newestLevel));
+    await cluster.until('all shards reach the expected level', () =>
+      shardLevels(cluster).every((level) => level === newestLevel),
+    );
   });
 
   it('rises only after all nodes have supported a higher level for the soak time', async () => {
@@ -75,7 +79,9 @@ describe('the feature level of a cluster', () => {
     expect(levelsOf(cluster)).toEqual([1, 1, 1]);
     await replace(cluster, 2, { supportedLevel: 2, levelSoakMs: soakMs });
     await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === 2));
-    await cluster.until('the level of all shards', () => shardLevels(cluster).every((level) => level === 2));
+    await cluster.until('all shards reach the expected level', () =>
+      shardLevels(cluster).every((level) => level === 2),
+    );
     expect(await read(cluster, leaderOf(cluster), 'kept')).toMatchObject({ kind: 'link' });
     const raised = leaderOf(cluster)
       .ring.view()
@@ -89,7 +95,9 @@ describe('the feature level of a cluster', () => {
       cluster.engines.map(({ volume }) => volume.map?.nodes.map(({ tokenKey }) => tokenKey).toSorted());
     const raise = async (supportedLevel: number): Promise<void> => {
       for (const i of [0, 1, 2]) await replace(cluster, i, { supportedLevel, levelSoakMs: 0, tokenKey: `key ${i}` });
-      await cluster.until('the level', () => levelsOf(cluster).every((level) => level === supportedLevel));
+      await cluster.until('all nodes reach the expected level', () =>
+        levelsOf(cluster).every((level) => level === supportedLevel),
+      );
       await cluster.run(200);
     };
     await raise(signedTokenLevel - 1);
@@ -109,7 +117,7 @@ describe('the feature level of a cluster', () => {
     await cluster.until('the higher level', () => levelsOf(cluster).every((level) => level === 2));
   });
 
-  it('is not raised while a node lacks support, and the rejection names that node', async () => {
+  it('is not raised while a node does not support the new level, and the error names that node', async () => {
     const cluster = await oldCluster();
     for (const i of [0, 1]) await replace(cluster, i, { supportedLevel: 2, levelSoakMs: soakMs });
     const response = await sendAdmin(cluster, { type: 'raiseLevel', to: 2 });
@@ -139,7 +147,7 @@ describe('the feature level of a cluster', () => {
     });
   });
 
-  it('prevents a node from joining if the node supports only a lower level, and the node reports why', async () => {
+  it('prevents a node that supports only a lower level from joining, and the node reports the reason', async () => {
     const cluster = await formedCluster(3);
     await cluster.until('the newest level', () => levelsOf(cluster).every((level) => level === newestLevel));
     const late = cluster.start(3, old);
@@ -162,8 +170,8 @@ describe('a newly formed cluster', () => {
   }
 
   /**
-   * Starts all nodes with the current release. Waits until a few seconds after the earliest possible level raise, and
-   * returns the nodes' feature levels.
+   * Starts all nodes with the current release and waits until the feature level can be raised. Returns each node's
+   * feature level a few seconds later.
    */
   async function levelsAfterStart(cluster: TestCluster): Promise<number[]> {
     for (const i of [0, 1, 2]) cluster.start(i, { supportedLevel: newestLevel });
@@ -184,7 +192,7 @@ describe('a newly formed cluster', () => {
     expect(leaderOf(cluster).volume.map?.policy).toStrictEqual({ shardReplicas: 3, reuseDeadCodes: false });
   });
 
-  it('skips the soak time only up to the feature level of the release that formed it', async () => {
+  it("skips the soak time only for feature levels that the cluster's first release supports", async () => {
     expect(await levelsAfterStart(await stoppedAtFormation({ supportedLevel: 2 }))).toEqual([2, 2, 2]);
   });
 
@@ -231,7 +239,7 @@ describe('a log entry that raises the feature level', () => {
     return { cluster, leader, raise: { type: 'raiseLevel', to: 2, members: levelMembers(map) } };
   }
 
-  it('is not written while a joining node is not yet in the cluster map', async () => {
+  it('is not written while a node is being added to the cluster map', async () => {
     const { cluster, leader, raise } = await leaderOfOldCluster();
     cluster.network.cut(leader.nodeId);
     const joined = propose(leader, join);
@@ -261,7 +269,7 @@ describe('a log entry that raises the feature level', () => {
   });
 });
 
-it('if a cluster has stream shards, it does not form until every initial node supports streams', async () => {
+it('a cluster with stream shards does not form until every initial node supports streams', async () => {
   const cluster = new TestCluster(3, { initialShards: { links: 1, streams: 1 } });
   await cluster.stop(2);
   cluster.start(2, old);

@@ -48,7 +48,7 @@ async function settled<T>(cluster: TestCluster, work: Promise<T>): Promise<T> {
   void work.then((value) => done.push(value));
   await cluster.until('an outcome', () => done.length > 0, 700);
   const [value] = done;
-  if (value === undefined) throw new Error('an outcome');
+  if (value === undefined) throw new Error('the request returned no outcome');
   return value;
 }
 
@@ -56,12 +56,12 @@ async function threeNodes() {
   const cluster = await formedCluster(3);
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
   const [follower, other] = cluster.engines.filter((engine) => engine !== leader);
-  if (leader === undefined || follower === undefined || other === undefined) throw new Error('three nodes');
+  if (leader === undefined || follower === undefined || other === undefined) throw new Error('expected three nodes');
   await settled(cluster, clientOf(cluster, leader).write('a'));
   return { cluster, leader, follower, other };
 }
 
-it('without a quorum, writes and linearizable reads fail fast, and reads succeed once the quorum is restored', async () => {
+it('writes and linearizable reads fail fast while the quorum is lost', async () => {
   const { cluster, leader, follower, other } = await threeNodes();
   for (const engine of [follower, other]) cluster.network.cut(engine.nodeId);
   await cluster.run(60);
@@ -81,7 +81,7 @@ it('without a quorum, writes and linearizable reads fail fast, and reads succeed
     expect(await settled(cluster, clientOf(cluster, engine).read())).toMatchObject({ outcome: 'ok' });
 });
 
-it('requests wait for the election once a quorum is reachable again', async () => {
+it('once a quorum is reachable again, requests wait for the election instead of failing fast', async () => {
   const { cluster, leader, follower, other } = await threeNodes();
   for (const engine of cluster.engines) cluster.network.cut(engine.nodeId);
   await cluster.run(100);
@@ -100,7 +100,7 @@ it('requests sent during an election wait for the new leader and succeed', async
   expect(outcomes.map(({ outcome }) => outcome)).toEqual(['ok', 'ok']);
 });
 
-it('pending requests fail once the quorum is lost, and a proposed write reports a timeout', async () => {
+it('when the quorum is lost, pending requests fail, and an already proposed write reports a timeout', async () => {
   const { cluster, leader, follower, other } = await threeNodes();
   for (const engine of [follower, other]) cluster.network.cut(engine.nodeId);
   const writes = [
@@ -123,7 +123,7 @@ async function outsideClient(overrides: Partial<EngineConfig> = {}) {
   return { cluster, members: cluster.engines.filter(has), outsider, client: clientOf(cluster, outsider) };
 }
 
-it('a node without the shard also fails fast when the quorum is lost', async () => {
+it('a node without a replica of the shard also fails fast when the quorum is lost', async () => {
   const { cluster, members, client } = await outsideClient();
   const [first, second, third] = members;
   for (const lost of [[first, second], [third]]) {
@@ -135,7 +135,7 @@ it('a node without the shard also fails fast when the quorum is lost', async () 
   }
 });
 
-it('if the last known leader is partitioned from its followers, a node without the shard tries other replicas', async () => {
+it('a node without a replica tries the other replicas if the known leader is partitioned from its followers', async () => {
   // The long timeouts keep the ring from marking the partitioned node as suspect or DOWN. This simulates a meta group
   // leader that still receives the node's heartbeats.
   const ring = { ...testConfig.ring, suspectAfterMs: 600_000, downAfterMs: 600_000 };
@@ -159,7 +159,7 @@ it('if the last known leader is partitioned from its followers, a node without t
   expect(tookMs).toBeLessThanOrEqual(100);
 });
 
-it('without a quorum, writes also fail fast on an idle node, which processes two ticks at a time', async () => {
+it('without a quorum, writes fail fast even on an idle node that processes two ticks at a time', async () => {
   const { cluster, follower } = await threeNodes();
   cluster.network.cut(follower.nodeId);
   for (let ticks = 0; ticks < 4 * testConfig.raft.electionTicks; ticks += 2) {

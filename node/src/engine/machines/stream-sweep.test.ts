@@ -43,7 +43,7 @@ it('frees trimmed, expired and deleted messages, and keeps all readable messages
   expect(step()).toEqual([]);
 });
 
-it('skips a long stream whose messages are retained, and stays busy until a deleted stream is completely freed', () => {
+it('skips a long stream with nothing to free, and stays busy until a deleted stream is completely freed', () => {
   const { shard, sweep, step, fill, rows } = newWorld();
   fill('{a}', 2500);
   fill('{b}', 1500);
@@ -56,7 +56,7 @@ it('skips a long stream whose messages are retained, and stays busy until a dele
   expect(rows()).toBe(2502);
 });
 
-it("keeps a producer's row if the producer writes to the recreated stream after the step was planned", () => {
+it("keeps a producer's row if the producer writes to a recreated stream before the sweep step is applied", () => {
   const { shard, step } = newWorld();
   shard.applyAll(appendStream('a', ['old'], { producer }), changeStream('a', 'delete'));
   shard.applyAll(appendStream('a', ['new'], { producer }), ...step());
@@ -74,7 +74,7 @@ it('a reader gets the new stream head if the sweep frees batches during the read
   expect(read('a')).toMatchObject({ head: { first: 5 }, batches: [{ number: 5 }] });
 });
 
-it('one step skips many long streams if their messages are retained', () => {
+it('a single sweep step skips many long streams that have nothing to free', () => {
   const { shard, step, fill } = newWorld();
   for (let i = 0; i < 20; i++) fill(`{a}.${i}`, 200);
   fill('{b}', 3);
@@ -103,7 +103,7 @@ it('an idle shard frees expired messages, and the sweep writes log entries only 
   expect(entries).toEqual([0, 0, 1, 1, 0]);
 });
 
-it('if an in-flight entry extends the retention, messages are kept even though they appear expired', () => {
+it('keeps messages that appear expired if an in-flight entry extends their retention', () => {
   const { shard, step, fill, rows } = newWorld();
   fill('a', 5);
   shard.apply(keepFor(10));
