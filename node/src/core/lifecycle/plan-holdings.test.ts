@@ -55,14 +55,14 @@ it('a node downloads its missing chunks, least replicated first, and reports cop
   expect(plan.reports).toEqual([{ shard: 1, holds: [c], drops: [] }]);
 });
 
-it('if a chunk is no longer assigned to a node, the node asks to be removed as a holder, even if it has no copy', () => {
+it('a node asks to be removed as the holder of a chunk that is no longer assigned to it, even if it has no copy', () => {
   const [a = '', b = '', c = ''] = names('n1', false);
   const shards = [shard([chunk(a, ['n1', 'n2']), chunk(b, ['n1']), chunk(c)])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set([a]) });
   expect(plan).toEqual({ downloads: [], reports: [{ shard: 1, holds: [], drops: [a, b] }], unknown: [] });
 });
 
-it("downloads a generation's chunk only after placement, and lists unreferenced local files", () => {
+it("a node downloads a generation's chunk only after placement, and lists local files that no record references", () => {
   const [a = '', b = ''] = names('n1', true);
   const shards = [shard([], [generation(a), generation(b, { placement })])];
   const plan = planHoldings({ self: 'n1', ring, placement, shards, files: new Set(['left-over']) });
@@ -70,7 +70,7 @@ it("downloads a generation's chunk only after placement, and lists unreferenced 
   expect(plan.unknown).toEqual(['left-over']);
 });
 
-it('counts chunks, moving copies and under-replicated chunks', () => {
+it('countCopies counts chunks, copies that are being moved, and under-replicated chunks', () => {
   const name = names('n1', true)[0] ?? '';
   const wanted = place(ring, name, 2);
   expect(countCopies([shard([chunk(name, wanted)])], ring, placement)).toEqual({
@@ -86,13 +86,16 @@ it('counts chunks, moving copies and under-replicated chunks', () => {
 });
 
 it.each([
-  ['a copy on an unreachable node', 'eu', ['n1', 'n2'], ['n2'], 1],
-  ['the only node of the first home', 'eu', ['n1'], [], 1],
-  ['the only node of another region', 'us', ['n1'], [], 0],
-  ['an unreachable node of another region', 'us', ['n1', 'n2'], ['n2'], 1],
-])('counts the under-replicated chunks in this case: %s', (_, region, holders, unreachable, underReplicated) => {
-  const nodes = holders.map((id) => ({ ...nodeInfo(id), region, state: 'active' as const, isOut: false }));
-  const map = { ...mapOf(formed({ nodes: 1, shards: 1 })), nodes, regions: { homes: ['eu'], readers: 2 } };
-  const reported = reportedPlacement({ ...placement, nodes: holders }, { map, self: 'n1', unreachable });
-  expect(countCopies([shard([chunk('a', holders)])], ring, reported)).toMatchObject({ underReplicated });
-});
+  ['two nodes, one of which is unreachable', 'eu', ['n1', 'n2'], ['n2'], 1],
+  ['the only node of the first home region', 'eu', ['n1'], [], 1],
+  ['the only node of a region other than the first home', 'us', ['n1'], [], 0],
+  ['a reachable and an unreachable node outside the first home', 'us', ['n1', 'n2'], ['n2'], 1],
+])(
+  'detects whether a chunk is under-replicated when it is stored on %s',
+  (_, region, holders, unreachable, underReplicated) => {
+    const nodes = holders.map((id) => ({ ...nodeInfo(id), region, state: 'active' as const, isOut: false }));
+    const map = { ...mapOf(formed({ nodes: 1, shards: 1 })), nodes, regions: { homes: ['eu'], readers: 2 } };
+    const reported = reportedPlacement({ ...placement, nodes: holders }, { map, self: 'n1', unreachable });
+    expect(countCopies([shard([chunk('a', holders)])], ring, reported)).toMatchObject({ underReplicated });
+  },
+);

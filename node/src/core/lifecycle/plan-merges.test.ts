@@ -42,7 +42,7 @@ const later = { nowMs: 24 * 60 * 60_000 };
 const abandon = { kind: 'propose', command: { type: 'mergeAbandoned', merge: 7 } };
 
 describe('a merge', () => {
-  it('is started by the leader when a key has too many candidates', () => {
+  it('is started by the leader when too many chunks may contain the same key', () => {
     const command = { type: 'merge', node: 'n1', inputs: ['c4', 'c3', 'c2', 'c1'], chunkSetVersion: 9 };
     expect(plan({})).toEqual({ kind: 'propose', command });
     expect(plan({ runs: runsOf(chunks.slice(1)) })).toBeUndefined();
@@ -61,8 +61,8 @@ describe('a merge', () => {
   });
 
   it('is not started to erase messages while the disk lacks space for the outputs', () => {
-    // Each output is copied to two of the three nodes. This node therefore needs space for 134 of the 200 bytes, plus
-    // one 10-byte output.
+    // Each output is copied to two of the three nodes. This node therefore needs space for two thirds of the 200 input
+    // bytes (134 bytes), plus 10 bytes for one more output.
     const inputs = (fields: Partial<MergeInput>): number => {
       const work = plan({ runs: runsOf(chunks.slice(1)), erases: { chunk: 'c3', deadBytes: 0 }, ...fields });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs.length : 0;
@@ -73,11 +73,11 @@ describe('a merge', () => {
     const trimmed = { chunk: 'c3', deadBytes: 190 };
     expect(
       [9, 10].map((availableBytes) => inputs({ availableBytes, erases: trimmed })),
-      'little is left',
+      'most of the input will be erased',
     ).toEqual([0, 2]);
   });
 
-  it('includes fewer runs when disk space is short, and is skipped if the outputs of two runs do not fit', () => {
+  it('includes fewer runs when disk space is low, and is skipped if there is no space to merge even two runs', () => {
     const inputs = (availableBytes: number): unknown => {
       const work = plan({ availableBytes });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
@@ -107,17 +107,20 @@ describe('a merge', () => {
       expect(plan({ merge: merged, self, placement: few, ...days(2) })).toEqual(abandon);
       expect(plan({ merge: merged, self, placement: few, ...days(1.9) })).not.toEqual(abandon);
       expect(plan({ merge: merged, self, placement: few, isLeader: false, ...days(2) })).not.toEqual(abandon);
-      expect(plan({ merge: merged, self, ...days(2) }), 'it has its copies').not.toEqual(abandon);
+      expect(plan({ merge: merged, self, ...days(2) }), 'the outputs have enough copies').not.toEqual(abandon);
     }
   });
 
-  it('is verified by a node other than the merging node, and passes to the next verifier after a timeout', () => {
+  it('is verified by a node other than the merging node, and another verifier takes over after a timeout', () => {
     const verify = { kind: 'verify', record: merged, result: merged.result };
     expect(plan({ merge: merged, self: 'n3', isLeader: false })).toEqual(verify);
     expect(plan({ merge: merged, self: 'n2' })).toBeUndefined();
     expect(plan({ merge: merged, self: 'n2', ...later })).toEqual(verify);
-    expect(plan({ merge: merged, self: 'n1', ...later }), 'it has merged').toBeUndefined();
-    expect(plan({ merge: merged, self: 'n4', verifiers: ['n1', 'n3'], ...later }), 'it is OUT').toBeUndefined();
+    expect(plan({ merge: merged, self: 'n1', ...later }), 'the merging node must not verify').toBeUndefined();
+    expect(
+      plan({ merge: merged, self: 'n4', verifiers: ['n1', 'n3'], ...later }),
+      'an OUT node must not verify',
+    ).toBeUndefined();
     const alone = { placement: { ...placement, nodes: ['n1'] }, verifiers: ['n1'] };
     expect(plan({ merge: merged, self: 'n1', ...alone })).toEqual(verify);
   });
@@ -128,7 +131,7 @@ describe('a merge', () => {
     expect(plan({ merge, remoteNodes: ['us0'] })).toBeUndefined();
   });
 
-  it("times out based on locally measured time if shard time is ahead of the node's clock", () => {
+  it("times out based on locally measured time if the shard's clock is ahead of the node's clock", () => {
     const waited = { nowMs: 0, stepForMs: 2 * 24 * 60 * 60_000 };
     const few = { ...placement, nodes: ['n1', 'n2', 'n4'] };
     expect(plan({ merge: merged, self: 'n3', nowMs: 0 })).toMatchObject({ kind: 'verify' });

@@ -127,7 +127,7 @@ function eventOf(lifecycle: Lifecycle, next: number | GenerationEvent): Generati
     { type: 'retire', ...common, chunkSetVersion: 7 },
   ];
   const chosen = advancing[next];
-  if (chosen === undefined) throw new Error('the arbitrary and the list differ');
+  if (chosen === undefined) throw new Error('the generated index is outside the list of events');
   return chosen;
 }
 
@@ -160,7 +160,7 @@ describe('for any log entries in any order', () => {
     expect(retirements).toBeGreaterThan(100);
   });
 
-  it('CL-I2, CL-I3: transitions are idempotent and report the object that they discard', () => {
+  it('CL-I2, CL-I3: transitions are idempotent, and report any object that they discard', () => {
     fc.assert(
       fc.property(history, (events) => {
         const lifecycle: Lifecycle = { state: 'active', record: undefined };

@@ -22,7 +22,9 @@ function viewOf(shard: TestShard): LifecycleView {
   return result.kind === 'lifecycle' ? result.view : expect.fail('no view');
 }
 
-/** Returns a generation's pending steps. Each step includes the number that is still missing, as in `votes 2`. */
+/**
+ * Returns a generation's pending steps, each with a count. For example, `votes 2` means that two more votes are needed.
+ */
 function waits(shard: TestShard, generation = 1): string[] {
   const view = viewOf(shard);
   const record = view.records?.generations.find(({ id }) => id === generation) ?? expect.fail('no record');
@@ -49,7 +51,7 @@ test('reports the missing steps after each transition', () => {
   expect(after(holding2)).toEqual(['retire 1']);
 });
 
-test("counts only the votes for the exported object's digest, and requires both quorums in a joint configuration", () => {
+test("counts only votes for the exported object's digest, and requires both quorums of a joint configuration", () => {
   const shard = shardOf(1);
   shard.apply({ type: 'digest', generation: 1, replica: 1, digest: digestB });
   shard.apply({ type: 'digest', generation: 1, replica: 2, digest: digestB });

@@ -64,7 +64,7 @@ describe('placement (P-I1)', () => {
             const zone = nodes.find((one) => one.id === node)?.zone ?? '';
             used.set(zone, (used.get(zone) ?? 0) + 1);
           }
-          // A zone that still has an unused node has at most one copy fewer than any other zone.
+          // If a zone still has an unused node, no other zone has more than one copy more than that zone.
           for (const [zone, size] of sizes) {
             const here = used.get(zone) ?? 0;
             if (here < size) expect(Math.max(0, ...used.values())).toBeLessThanOrEqual(here + 1);
@@ -108,32 +108,36 @@ describe('a ring change (P-I2)', () => {
     );
   });
 
-  // P-I2. The margin of 5 % above the ideal allows for random ring positions. A node's share differs from the ideal by
-  // about 0.5 % of all copies, and a sample of 2,000 chunks adds an error of 0.5 % (one standard deviation at three
-  // nodes, less with more nodes).
+  // P-I2. The 5 % margin allows for two sources of randomness. Random ring positions change a node's share by about 0.5
+  // % of all copies, and sampling 2,000 chunks adds an error of another 0.5 %. These figures are one standard deviation
+  // with three nodes, and are smaller with more nodes.
   it.each([
     ['no zones', (): string => ''],
     ['a zone for each node', (i: number): string => `zone-${i}`],
-  ])('moves at most 1/n + 5 % of the copies for n = 3…100, with %s', { tags: ['slow'] }, (_name, zoneOf) => {
-    const chunks = Array.from({ length: 2000 }, (_, i) => `1/${i}/0`);
-    fc.assert(
-      fc.property(fc.uniqueArray(nodeId, { minLength: 100, maxLength: 100 }), fc.nat(), (ids, lot) => {
-        const nodes = ids.map((id, i): RingMember => ({ id, zone: zoneOf(i), weight: 100 }));
-        let before = chunks.map((id) => place(buildRing(2, nodes.slice(0, 2)), id, 2));
-        for (let n = 3; n <= 100; n++) {
-          const ring = buildRing(n, nodes.slice(0, n));
-          const after = chunks.map((id) => place(ring, id, 2));
-          const bound = (1 / n + 0.05) * chunks.length * 2;
-          expect(countMoved(before, after), `adding node ${n}`).toBeLessThanOrEqual(bound);
-          const without = buildRing(0, nodes.slice(0, n).toSpliced(lot % n, 1));
-          const left = chunks.map((id) => place(without, id, 2));
-          expect(countMoved(after, left), `losing one of ${n}`).toBeLessThanOrEqual(bound);
-          before = after;
-        }
-      }),
-      { numRuns: 1 },
-    );
-  });
+  ])(
+    'moves at most (1/n + 5 %) of the copies in a cluster of n = 3 to 100 nodes with %s',
+    { tags: ['slow'] },
+    (_name, zoneOf) => {
+      const chunks = Array.from({ length: 2000 }, (_, i) => `1/${i}/0`);
+      fc.assert(
+        fc.property(fc.uniqueArray(nodeId, { minLength: 100, maxLength: 100 }), fc.nat(), (ids, lot) => {
+          const nodes = ids.map((id, i): RingMember => ({ id, zone: zoneOf(i), weight: 100 }));
+          let before = chunks.map((id) => place(buildRing(2, nodes.slice(0, 2)), id, 2));
+          for (let n = 3; n <= 100; n++) {
+            const ring = buildRing(n, nodes.slice(0, n));
+            const after = chunks.map((id) => place(ring, id, 2));
+            const bound = (1 / n + 0.05) * chunks.length * 2;
+            expect(countMoved(before, after), `adding node ${n}`).toBeLessThanOrEqual(bound);
+            const without = buildRing(0, nodes.slice(0, n).toSpliced(lot % n, 1));
+            const left = chunks.map((id) => place(without, id, 2));
+            expect(countMoved(after, left), `removing one of ${n} nodes`).toBeLessThanOrEqual(bound);
+            before = after;
+          }
+        }),
+        { numRuns: 1 },
+      );
+    },
+  );
 
   it('distributes chunks in proportion to weights, within 5 % of the ideal', () => {
     const weights = [50, 100, 100, 200, 150, 100, 300];
