@@ -79,7 +79,7 @@ describe.each([
   });
 });
 
-it('a split also copies the events that are recorded after the scan of the old shard', async () => {
+it('a split also copies events that are recorded after the old shard has been scanned', async () => {
   const cluster = await ReshardingCluster.start(hot);
   await cluster.write(createLink('a'));
   const { router } = cluster.node.engine;
@@ -109,7 +109,7 @@ it('a restore from the object store or a backup keeps the events, and existing c
   const cluster = await ReshardingCluster.start({ backups, config: cold.config });
   const { chunks } = cluster;
   await putRecords(cluster);
-  // The second change is in an incremental checkpoint.
+  // The second change is stored in an incremental checkpoint.
   for (const command of [createLink('a'), deleteLink('a')]) {
     await cluster.write(command);
     const untilMs = chunks.cluster.nowMs + 3000;
@@ -132,7 +132,7 @@ it('a restore from the object store or a backup keeps the events, and existing c
   await check(backups.bucket, { backup: 'one' });
 });
 
-it('a snapshot transfers events to a node, and the audit status reports a mismatch of events.keepDays', async () => {
+it('a node receives events through a snapshot, and the audit status reports if nodes disagree on events.keepDays', async () => {
   const cluster = await ReshardingCluster.start({ nodes: 3, config: { eventsKeepMs, compactEntries: 5 } });
   const { chunks } = cluster;
   const replicaOf = (i: number) => defined(chunks.cluster.engines[i]?.replicas.byShard.get(1), 'replica');

@@ -12,7 +12,7 @@ it('a retry of a batch create is deduplicated even if the original request arriv
   const cluster = await ReshardingCluster.start();
   const links = newLinksService(cluster.dependencies, policy);
   const create = async (idempotencyKey: string) => links.createBatch(rows, { ...timeout, idempotencyKey });
-  // Holds back the `close` command, so that the new shards receive the first batch only from the log.
+  // Delays the `close` command, so that the new shards can receive the first batch only from the log.
   const { router } = cluster.node.engine;
   const route = router.route.bind(router);
   const held: (() => void)[] = [];
