@@ -36,7 +36,7 @@ it('if a node crashes with a full disk, its disk counts as full until the node i
   nowMs++;
   room.onContact('b');
   expect(room.of(1)).toBe('streams');
-  expect(room.wasFull('b'), 'for new replicas').toBe(true);
+  expect(room.wasFull('b'), 'the node still counts as full for replica placement').toBe(true);
   nowMs += 600_000;
-  expect(room.wasFull('b'), 'ten minutes later').toBe(false);
+  expect(room.wasFull('b'), 'the node no longer counts as full after ten minutes').toBe(false);
 });

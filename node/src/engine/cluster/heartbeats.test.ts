@@ -13,7 +13,7 @@ const tickMs = 50;
 /** The default suspect timeout, equal to twenty ticks. Some tests override it. */
 const suspectAfterMs = 1000;
 
-/** Sends the heartbeats of one node, whose disk and clock the test controls. */
+/** A test bench that sends the heartbeats of one node. The test controls the node's disk and clock. */
 class Bench {
   nowMs = 0;
   /** The duration of a durable write, or undefined if writes hang. */
@@ -117,13 +117,13 @@ describe('heartbeats', () => {
     }
   });
 
-  it('go to all nodes when no node of the meta group can be reached', () => {
+  it('are sent to all nodes if every node of the meta group is unreachable', () => {
     bench = new Bench(['x', 'y', 'z']);
     bench.run(suspectAfterMs);
     expect([...bench.sent.keys()].toSorted()).toEqual(['b', 'c', 'd']);
   });
 
-  it("include the storage status, and report the disk's own free bytes if the status omits that value", () => {
+  it('include the storage status, and take the free space from the disk if the status omits it', () => {
     const facts = {
       chunksHeld: 7,
       chunkBytes: 1234,
@@ -142,7 +142,7 @@ describe('heartbeats', () => {
     expect(bench.sent.get('b')?.at(-1)?.diskFreeBytes).toBe(99);
   });
 
-  it('report the start and the end of a disk space shortage to nodes that share a shard with the sender', () => {
+  it('notify nodes that share a shard with the sender when a disk space shortage starts or ends', () => {
     bench = new Bench(['a', 'b']);
     bench.run(suspectAfterMs);
     expect(bench.count('c')).toBe(0);
@@ -193,7 +193,7 @@ describe('heartbeats', () => {
     expect(bench.count('b')).toBeGreaterThan(10);
   });
 
-  it('are briefly withheld after a thread stall, which is reported once', () => {
+  it('are withheld briefly after a thread stall, and the stall is reported once', () => {
     bench.run(suspectAfterMs);
     bench.nowMs += 20 * suspectAfterMs;
     bench.write(0);

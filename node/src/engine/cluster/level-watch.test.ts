@@ -23,7 +23,7 @@ const possible = (levels: LevelWatch, second: number, of = map): readonly number
   return [report.possible, report.possibleForMs / 1000];
 };
 
-it('starts the timer for a level raise when the last node begins to support the new level', () => {
+it('starts the timer for raising the feature level once every node supports the new level', () => {
   expect(possible(watched(), 9)).toEqual([2, 4]);
 });
 
@@ -34,7 +34,7 @@ it('keeps its timer running when a node upgrades to an even later release', () =
   expect(possible(levels, 9)).toEqual([2, 4]);
 });
 
-it('blocks a level raise while a node is unavailable, but keeps the timer if the node returns with the same release', () => {
+it('does not allow a higher level while a node is unavailable, but keeps the timer running', () => {
   const levels = watched();
   levels.onDisconnect(b);
   expect(possible(levels, 8)).toEqual([1, 0]);

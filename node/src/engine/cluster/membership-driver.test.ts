@@ -11,10 +11,7 @@ import type { InternalRequest } from '../host/router.ts';
 import type { GroupCommand } from './group-control.ts';
 import { MembershipDriver } from './membership-driver.ts';
 
-/**
- * Runs a membership driver that observes fake groups. All requests other than observations are recorded but not
- * executed.
- */
+/** Runs a membership driver that observes fake groups. Requests other than `observe` are recorded but not executed. */
 class Driven {
   readonly sent: { readonly shard: ShardId; readonly content: unknown }[] = [];
   /** The term in which the node leads the meta group. */
@@ -85,9 +82,9 @@ it('sends each configuration change together with the configuration that the gro
 });
 
 it.each([
-  ['continues while the node is leader', 1, 3],
+  ['continues its round while the node leads the meta group', 1, 3],
   ['stops its round when the node loses meta group leadership (P-I12)', undefined, 1],
-  ['stops its round when the node is leader again in a later term (P-I12)', 3, 1],
+  ['stops its round if the node has been re-elected in a later term (P-I12)', 3, 1],
 ])('the membership driver %s', async (_name, term, count) => {
   const driven = new Driven(givingUp());
   driven.onSend = () => void (driven.term = term);
@@ -102,7 +99,7 @@ it('does not act on observations from an earlier term (P-I12)', async () => {
   expect(driven.sent).toEqual([]);
 });
 
-it('changes no group while the meta group has unapplied entries, which may remove a replica (P-I12)', async () => {
+it('changes no group while the meta group has unapplied entries, because they may remove a replica (P-I12)', async () => {
   const driven = new Driven(growing());
   driven.hasUnapplied = true;
   await driven.driver.attempt();
@@ -112,7 +109,7 @@ it('changes no group while the meta group has unapplied entries, which may remov
   expect(driven.sent).toHaveLength(3);
 });
 
-it('removes no voter based on a report from a deposed leader (P-I13)', async () => {
+it("does not remove a voter because of a deposed leader's report (P-I13)", async () => {
   const groups = growing();
   const early = groups.observe().map((group) => ({ ...group, commit: group.commit - 1 }));
   groups.settle();
@@ -127,8 +124,8 @@ function needsQuorum(command: GroupCommand): boolean {
   return command.type === 'observe' && command.needsQuorum === true;
 }
 
-it.each(['its successor', 'no replica'])(
-  "removes no voter based on a deposed leader's report if %s responds to the quorum check (P-I13)",
+it.each(['the new leader', 'no replica'])(
+  "if %s responds to the quorum check, a deposed leader's report does not remove a voter (P-I13)",
   async (who) => {
     const groups = growing();
     const early = groups.observe();
@@ -149,7 +146,7 @@ it('removes no replica if the node loses meta group leadership during a quorum c
   expect(driven.sent).toEqual([]);
 });
 
-it('requests no quorum confirmation while there is nothing to remove', async () => {
+it('does not request a quorum check while there is nothing to remove', async () => {
   const groups = growing();
   groups.settle();
   const driven = new Driven(groups);

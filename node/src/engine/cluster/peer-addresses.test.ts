@@ -26,7 +26,7 @@ function configured(peer: string, places: readonly string[]): Partial<EngineConf
   return { addresses: addressesOf(peer), initialNodes: places.map((address, i) => ({ name: `n${i}`, address })) };
 }
 
-/** Expects a working cluster in which every node's map has the current addresses. */
+/** Asserts that the cluster works and that every node's map contains the current addresses. */
 async function expectConverged(cluster: TestCluster, places: readonly string[]): Promise<void> {
   await cluster.until('all nodes to be writable', () => cluster.engines.every((engine) => engine.health().ready));
   const listed = (i: number) => {
@@ -41,7 +41,7 @@ async function expectConverged(cluster: TestCluster, places: readonly string[]):
 describe('nodes whose addresses have changed', () => {
   const moved = ['n0:2', 'n1:2', 'n2:2'];
 
-  it('find each other by cluster.initialNodes when all have moved', async () => {
+  it('find each other through cluster.initialNodes, even if every address has changed', async () => {
     const cluster = await clusterWithLink(3);
     for (const i of [0, 1, 2]) await cluster.stop(i);
     for (const [i, peer] of moved.entries()) cluster.start(i, configured(peer, moved));
@@ -57,7 +57,7 @@ describe('nodes whose addresses have changed', () => {
     await expectConverged(cluster, places);
   });
 
-  it.each([0, 1, 2])('find a node that has not moved and still has its old configuration (n%i)', async (staying) => {
+  it.each([0, 1, 2])('find a node that kept its old address and configuration (n%i)', async (staying) => {
     const cluster = await clusterWithLink(3);
     const places = moved.map((peer, i) => (i === staying ? `n${i}:1` : peer));
     const movers = [0, 1, 2].filter((i) => i !== staying);
@@ -77,7 +77,7 @@ describe('nodes whose addresses have changed', () => {
     },
   );
 
-  it('are identified by ID after swapping addresses', async () => {
+  it('are identified by their node IDs after they swap addresses', async () => {
     const cluster = await clusterWithLink(3);
     const places = ['n1:1', 'n2:1', 'n0:1'];
     for (const i of [0, 1, 2]) await cluster.stop(i);

@@ -4,7 +4,10 @@ import { FakeGroups } from '../../core/cluster/testing/fake-groups.ts';
 import { formed } from '../../core/cluster/testing/maps.ts';
 import { TransferPauses } from './transfer-pauses.ts';
 
-/** Offers leadership to a replica whenever its pause ends, and returns the pause lengths in seconds. */
+/**
+ * Offers leadership to a replica repeatedly, each time as soon as the previous transfer pause ends. Returns the pause
+ * lengths in seconds.
+ */
 function pausesOf(replica: number, count: number): number[] {
   const groups = new FakeGroups(formed({ nodes: 3, shards: 1 }));
   const pauses = new TransferPauses();
@@ -22,8 +25,8 @@ it('doubles the pause after each failed leadership transfer to a replica, up to 
 });
 
 it.each([
-  ['leads after its pause', 1],
-  ['is not in the map', 99],
+  ['is the leader when the pause ends', 1],
+  ['is not in the cluster map', 99],
 ])('resets the transfer pause of a replica that %s', (_name, replica) => {
   expect(pausesOf(replica, 3)).toEqual([5, 5, 5]);
 });
