@@ -23,12 +23,13 @@ async function put(key: string, value: string | Uint8Array): Promise<void> {
   await grpc.kv.put({ key: utf8(key), value: typeof value === 'string' ? utf8(value) : value }, now);
 }
 
-/** Runs `shortlink watch` until `stop` is called, which simulates a closed output pipe. */
+/** Runs `shortlink watch` until `stop` is called. `stop` simulates a closed output pipe. */
 function watch(args: readonly string[], addresses = `127.0.0.1:${grpc.port}`) {
   const cli = startCli(['watch', ...args, '--grpc', addresses], { SHORTLINK_TOKEN: apiToken });
   const stop = async (): Promise<number> => {
     cli.leave();
-    // Trigger output now, because periodic bookmarks arrive only every few seconds.
+    // The command notices the closed pipe only when it prints. Trigger output now, because bookmarks arrive only every
+    // few seconds.
     await put('stop', `${Math.random()}`);
     return cli.ended;
   };
@@ -143,8 +144,8 @@ test('control characters in user data do not reach the terminal', async () => {
   await Promise.all([texts.stop(), lines.stop()]);
 });
 
-describe('after a node failure, a watch', () => {
-  test('resumes on another node, reports the switch and misses no changes', async () => {
+describe('failure handling', () => {
+  test('if its node fails, a watch resumes on another node, reports the reconnection and misses no changes', async () => {
     const { links, kv, watches } = grpc;
     const failing = await startGrpc({ links, kv, watches });
     await put('st', '1');
@@ -162,7 +163,7 @@ describe('after a node failure, a watch', () => {
     expect(await stop()).toBe(0);
   });
 
-  test('is retried if the watch call fails while the node stays reachable', async () => {
+  test('a failed watch call is retried even if the node is still reachable', async () => {
     const failing = grpc.watches.open({ codes: ['cold'], keys: [], ranges: [] });
     vi.spyOn(failing, 'step').mockRejectedValue(new ServiceError('unavailable', 'the chunk is unavailable'));
     vi.spyOn(grpc.watches, 'open').mockReturnValueOnce(failing);
@@ -172,7 +173,7 @@ describe('after a node failure, a watch', () => {
     expect(await stop()).toBe(0);
   });
 
-  test('is retried indefinitely, even if the node is already down at startup', async () => {
+  test('a watch keeps trying to connect, even if the node is already down when the command starts', async () => {
     const { port } = grpc;
     await grpc.close();
     const { out, err, stop } = watch(['--prefix', 'st', '--json'], `127.0.0.1:${port}`);

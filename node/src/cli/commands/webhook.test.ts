@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the commands and the HTTP API of webhooks together.
+// Tests the webhook commands together with the webhook HTTP API.
 import type { CreatedWebhook } from '@shortlink/client/api.gen.ts';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
@@ -56,7 +56,7 @@ test('webhook test reports that a private address is not allowed', async () => {
   expect(receiver.connections()).toBe(0);
 });
 
-test('for ten minutes, retrying a create with the same idempotency key returns the same webhook', async () => {
+test('a retried create request returns the same webhook for ten minutes if the idempotency key is the same', async () => {
   const { api, shards } = await start();
   const post = async (body: object) =>
     api.request('POST', '/api/v1/webhooks', { body, token: adminToken, headers: { 'idempotency-key': 'once' } });
@@ -68,7 +68,7 @@ test('for ten minutes, retrying a create with the same idempotency key returns t
 });
 
 test(
-  'concurrent creates of maximum-size webhooks succeed up to the webhook limit, and no further',
+  'when maximum-size webhooks are created concurrently, only the request that exceeds the webhook limit fails',
   { tags: ['slow'] },
   async () => {
     const { webhooks } = await start();
@@ -97,7 +97,7 @@ test.each([
   [`create ${url} --type link.clicked`, 'not one of link.created'],
   ['pause 12', '16 hexadecimal digits'],
   ['update 0123456789abcdef', 'specify --url or --type'],
-])('rejects %s', async (line, message) => {
+])('rejects `webhook %s`', async (line, message) => {
   const { run } = await start();
   expect(await run(line)).toMatchObject({ exitCode: exitCodes.usage.code, err: expect.stringContaining(message) });
 });

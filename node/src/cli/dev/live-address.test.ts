@@ -33,9 +33,9 @@ function node(...settings: readonly (readonly [string, string])[]): DevNode {
 const addressOf = async ({ config, configFile }: DevNode): Promise<unknown> =>
   (await withDevLive(config, configFile)).config.live.address;
 
-it('if live.address is unset, a dev node uses a default live port without saving it in the configuration file', async () => {
+it('if live.address is unset, a dev node uses a default live port but does not save the port in its configuration', async () => {
   const created = node();
-  // Release 0.1 rejects unknown options, and must be able to read the file.
+  // Release 0.1 must be able to read the file, and that release rejects unknown options.
   expect(readFileSync(created.configFile, 'utf8')).not.toContain('live');
   expect(await addressOf(created)).toBe(`127.0.0.1:${port}`);
 });
@@ -50,7 +50,7 @@ it('the node starts without the live listener if the default live port is in use
   other.close();
 });
 
-it("the default live port neither overrides an explicit live.address nor takes another listener's port", async () => {
+it('the default live port is not used if live.address is set or if another listener is configured for that port', async () => {
   expect(await addressOf(node(['live.address', '']))).toBe('');
   rmSync(join(data, 'node0'), { recursive: true });
   expect(await addressOf(node(['ops.address', `127.0.0.1:${port}`]))).toBeUndefined();

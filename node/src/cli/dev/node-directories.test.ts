@@ -28,7 +28,7 @@ function plan(indexes: readonly number[], more: Partial<NodesToCreate> = {}): No
   return { data, indexes, basePort: undefined, settings: new Map(), ...more };
 }
 
-test("the port of each listener on node i is the base port plus the listener's offset plus i", () => {
+test("each listener's port is the sum of the base port, the listener's offset and the node's index", () => {
   expect(devAddresses(7400, 1)).toEqual({
     redirect: '127.0.0.1:7401',
     api: '127.0.0.1:7501',
@@ -81,7 +81,7 @@ test('an invalid configuration is reported', () => {
   expect(() => existingNodes(data, io)).toThrow(CliError);
 });
 
-test('add-node creates the next directory and prints how to start it', async () => {
+test('add-node creates the next node directory and prints the command that starts the node', async () => {
   createNodes([], plan([0, 1, 2], { basePort: 9000 }), io);
   const result = await runCli(['add-node', '--data', data, '--set', 'node.zone=b']);
   expect(result.out).toBe(`start it: npx shortlink node --config ${join(data, 'node3', 'config.yaml')}`);
@@ -131,7 +131,7 @@ test('a wildcard listener is reached through the loopback address', () => {
   expect(connectable('[::1]:80')).toBe('[::1]:80');
 });
 
-test('with regions, the first region forms the cluster, and later nodes join with the same simulated delay', () => {
+test("with regions, the first region's nodes form the cluster, and added nodes inherit the simulated delay", () => {
   const settings = new Map([['peer.simulatedRoundTripMs', 80]]);
   const [, second, third] = createNodes([], plan([0, 1, 2], { regions: ['eu', 'eu', 'us'], settings }), io);
   expect(second?.config).toMatchObject({

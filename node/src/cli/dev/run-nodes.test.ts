@@ -29,8 +29,8 @@ afterEach(() => {
 
 function pidOf(index: number): number {
   const pid = Number(readFileSync(join(data, `node${index}`, 'pid'), 'utf8'));
-  // Signalling PID 0 would hit this process and its group.
-  assert(pid > 0, 'the pid file is written');
+  // A signal sent to PID 0 would reach this process and its whole process group.
+  assert(pid > 0, 'the pid file must contain a process ID');
   return pid;
 }
 

@@ -38,7 +38,7 @@ function nodesOn(...redirects: readonly string[]): DevNode[] {
   });
 }
 
-test("no node starts if another program uses any node's port", async () => {
+test('if another program is using the port of any node, none of the nodes starts', async () => {
   const start = startableNodes(nodesOn('127.0.0.1:0', taken), io);
   await expect(start).rejects.toMatchObject({ exit: 'conflict' });
   await expect(start).rejects.toThrow(`the address ${taken} of node1 is in use`);
@@ -66,7 +66,7 @@ test('a node that is already running is skipped', async () => {
   ).rejects.toThrow('use the running cluster');
 });
 
-test('dev creates no directory if it cannot start', async () => {
+test('if the dev command cannot start, it does not create a directory', async () => {
   const argv = ['dev', '--nodes', '1', '--data', join(data, 'new'), '--set', `redirect.address=${taken}`];
   const result = await runCli(argv);
   expect(result).toMatchObject({ exitCode: 4, out: '' });
