@@ -10,8 +10,8 @@ import { create, engineAt, formedCluster, write } from './testing/engine-client.
 import { TestCluster } from './testing/test-cluster.ts';
 import { encodeList } from './wire/shard-payload.ts';
 
-// A peer may be corrupt or run a later release. Its requests must not crash this node, and must not crash other nodes
-// through the Raft log.
+// A peer may be corrupt or run a later release. Its requests must not crash this node, or enter the Raft log and crash
+// other nodes.
 
 const stale = Uint8Array.of(1);
 const policy = { shardReplicas: 3, reuseDeadCodes: false };
@@ -37,7 +37,7 @@ const requests: readonly (readonly [string, ForwardKind, number, Uint8Array])[] 
     concatBytes(stale, encodeList([{ ...links, creatorId: 'a'.repeat(300) }], encodeReadOp)),
   ],
   [
-    'a list after the last revision',
+    'a link listing that starts after the largest possible revision',
     'read',
     1,
     concatBytes(stale, encodeList([{ ...links, afterRevision: Number.MAX_SAFE_INTEGER }], encodeReadOp)),
@@ -55,8 +55,8 @@ it('rejects malformed requests from other nodes and keeps serving', async () => 
     await cluster.until(what, () => responses.length > 0);
     expect(responses, what).toEqual(['refused']);
   }
-  // While a change is waiting to be released, the node also decodes each read to check whether it could reveal the
-  // change. That check must tolerate malformed input too.
+  // While a change is waiting to be released, the node decodes each read request to check whether the result could
+  // reveal the change. This check must also tolerate malformed input.
   const leases = engine.replicas.byShard.get(1)?.leases;
   Object.defineProperty(leases, 'isWaiting', { get: () => true });
   const responses: string[] = [];

@@ -21,7 +21,7 @@ function update(url: string): Command {
   return { type: 'updateLink', dedup: dedup(200), code: 'a', url, ...nothing };
 }
 
-/** Reads as a node's APIs do, and reports whether each read needed a barrier. */
+/** Creates a client that reads in the same way as a node's APIs, and reports whether each read needed a barrier. */
 function apiAt(cluster: TestCluster, engine: Engine, whileReading: () => void = () => {}) {
   const { kv, linkVersions, leaseBoard, clock, random } = engine.deps;
   const reader: KvReader = Object.assign(Object.create(kv) as KvReader, {
@@ -64,7 +64,7 @@ async function leasedCluster() {
   await cluster.until('leases', () => cluster.engines.every(({ deps }) => deps.leaseBoard.read(shard) !== undefined));
   const follower = cluster.engines.find(({ replicas }) => !replicas.leads(shard));
   const leader = cluster.engines.find(({ replicas }) => replicas.leads(shard));
-  if (follower === undefined || leader === undefined) throw new Error('a leader and a follower');
+  if (follower === undefined || leader === undefined) throw new Error('expected a leader and a follower');
   return { cluster, leader, follower, api: apiAt(cluster, follower) };
 }
 
@@ -106,7 +106,7 @@ it('lease: a change is not visible before it is released, even on a replica that
   expect(other?.deps.leaseBoard.read(shard) && other.replicas.byShard.get(shard)?.leases.isHeld).not.toBe(true);
 });
 
-it('lease: a change or a lease withdrawal during the read forces a barrier', async () => {
+it('lease: a read uses a barrier if the link changes or the lease is withdrawn during the read', async () => {
   const { cluster, follower } = await leasedCluster();
   const { linkVersions, leaseBoard } = follower.deps;
   const place = linkVersions.bucketOf(shard, 'a');
@@ -151,12 +151,12 @@ it('stale: without leases, staleness is the time since the replica last received
   expect((await apiAt(cluster, engineAt(cluster, 1)).read('stale')).ageMs).toBeLessThan(1000);
 });
 
-it('stale: a node without the shard forwards the staleness that a replica reports', async () => {
+it('stale: a node without the shard returns the staleness reported by a replica', async () => {
   const cluster = await formedCluster(4);
   const has = (engine: Engine): boolean => engine.replicas.byShard.has(shard);
   await cluster.until('three replicas', () => cluster.engines.filter(has).length === 3);
   const outsider = cluster.engines.find((engine) => !has(engine));
-  if (outsider === undefined) throw new Error('a node without the shard');
+  if (outsider === undefined) throw new Error('expected a node without the shard');
   await write(cluster, outsider, create('a', old));
   expect((await apiAt(cluster, outsider).read('stale')).ageMs).toBeLessThan(2000);
 });

@@ -72,35 +72,31 @@ it('a checkpoint writes only the changed rows, or all rows if the log has been c
   );
 });
 
-it(
-  'while a sealed generation is waiting for upload, full checkpoints do not rewrite it',
-  { tags: ['slow'] },
-  async () => {
-    // Each load writes more entries than the Raft log retains. Two loads fill a generation.
-    const links = 260;
-    const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
-    const written = new Map<string, number>();
-    for (const [i, prefix] of [...'abcdef'].entries()) {
-      chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
-      await load(chunks, prefix, links);
-      await checkpointed(chunks);
-      const taken = await checkpoint(chunks);
-      for (const { object, generation } of taken.parts) written.set(object.name, generation);
-      let found = 0;
-      for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
-        found += rows.filter(({ key }) => key[0] === namespaces.link).length;
-      expect(found).toBe((i + 1) * links + i);
-      expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
-      // A checkpoint part was just written. This link belongs to the same generation, but is not in that part.
-      await load(chunks, `late-${prefix}`, 1);
-      chunks.isHeld = ({ type }) => type === 'digest';
-      await checkpointed(chunks);
-    }
-    // Generation 1 is written after each of its two loads, and once after its seal.
-    expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
-    expect(Math.max(...written.values())).toBe(3);
-  },
-);
+it('full checkpoints do not rewrite a sealed generation that is waiting for upload', { tags: ['slow'] }, async () => {
+  // Each load writes more entries than the Raft log retains. Two loads fill a generation.
+  const links = 260;
+  const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 30_000 });
+  const written = new Map<string, number>();
+  for (const [i, prefix] of [...'abcdef'].entries()) {
+    chunks.isHeld = ({ type }) => type === 'digest' || type === 'seal';
+    await load(chunks, prefix, links);
+    await checkpointed(chunks);
+    const taken = await checkpoint(chunks);
+    for (const { object, generation } of taken.parts) written.set(object.name, generation);
+    let found = 0;
+    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
+      found += rows.filter(({ key }) => key[0] === namespaces.link).length;
+    expect(found).toBe((i + 1) * links + i);
+    expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);
+    // A checkpoint part was just written. This link belongs to the same generation, but is not in that part.
+    await load(chunks, `late-${prefix}`, 1);
+    chunks.isHeld = ({ type }) => type === 'digest';
+    await checkpointed(chunks);
+  }
+  // Generation 1 is written once after each of its two loads, and once more after it is sealed.
+  expect([...written.values()].filter((generation) => generation === 1).length).toBeLessThanOrEqual(3);
+  expect(Math.max(...written.values())).toBe(3);
+});
 
 it('writes nothing while nothing changes', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
@@ -112,7 +108,7 @@ it('writes nothing while nothing changes', async () => {
   expect(chunks.objects('')).toEqual(names);
 });
 
-it('deletes a checkpoint object an hour after the newest checkpoint stops referencing it', async () => {
+it('deletes a checkpoint object one hour after it was last part of the newest checkpoint', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, sealAfterBytes: 1_000_000 });
   for (const prefix of ['a', 'b', 'c']) {
     await load(chunks, prefix, 3);
@@ -122,7 +118,7 @@ it('deletes a checkpoint object an hour after the newest checkpoint stops refere
   expect(before.length).toBeGreaterThanOrEqual(3);
   chunks.cluster.nowMs += checkpointGarbageMinAgeMs;
   await load(chunks, 'd', 1);
-  await chunks.until('old checkpoints to be deleted', () => !chunks.objects('/checkpoints/').includes(before[0] ?? ''));
+  await chunks.until('old checkpoints are deleted', () => !chunks.objects('/checkpoints/').includes(before[0] ?? ''));
   await load(chunks, 'e', 1);
   await checkpointed(chunks);
   const { parts, garbage } = await checkpoint(chunks);
@@ -131,7 +127,7 @@ it('deletes a checkpoint object an hour after the newest checkpoint stops refere
   expect(garbage.map(({ name }) => name)).not.toContain(before[0]);
 });
 
-it('reports an error and writes no checkpoints if a copy of the cluster has published newer checkpoints', async () => {
+it('if a copy of the cluster has published newer checkpoints, reports an error and writes no checkpoints', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3 });
   await load(chunks, 'a', 60);
   await chunks.until('a chunk', () => chunks.objects('/manifests/00000001/').length > 1);
@@ -176,7 +172,7 @@ it('keeps the newest cluster manifests and the last manifest of the previous day
     // Advances the clock from 22:15 to after midnight.
     if (i === isNextDay) chunks.cluster.nowMs += 2 * 60 * 60_000;
     const proposed = engine.member.driver.propose({ type: 'putNode', node });
-    await chunks.until('its map in the store', () => (epochs().at(-1) ?? 0) > before);
+    await chunks.until('the new cluster map reaches the object store', () => (epochs().at(-1) ?? 0) > before);
     await proposed;
     published.push(epochs().at(-1) ?? 0);
   }

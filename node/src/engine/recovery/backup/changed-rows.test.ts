@@ -18,8 +18,8 @@ async function writeAll({ cluster }: ChunkCluster, commands: readonly Command[])
 }
 
 /**
- * Records the maximum number of bytes read between two thread yields, counting the first node's cursors. The thread
- * yields whenever a page is uploaded.
+ * Records the maximum number of bytes that the first node's cursors read between two thread yields. The thread yields
+ * whenever a page is uploaded.
  */
 function watchReads({ nodes }: ChunkCluster): { mostBytes: number } {
   const { context } = defined(nodes[0], 'node');

@@ -40,7 +40,7 @@ async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkClu
 }
 
 it.each(kinds)(
-  'if a checkpoint part is %s, a new leader reports and replaces it, even in an idle shard',
+  'if a checkpoint part is %s, a new leader reports and replaces the part, even in an idle shard',
   async (kind) => {
     const { chunks, part } = await withSealedPart();
     await checkpointWith(chunks, 'later');
@@ -100,7 +100,7 @@ it('a restore uses an older checkpoint if a part of the newest checkpoint is tru
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [expect.stringContaining(name)] });
 });
 
-it('if reads of a checkpoint part fail repeatedly, the part is replaced but is not reported as corrupt', async () => {
+it('a checkpoint part that repeatedly fails to be read is replaced, but not reported as corrupt', async () => {
   const { chunks, part } = await withSealedPart();
   const node = defined(chunks.nodes[0], 'node');
   const { objects } = node.context;
