@@ -30,7 +30,7 @@ const entry = fc.record({
 
 testCodec({ name: 'command', arbitrary: arbitraries.command, encode: encodeCommand, decode: decodeCommand });
 testCodec({
-  name: 'command of the lifecycle',
+  name: 'lifecycle command',
   arbitrary: lifecycleArbitraries.lifecycleCommand,
   encode: encodeCommand,
   decode: decodeCommand,

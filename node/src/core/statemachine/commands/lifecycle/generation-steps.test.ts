@@ -57,7 +57,7 @@ function verdict(shard: TestShard, command: Command): unknown {
 }
 
 describe('CL-I1: SEAL', () => {
-  it('seals the rows written so far, and directs later writes to the next generation', () => {
+  it('seals the active generation and directs later writes to a new generation', () => {
     const shard = sealedShard();
     expect(shard.state.generations).toMatchObject([
       { id: 2, state: 'active', rows: 0 },
@@ -83,7 +83,7 @@ describe('CL-I1: SEAL', () => {
     expect(verdict(shard, { type: 'seal', generation: 1, format })).toBe('empty');
   });
 
-  it('is rejected while too many sealed generations are waiting', () => {
+  it('is rejected while too many sealed generations are waiting to be retired', () => {
     const shard = new TestShard();
     for (let i = 0; i <= waitingGenerationsMax; i++) {
       shard.apply(kvPut('k', String(i)));
@@ -127,7 +127,7 @@ describe('CL-I3: a generation references at most one object', () => {
     expect(shard.state.generations.at(-1)?.state).toBe('exported');
   });
 
-  it('if the read-back differs or fails, the shard discards the object and waits for another export', () => {
+  it('if the read-back fails or yields a different digest, the shard discards the object and awaits a new export', () => {
     for (const digest of [digestB, undefined]) {
       const shard = sealedShard();
       for (const step of exportSteps(1, chunkObject('chunk-1')).slice(0, 3)) shard.apply(step);
@@ -159,13 +159,13 @@ describe('CL-I4: RETIRE', () => {
     return shard;
   };
 
-  it('waits for matching digests from a quorum, and from both quorums of a joint configuration', () => {
+  it('requires matching digests from a quorum of voters (from both quorums in a joint configuration)', () => {
     const oneVote = without((step) => step.type === 'digest' && step.replica === 2);
     expect(verdict(oneVote, retire(oneVote))).toBe('notAgreed');
     oneVote.apply({ type: 'digest', generation: 1, replica: 4, digest: digestA });
-    expect(verdict(oneVote, retire(oneVote)), 'a learner’s vote').toBe('notAgreed');
+    expect(verdict(oneVote, retire(oneVote)), 'a learner’s digest does not count').toBe('notAgreed');
     oneVote.apply({ type: 'digest', generation: 1, replica: 3, digest: digestB });
-    expect(verdict(oneVote, retire(oneVote)), 'another digest').toBe('notAgreed');
+    expect(verdict(oneVote, retire(oneVote)), 'a different digest does not count').toBe('notAgreed');
     oneVote.state.confState = { ...oneVote.state.confState, votersOutgoing: [4, 5, 6] };
     oneVote.apply({ type: 'digest', generation: 1, replica: 3, digest: digestA });
     expect(verdict(oneVote, retire(oneVote)), 'only one of the three outgoing voters agrees').toBe('notAgreed');
@@ -180,17 +180,19 @@ describe('CL-I4: RETIRE', () => {
     expect(verdict(oneHolder, retire(oneHolder))).toBe('tooFewHolders');
     const report: Holdings = { type: 'holdings', node: 'gone', holds: ['chunk-1'], drops: [], placement };
     oneHolder.apply(report);
-    expect(verdict(oneHolder, retire(oneHolder)), 'a holder that is OUT').toBe('tooFewHolders');
+    expect(verdict(oneHolder, retire(oneHolder)), 'a holder that is OUT does not count').toBe('tooFewHolders');
     oneHolder.apply({
       type: 'place',
       generation: 1,
       object: 'chunk-1',
       placement: { ringEpoch: 2, nodes: ['n1'], redundancy: 2 },
     });
-    expect(verdict(oneHolder, retire(oneHolder)), 'the ring offers one node').toBe('done');
+    expect(verdict(oneHolder, retire(oneHolder)), 'one holder is enough if the placement has only one node').toBe(
+      'done',
+    );
   });
 
-  it('is rejected if its chunk set version is stale, it names another object, or an older generation is hot', () => {
+  it('is rejected for a stale chunk set version, the wrong object, or a generation that is not the oldest', () => {
     const shard = without(() => false);
     expect(verdict(shard, { ...retire(shard), chunkSetVersion: 7 } as Command)).toBe('stale');
     expect(verdict(shard, retire(shard, 'chunk-9'))).toBe('otherObject');
@@ -217,7 +219,7 @@ describe('CL-I5: after RETIRE', () => {
       addedVersion: 1,
       holders: ['n1', 'n2'],
     });
-    expect(verdict(shard, retire(shard)), 'again').toBe('late');
+    expect(verdict(shard, retire(shard)), 'a repeated RETIRE is a no-op').toBe('late');
   });
 
   it('a holder may drop its copy only if enough other holders remain', () => {
@@ -234,7 +236,7 @@ describe('CL-I5: after RETIRE', () => {
   });
 });
 
-describe("CL-I7: the leader's cold check", () => {
+describe("CL-I7: the leader's check for cold rows", () => {
   const cold = (version: number, prior?: Uint8Array) => ({ version, prior });
 
   it('is required only once the shard has chunks', () => {
@@ -242,7 +244,7 @@ describe("CL-I7: the leader's cold check", () => {
     expect(shard.apply(createLink('x')).kind).toBe('link');
     retireOldest(shard);
     expect(shard.apply(createLink('y')).kind).toBe('lookAgain');
-    expect(shard.apply(createLink('x')), 'found in the hot tier').toMatchObject({ kind: 'taken' });
+    expect(shard.apply(createLink('x')), 'a link in the hot tier needs no cold check').toMatchObject({ kind: 'taken' });
     expect(shard.apply(createLink('y', { cold: cold(1) })).kind).toBe('link');
   });
 
@@ -256,7 +258,7 @@ describe("CL-I7: the leader's cold check", () => {
     expect(shard.apply(createLink('late', { url: 'https://other/', cold: seen })).kind).toBe('lookAgain');
   });
 
-  it('keeps a deleted code reserved after its tombstone is retired', () => {
+  it("keeps a deleted link's code reserved after the tombstone has moved to a chunk", () => {
     const shard = new TestShard();
     shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
     shard.applyAll(createLink('dead'), deleteLink('dead'));
@@ -266,7 +268,7 @@ describe("CL-I7: the leader's cold check", () => {
     expect(shard.apply(createLink('dead', { cold: cold(1, row?.value) }))).toEqual({ kind: 'taken', dead: true });
   });
 
-  it('supplies the prior row for updates, deletes and conditions', () => {
+  it('supplies the existing row that a delete and its revision condition need', () => {
     const shard = sealedShard();
     const rows = rowsOfGeneration(shard, 1).filter(({ key }) => key[0] === namespaces.link);
     retireOldest(shard);
@@ -284,7 +286,7 @@ describe("CL-I7: the leader's cold check", () => {
 describe('the lifecycle view', () => {
   const lifecycle = (shard: TestShard, knownVersion: number) => {
     const result = shard.read({ type: 'lifecycle', knownVersion });
-    if (result.kind !== 'lifecycle') throw new Error(`a ${result.kind}`);
+    if (result.kind !== 'lifecycle') throw new Error(`expected a lifecycle result, got ${result.kind}`);
     expect(decodeReadResult(encodeReadResult(result))).toEqual(result);
     return result.view;
   };
@@ -298,7 +300,7 @@ describe('the lifecycle view', () => {
     shard.apply(createLink('more'));
     expect(lifecycle(shard, 1)).toMatchObject({ lifecycleVersion: 1, records: undefined });
     shard.apply({ type: 'readback', generation: 1, object: 'none', digest: undefined });
-    expect(lifecycle(shard, 1).lifecycleVersion, 'a step without an effect').toBe(1);
+    expect(lifecycle(shard, 1).lifecycleVersion, 'a no-op step does not change the version').toBe(1);
     for (const step of exportSteps(1, chunkObject('chunk-0')).slice(0, 3)) shard.apply(step);
     shard.apply({ type: 'readback', generation: 1, object: 'chunk-0', digest: digestB });
     retireOldest(shard);

@@ -39,7 +39,7 @@ function verdict(shard: TestShard, command: Command): unknown {
 const threeLinks = (): TestShard => shardOf([createLink('a')], [createLink('b')], [createLink('c')]);
 
 describe('CL-I11: REPLACE', () => {
-  it('swaps inputs for outputs, increments the chunk-set version and marks inputs as garbage', async () => {
+  it('replaces the input chunks with the output chunks and marks the inputs as garbage', async () => {
     const shard = threeLinks();
     expect(await mergeChunks(shard, newestChunks(shard, 2), 2)).toEqual({ kind: 'lifecycle', verdict: 'done' });
     const merge = shard.runs()[0];
@@ -63,7 +63,7 @@ describe('CL-I11: REPLACE', () => {
     expect(shard.apply(absent)).toMatchObject({ kind: 'link' });
   });
 
-  it('requires copies of every output and verification by another node', async () => {
+  it('requires enough copies of every output chunk, and must come from a node that did not run the merge', async () => {
     const shard = threeLinks();
     beginMerge(shard, newestChunks(shard, 3));
     const merged = await mergedBy(shard, 1);
@@ -81,12 +81,12 @@ describe('CL-I11: REPLACE', () => {
       placement,
     });
     for (const node of ['n1', 'n3']) shard.apply(holds(node, rest));
-    expect(verdict(shard, replace), 'one output without copies').toBe('tooFewHolders');
+    expect(verdict(shard, replace), 'one output chunk still has no copies').toBe('tooFewHolders');
     for (const node of ['n1', 'n3']) shard.apply(holds(node, [first]));
     const drop: Command = { type: 'holdings', node: 'n3', holds: [], drops: [first], placement };
-    expect(shard.apply(drop), 'REPLACE counts on it').toEqual({ kind: 'holdings', kept: [first] });
+    expect(shard.apply(drop), 'the pending REPLACE depends on this copy').toEqual({ kind: 'holdings', kept: [first] });
     expect(verdict(shard, replace)).toBe('done');
-    expect(shard.apply(drop), 'two copies are wanted').toEqual({ kind: 'holdings', kept: [first] });
+    expect(shard.apply(drop), 'the placement requires two copies').toEqual({ kind: 'holdings', kept: [first] });
   });
 });
 
@@ -119,7 +119,7 @@ describe('CL-I2: every step of a merge', () => {
     expect(shard.state.lifecycleVersion).toBe(version);
   });
 
-  it("is ignored after the merge is abandoned, and the merge's outputs become garbage", async () => {
+  it('is ignored once the merge has been abandoned and its outputs have become garbage', async () => {
     const shard = threeLinks();
     beginMerge(shard, newestChunks(shard, 2));
     const merged = await mergedBy(shard, 10);
@@ -158,7 +158,7 @@ describe('CL-I12: a merge', () => {
     const shard = shardOf([kvPut('k', '1'), kvPut('z', '1')], [kvDelete('k')], [kvPut('a', '1'), kvPut('l', '1')]);
     await mergeChunks(shard, newestChunks(shard, 2));
     const rows = (): number => newestChunks(shard, 1).reduce((sum, { object }) => sum + object.rows, 0);
-    expect(rows(), 'chunk-1 may have it').toBe(3);
+    expect(rows(), 'the tombstone is kept because chunk-1 may contain the key').toBe(3);
     expect(shard.read({ type: 'kvGet', key: Uint8Array.of(0x6b) })).toMatchObject({ row: undefined });
     await mergeChunks(shard, newestChunks(shard, 2));
     expect(rows()).toBe(3);
