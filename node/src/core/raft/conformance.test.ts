@@ -66,9 +66,9 @@ describe('the script runner', () => {
 
   it.each([
     ['no content', ''],
-    ['an unknown command first', 'fly 1\n----\nok\n'],
+    ['an unknown first command', 'fly 1\n----\nok\n'],
     ['a command without a separator', 'log-level none\n'],
-    ['an unclosed fence', 'log-level none\n----\n----\nok\n'],
+    ['an output block without a closing double separator', 'log-level none\n----\n----\nok\n'],
     ['unbalanced parentheses', 'vote cfg=(1 votes=(y)\n----\nVoteWon\n'],
   ])('reports a failure if a script has %s', (_what, script) => {
     expect(runScript(script).ok).toBe(false);

@@ -38,13 +38,13 @@ function checkSchedules(numRuns: number, options: (seed: number) => ClusterOptio
     }),
     { numRuns },
   );
-  // Ensures that the schedules committed entries; otherwise they would have tested nothing.
+  // Checks that the schedules committed entries and served reads. Otherwise, they would have tested nothing.
   expect(committed).toBeGreaterThan(numRuns);
   expect(served).toBeGreaterThan(numRuns / 10);
 }
 
 describe('election safety, log matching, leader completeness, state machine safety and linearizable reads', () => {
-  it('hold after every step of any schedule of three voters', () => {
+  it('hold after every step of any schedule in a group of three voters', () => {
     checkSchedules(150, (seed) => ({ seed, voters: [1, 2, 3] }));
   });
 
@@ -74,8 +74,8 @@ describe('election safety, log matching, leader completeness, state machine safe
   });
 });
 
-describe('after any schedule', () => {
-  it('the group commits again once the faults stop, and every voter applies all committed entries', () => {
+describe('recovery from any schedule of faults', () => {
+  it('lets the group commit again once the faults stop, and every voter applies all committed entries', () => {
     const setting = fc.tuple(fc.nat(), fc.constantFrom<readonly number[]>([4, 5, 6], []), electionOptions);
     fc.assert(
       fc.property(schedules(steps), setting, (schedule, [seed, spares, config]) => {

@@ -6,10 +6,11 @@ import { buildRing } from '../ring.ts';
 import type { RingMember } from '../ring.ts';
 
 /**
- * Runs a placement script. `members` adds or changes nodes (`id zone weight`), or removes them (`-id`). `place` prints
- * the nodes that hold the given chunks. `census` prints the number of copies per node, and how many copies moved since
- * the last census.
- * @returns the blocks with their output, to be compared with the expected output in the script.
+ * Runs a placement script, which has these commands:
+ * - `members` adds or changes nodes (`id zone weight`), or removes them (`-id`).
+ * - `place` prints the nodes that hold the given chunks.
+ * - `census` prints the number of copies per node, and how many copies moved since the last census.
+ * @returns each block of the script with its actual output, which the caller compares with the expected output.
  */
 export function runPlaceScript(text: string): readonly { readonly block: Block; readonly actual: string }[] {
   const members = new Map<string, RingMember>();

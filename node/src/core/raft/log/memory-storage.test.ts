@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 
 describe('MemoryStorage', () => {
-  it('starts empty, before index 1', () => {
+  it('starts empty, with first index 1 and last index 0', () => {
     const empty = new MemoryStorage();
     expect([empty.firstIndex(), empty.lastIndex(), empty.term(0)]).toEqual([1, 0, 0]);
     expect(empty.initialState().hardState).toBeUndefined();

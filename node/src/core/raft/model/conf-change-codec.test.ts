@@ -40,7 +40,7 @@ describe('the wire format of configuration changes', () => {
     expect([...encodeConfChangeV2(change)]).toEqual([0x08, 2, 0x12, 4, 0x08, 1, 0x10, 3]);
   });
 
-  it('decodes its own output', () => {
+  it('is decoded to the original change', () => {
     fc.assert(
       fc.property(changeV1, changeV2, (v1, v2) => {
         expect(decodeConfChange(encodeConfChange(v1))).toEqual(v1);
@@ -73,7 +73,7 @@ describe('the wire format of configuration changes', () => {
 describe('joint consensus', () => {
   const add = { type: 'addNode', nodeId: 1 } as const;
 
-  it('is used for multiple changes or on request, and ends automatically unless the transition is jointExplicit', () => {
+  it('is used for multiple changes or on request, and is left automatically unless the transition is jointExplicit', () => {
     expect(jointMode(confChangeV2([add]))).toBe('simple');
     expect(jointMode(confChangeV2([add, add]))).toBe('autoLeave');
     expect(jointMode(confChangeV2([add], { transition: 'jointImplicit' }))).toBe('autoLeave');

@@ -11,7 +11,7 @@ function entry(index: number, dataBytes: number, type: Entry['type'] = 'normal')
 }
 
 describe('the size of an entry', () => {
-  it('always includes term and index, and includes type and data only if they differ from the default', () => {
+  it('always includes the term and index, but includes the type and data only if they differ from their defaults', () => {
     expect(entrySize(entry(1, 0))).toBe(4);
     expect(entrySize(entry(128, 0))).toBe(5);
     expect(entrySize(entry(1, 10))).toBe(4 + 2 + 10);

@@ -28,7 +28,7 @@ describe('the committed index of a majority', () => {
     );
   });
 
-  it("in a joint configuration is the lower of the two majorities' committed indexes", () => {
+  it("is the lower of the two majorities' committed indexes if the configuration is joint", () => {
     fc.assert(
       fc.property(voters, voters, acks, (incoming, outgoing, known) => {
         const halves = [incoming, outgoing].map((config) => majorityCommittedIndex(config, lookup(known)));
