@@ -93,7 +93,7 @@ describe('a resharding request', () => {
     { flags: {}, command: batch, before: 'close', shards: [1] },
     { flags: { force: true }, command: batch, before: 'close', shards: [2, 3] },
   ])(
-    'with $flags is checked again if a $command.type command arrives just before the $before step',
+    'with the flags $flags is revalidated if a $command.type command arrives just before the $before step',
     async ({ flags, command, before, shards }) => {
       const cluster = await ReshardingCluster.start();
       const { router } = cluster.node.engine;

@@ -100,7 +100,7 @@ describe.each([
   { tier: 'hot', options: {} },
   { tier: 'cold', options: withStore },
 ])('resharding of $tier rows', ({ tier, options }) => {
-  it('keeps links, tombstones, history, keys, streams and records through a split and a merge', async () => {
+  it('preserves links, tombstones, history, keys, streams and records across a split and a merge', async () => {
     const cluster = await ReshardingCluster.start(options);
     await populate(cluster);
     if (tier === 'cold') await cluster.makeCold();
@@ -121,7 +121,7 @@ describe.each([
     const cluster = await ReshardingCluster.start(options);
     await populate(cluster);
     if (tier === 'cold') await cluster.makeCold();
-    // Holds back the driver's `close` command, so that the writes below happen after the scan has finished.
+    // Delays the driver's `close` command, so that the writes below happen after the scan has finished.
     const { router } = cluster.node.engine;
     const route = router.route.bind(router);
     const held: (() => void)[] = [];
@@ -161,7 +161,7 @@ describe('requests for a replaced shard', () => {
     expect(linkOf(defined(next, 'result')).revision).toBeGreaterThan(linkOf(defined(first, 'result')).revision);
   });
 
-  it('are rerouted by key if they are point reads, and otherwise fail with a "moved" error', async () => {
+  it('are rerouted by key (point reads) or fail with a "moved" error (range reads)', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.write(createLink('a1'), createLink('z1'));
     await cluster.complete(splitAt(1, 'm'));
@@ -173,7 +173,7 @@ describe('requests for a replaced shard', () => {
   });
 
   it.each([true, false])(
-    'are applied exactly once in each new shard if the first response is lost (committed: %s)',
+    "are applied exactly once in each new shard if the old shard's response is lost (committed: %s)",
     async (isCommitted) => {
       const cluster = await ReshardingCluster.start();
       const { router } = cluster.node.engine;
@@ -222,7 +222,7 @@ describe("the listing of a creator's links", () => {
     expect(listed).toEqual(codes);
   });
 
-  it("rejects a cursor from an earlier feature level once the cursor's shard has been replaced", async () => {
+  it('rejects a cursor from an earlier feature level if the cursor refers to a shard that has been replaced', async () => {
     const cluster = await ReshardingCluster.start();
     await cluster.complete(splitAt(1, 'm'));
     const { dependencies } = cluster;
@@ -244,7 +244,7 @@ describe('interrupted resharding', () => {
     driver.propose = async (command) => (command.type === 'completeSuccession' ? undefined : propose(command));
     await cluster.begin(splitAt(1, 'm'));
     const { byShard } = cluster.node.engine.replicas;
-    await cluster.chunks.untilAtRest('the close', () => byShard.get(1)?.machine.isOpen === false);
+    await cluster.chunks.untilAtRest('the old shard is closed', () => byShard.get(1)?.machine.isOpen === false);
     const written = cluster.shards.write(1, [kvPut('k', 'v')], timeout);
     expect(await cluster.admin({ type: 'cancelSuccession' })).toEqual({ type: 'accepted' });
     expect(await cluster.chunks.atRest(written)).toMatchObject([{ kind: 'kv' }]);
@@ -259,14 +259,14 @@ describe('interrupted resharding', () => {
     driver.propose = async (command) => (command.type === 'completeSuccession' ? undefined : propose(command));
     await cluster.begin(splitAt(1, 'm'));
     const isOpen = (): boolean | undefined => cluster.node.engine.replicas.byShard.get(1)?.machine.isOpen;
-    await cluster.chunks.untilAtRest('the close', () => isOpen() === false);
+    await cluster.chunks.untilAtRest('the old shard is closed', () => isOpen() === false);
     await cluster.chunks.cluster.stop(0);
     const { router } = cluster.chunks.cluster.start(0);
     cluster.chunks.restarted(0);
     const route = router.route.bind(router);
     router.route = (request, response) =>
       request.shard === 3 ? response('unavailable', utf8('down')) : route(request, response);
-    await cluster.chunks.untilAtRest('the reopening', () => isOpen() === true, 150);
+    await cluster.chunks.untilAtRest('the old shard is reopened', () => isOpen() === true, 150);
     expect(cluster.ids).toEqual([1]);
   });
 
@@ -303,7 +303,7 @@ describe('the object store after a split', () => {
     return ReshardingCluster.start({ ...withStore, bucket, platters, seed: 9 });
   }
 
-  it("keeps the old shard's objects available for a restore until the new shards have checkpoints", async () => {
+  it("keeps the old shard's objects until the new shards have checkpoints, so that a restore is always possible", async () => {
     const config = { ...withStore.config, retiredKeepMs: 0 };
     const cluster = await ReshardingCluster.start({ ...withStore, config, collector: { minAgeMs: 3000 } });
     await populate(cluster);

@@ -42,7 +42,9 @@ export class ReshardingCluster {
     const made = new ReshardingCluster(await ChunkCluster.start({ nodes: 1, ...options }));
     const wanted = options.config?.supportedLevel ?? newestLevel;
     const isRaised = ({ machine }: Replica): boolean => !(machine instanceof ShardMachine) || machine.level === wanted;
-    await made.chunks.untilAtRest('the level', () => [...made.node.engine.replicas.byShard.values()].every(isRaised));
+    await made.chunks.untilAtRest('all shards reach the requested feature level', () =>
+      [...made.node.engine.replicas.byShard.values()].every(isRaised),
+    );
     return made;
   }
 
@@ -107,6 +109,8 @@ export class ReshardingCluster {
   async makeCold(): Promise<void> {
     const isCold = ({ machine }: Replica): boolean => machine.status().generations.every(({ rows }) => rows === 0);
     const { byShard } = this.node.engine.replicas;
-    await this.chunks.until('retirement', () => this.ids.every((id) => isCold(defined(byShard.get(id), 'replica'))));
+    await this.chunks.until('all rows are moved into chunks', () =>
+      this.ids.every((id) => isCold(defined(byShard.get(id), 'replica'))),
+    );
   }
 }
