@@ -27,7 +27,7 @@ test('a closed output pipe is not an error', { timeout }, async () => {
   expect(await run(['--help'])).toEqual({ code: 0, err: '' });
 });
 
-test.runIf(existsSync('/dev/full'))('output that cannot be written is a failure', { timeout }, async () => {
+test.runIf(existsSync('/dev/full'))('the program fails if it cannot write its output', { timeout }, async () => {
   const full = openSync('/dev/full', 'w');
   expect(await run(['--help'], full)).toMatchObject({
     code: 1,
@@ -56,7 +56,8 @@ test.runIf(process.platform === 'linux')(
       return text(child.stderr);
     };
     expect(await runShell(shell(latin1))).toBe('shortlink: argument 3 is not valid UTF-8; convert it to UTF-8\n');
-    // Node.js substitutes U+FFFD for invalid bytes, but a literal U+FFFD is still accepted.
+    // Node.js replaces invalid bytes with U+FFFD. The program must still accept an argument that contains a real
+    // U+FFFD.
     expect(await runShell(shell('\uFFFD'))).toContain('"127.0.0.1:x" is not');
   },
 );

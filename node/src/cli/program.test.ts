@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { shortlink } from './commands.ts';
 import { runCli } from './testing/fake-io.ts';
 
-describe('a usage error exits with code 2 and explains the problem', () => {
+describe('usage errors', () => {
   test.each([
     [[], 'usage: shortlink COMMAND'],
     [['lnk'], 'unknown command "lnk"; did you mean link?'],
@@ -30,13 +30,13 @@ describe('a usage error exits with code 2 and explains the problem', () => {
     [['node', '--config', 'does-not-exist.yaml'], 'cannot read the configuration'],
     [['node', '--log.level', 'loud'], 'log.level (from --log.level): "loud" must be one of'],
     [['--json'], '--json must follow a command'],
-  ])('%j', async (argv, message) => {
+  ])('the arguments %j cause exit code 2 and a message that explains the problem', async (argv, message) => {
     const result = await runCli(argv);
     expect(result.err).toContain(message);
     expect(result).toMatchObject({ exitCode: 2, out: '' });
   });
 
-  test('a secret passed to a misspelt flag is not shown', async () => {
+  test("the error for a misspelt flag does not reveal the flag's secret value", async () => {
     const dev = ['dev', '--set', 'auth.token=geheim'];
     expect((await runCli(dev)).err).toBe('shortlink: --set auth.token: must be option=value with a known option');
     for (const argv of [['-token', 'geheim'], ['-token=geheim'], ['--tokne', 'geheim'], ['--tokne=geheim']]) {
@@ -70,7 +70,7 @@ describe('help', () => {
   });
 });
 
-test('a configuration file may be UTF-16, and undecodable characters in it produce a warning', async () => {
+test('a configuration file may be in UTF-16, and a file that cannot be fully decoded causes a warning', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'config-'));
   const file = join(directory, 'config.yaml');
   const text = '\uFEFFnode: { name: a }\r\ndata: { dir: d } # für a\r\ncluster: { initialNodes: a=127.0.0.1:1 }\r\n';

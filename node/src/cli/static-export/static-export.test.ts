@@ -136,7 +136,7 @@ test('exports the links of a team', async () => {
   expect(Object.values(api.seen[1]?.headers ?? {})).toContain('web');
 });
 
-test('if a code is not a usable file name, omits and reports the link and writes nothing outside the site', async () => {
+test("if a link's code is not a usable file name, reports the link as omitted and writes nothing outside the site", async () => {
   const site = newSite();
   mkdirSync(site);
   writeFileSync(join(site, 'CNAME'), 'kept');
@@ -158,7 +158,7 @@ test('a failed export leaves the previous site unchanged', async () => {
   expect(readdirSync(site)).toEqual(before);
 });
 
-test('exports one domain, selected by name or alias, with its root and not-found destinations', async () => {
+test("exports the domain that a name or alias selects, including the domain's root and not-found destinations", async () => {
   const { site, cli, create, toSite, toNginx } = await start();
   const destinations = ['--root-url', `${url}/root`, '--not-found-url', `${url}/missing`];
   await cli('domain', 'add', 'brand.example', '--alias', 'www.brand.example', ...destinations);

@@ -11,7 +11,7 @@ export interface Seen {
   readonly body: unknown;
 }
 
-/** `drop` closes the connection without responding, and `hang` leaves it open. */
+/** `drop` closes the connection without responding. `hang` keeps the connection open and never responds. */
 export type FakeResponse = Reply | 'drop' | 'hang';
 
 interface Reply {

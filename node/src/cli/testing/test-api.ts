@@ -4,14 +4,14 @@ import { onTestFinished } from 'vitest';
 import { startFakeApi } from './fake-api.ts';
 import type { FakeResponse, FakeApi } from './fake-api.ts';
 
-/** The API sends these responses in order, and then repeats the last one. */
+/** Starts a fake API that sends the given responses in order, and then repeats the last response. */
 export async function apiWith(...responses: readonly FakeResponse[]): Promise<FakeApi> {
   const api = await startFakeApi(responses);
   onTestFinished(api.close);
   return api;
 }
 
-/** Like `apiWith`, for responses with status 200 and these bodies. */
+/** Like `apiWith`, but sends each of the given bodies with status 200. */
 export async function apiWithBodies(...bodies: readonly unknown[]): Promise<FakeApi> {
   return apiWith(...bodies.map((body) => ({ status: 200, body })));
 }
