@@ -35,7 +35,7 @@ function rejectNextDocument({ nodes }: ChunkCluster): void {
   });
 }
 
-it('deletes orphaned checkpoint parts of a previous leader, but keeps recent, future and unrecognised objects', async () => {
+it("deletes a previous leader's checkpoint parts only if they are orphaned and old enough", async () => {
   const chunks = await start(5 * hourMs);
   const { clusterId, index } = await checkpointWith(chunks, 'a');
   const { bucket, cluster } = chunks;
@@ -56,7 +56,7 @@ it('deletes orphaned checkpoint parts of a previous leader, but keeps recent, fu
   expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
 });
 
-it('deletes the parts of a corrupt checkpoint once no recent checkpoint references them', async () => {
+it("deletes a corrupt checkpoint's parts once no recent checkpoint references those parts", async () => {
   const chunks = await start(5 * hourMs);
   const [old] = (await checkpointWith(chunks, 'a')).parts;
   await idleFor(chunks, 6 * 60, 60);
@@ -85,7 +85,7 @@ it('if a checkpoint is stored on the second attempt, it does not list itself as 
   expect(await unneeded(chunks)).toEqual([]);
 });
 
-it('garbage is deleted an hour after it was first listed, even if it is listed again', async () => {
+it('an object is deleted an hour after it is first listed as garbage, even if it is listed again', async () => {
   const chunks = await start(Number.MAX_SAFE_INTEGER);
   const [first] = chunks.objects('/checkpoints/');
   await checkpointWith(chunks, 'a');

@@ -26,7 +26,7 @@ function newGuard() {
   return { bucket, requests, guard };
 }
 
-it('allows formation with an empty object store, and rejects it if the store contains another cluster', async () => {
+it('allows formation if the object store is empty, but not if it contains another cluster', async () => {
   const { bucket, guard } = newGuard();
   expect(await guard.rejectionReason()).toBeUndefined();
   bucket.put(clusterManifestName(clusterId, 1), new Uint8Array(1), 0);

@@ -22,7 +22,7 @@ const dayMs = 86_400_000;
 const call = { timeoutMs: 20_000 };
 const query = { ...call, consistency: 'linearizable' } as const;
 
-/** Starts a cluster whose scheduled checkpoints are so rare that a backup has to request a checkpoint. */
+/** Starts a cluster with a very long checkpoint interval, so that each backup must request its own checkpoint. */
 async function start(
   policy: Partial<BackupPolicy> = {},
   more: Partial<ChunkClusterOptions> & Pick<TestBackups, 'faults' | 'onStore'> = {},
@@ -108,7 +108,7 @@ describe('a backup (M-I10)', () => {
     await during(chunks, member.driver.propose({ type: 'putCache', cache }));
     await during(chunks, member.driver.propose({ type: 'denyTokens', ids: [id], nowMs }));
     await chunks.until(
-      'the map',
+      'the new cluster map is published',
       () => chunks.objects(`cluster/${String(volume.map?.epoch).padStart(16, '0')}`).length > 0,
     );
     for (const name of chunks.objects('/manifests/cluster/')) if (!published.includes(name)) chunks.bucket.delete(name);
@@ -119,7 +119,7 @@ describe('a backup (M-I10)', () => {
     expect(isClusterMap(map)).toBe(true);
   });
 
-  it('can be restored only with --backup, and that flag is rejected for a store without backups', async () => {
+  it('is restored only with --backup, which is rejected if the store contains no backups', async () => {
     const { chunks, bucket, run } = await start();
     await run('create', 'first');
     for (const options of [{}, { cluster: 'c0ffee' }])
@@ -127,7 +127,7 @@ describe('a backup (M-I10)', () => {
     await expect(restoreInto(chunks.bucket, 0, { backup: 'latest' })).rejects.toThrow('omit --backup');
   });
 
-  it('copies each chunk only once, and stores its manifest after all its objects', async () => {
+  it('copies each chunk only once, and writes the manifest last', async () => {
     const puts: string[] = [];
     const faults: ObjectFaults = {
       next: (operation, name) => {
@@ -146,7 +146,7 @@ describe('a backup (M-I10)', () => {
     expect(copiedBytes).toBeLessThan(bytes);
   });
 
-  it('is resumed by the next meta group leader if the node that runs it fails', async () => {
+  it('is resumed by the next meta group leader if the current leader fails', async () => {
     let isHung = true;
     let isReached = false;
     const faults: ObjectFaults = {
@@ -159,7 +159,7 @@ describe('a backup (M-I10)', () => {
     const { chunks, bucket, submit, ended, run } = await start({}, { ...small, nodes: 3, faults });
     await addChunk(chunks, 0);
     const { id } = await submit('create', 'first');
-    await chunks.until('the copy', () => isReached);
+    await chunks.until('the backup starts to copy a chunk', () => isReached);
     isHung = false;
     expect(namesIn(bucket, 'backups/')).toEqual([]);
     expect((await submit('create', 'first')).id).toBe(id);
@@ -195,7 +195,7 @@ it.each(['/chunks/', '/checkpoint-rows/'])(
   },
 );
 
-it('a backup gives its objects the same lock as its manifest, and reports a problem if that fails', async () => {
+it("a backup extends the manifest's object lock to all its objects, and reports a problem if it cannot", async () => {
   const lock = { mode: 'COMPLIANCE', untilMs: Date.UTC(2100, 0) } as const;
   const locks = new Map<string, ObjectLock>();
   let isAllowed = false;
@@ -304,7 +304,7 @@ describe('pruning (M-I11)', () => {
     expect((await status()).problem).toBeUndefined();
   });
 
-  it('keeps the backups of the cluster from which this cluster was restored', async () => {
+  it("keeps the source cluster's backups if this cluster was restored from another cluster", async () => {
     const { chunks, bucket, run } = await start({}, small);
     await addChunk(chunks, 0);
     await run('create', 'source');
