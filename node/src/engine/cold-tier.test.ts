@@ -19,7 +19,10 @@ import { stateReader } from './storage/state-reader.ts';
 import { create, engineAt, formedCluster, read, write } from './testing/engine-client.ts';
 import type { TestCluster } from './testing/test-cluster.ts';
 
-/** An in-memory cold tier for one shard, filled by retired generations. A test can queue its next responses. */
+/**
+ * An in-memory cold tier for one shard, which stores the rows of retired generations. A test can queue the responses
+ * that it returns next.
+ */
 class TestChunks {
   readonly #chunks = new MemoryChunks();
   #runs: readonly ChunkRun[] = [];
@@ -64,7 +67,7 @@ async function coldCluster(nodes = 3): Promise<{ cluster: TestCluster; chunks: T
   return { cluster, chunks };
 }
 
-it('every node can read a cold link, and its code stays reserved before and after the link is deleted', async () => {
+it("every node can read a cold link, and the link's code stays reserved even after deletion", async () => {
   const { cluster, chunks } = await coldCluster();
   for (const code of ['a', 'b', 'c']) await write(cluster, engineAt(cluster, 0), create(code, `https://${code}/`));
   await chunks.retire(cluster, 1);
@@ -117,7 +120,7 @@ it('in a batch create, regenerates a code only if a chunk may contain it', async
   expect(await read(cluster, engineAt(cluster, 2), second?.[2] ?? '')).toMatchObject({ kind: 'link' });
 });
 
-it('while chunks are unavailable, batched writes to keys succeed unless their condition needs a cold row', async () => {
+it('while chunks are unavailable, a key write in a batch succeeds unless its condition depends on a cold row', async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), kvPut('cold', 'x'.repeat(100_000)));
   await chunks.retire(cluster, 1);
@@ -167,7 +170,7 @@ it('retries a read when the chunk set has changed', async () => {
   expect(chunks.queries.length).toBe(requestCount + 3);
 });
 
-it("regenerates a code if it matches a chunk filter, but checks the chunk's rows after eight attempts", async () => {
+it("regenerates a code that matches a chunk filter, and reads the chunk's rows only after eight such attempts", async () => {
   const { cluster, chunks } = await coldCluster();
   await write(cluster, engineAt(cluster, 0), create('a', 'https://a/'));
   await chunks.retire(cluster, 1);

@@ -55,7 +55,7 @@ describe('nodes with an object store', () => {
     });
   });
 
-  it('read a chunk from a local copy if possible, otherwise from a holder, and otherwise from the object store', async () => {
+  it('read a chunk from the first available source: a local copy, a holder or the object store', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3 });
     await load(chunks, 0, 30);
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
@@ -89,7 +89,7 @@ describe('nodes with an object store', () => {
     const before = await drawn(300);
     await chunks.until('a chunk', () => chunksOf(chunks.nodes[0]) >= 1 && isQuiet(chunks));
     for (const node of chunks.nodes) node.tiers.length = 0;
-    // Some of these codes are false positives: a filter reports them although they are not in the chunk.
+    // Some of these codes are false positives: they match a filter although they are not in the chunk.
     const after = await drawn(1000);
     expect(new Set([...before, ...after]).size).toBe(1300);
     expect(chunks.nodes.flatMap(({ tiers }) => tiers).length).toBe(1);
@@ -111,7 +111,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('verify all rows of a downloaded copy before they serve it or report it', async () => {
+  it('verify all rows of a downloaded copy before they serve or report the copy', async () => {
     let flips = 0;
     let isRead = false;
     const faults = {
@@ -151,7 +151,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('keep every row while the store is unavailable, and resume when it returns', async () => {
+  it('keep every row while the object store is unavailable, and resume uploads after it recovers', async () => {
     let isUnavailable = true;
     const faults = { next: () => ({ delayMs: 0, fault: isUnavailable ? ('torn' as const) : undefined }) };
     const chunks = await ChunkCluster.start({ nodes: 3, faults });
@@ -164,7 +164,7 @@ describe('nodes with an object store', () => {
     await readAll(chunks, 30);
   });
 
-  it('vote on digests but do not write to the object store until the store has passed the safety check', async () => {
+  it('vote on digests immediately, but write to the object store only after it passes the safety check', async () => {
     const chunks = await ChunkCluster.start({
       nodes: 3,
       checkpointEveryMs: 1,
@@ -210,7 +210,7 @@ describe('nodes with an object store', () => {
     for (const node of chunks.nodes) node.mayWrite = false;
     await load(chunks, 0, 30);
     await roundsIn(3);
-    expect(await roundsIn(10), 'while a generation waits for the store').toBeGreaterThan(30);
+    expect(await roundsIn(10), 'polling is frequent while a generation waits for the object store').toBeGreaterThan(30);
     for (const { driver } of chunks.nodes) driver.stop();
   });
 });

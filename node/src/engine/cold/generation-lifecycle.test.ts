@@ -24,12 +24,12 @@ async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Pr
 }
 
 /**
- * Checks that the node takes part in the lifecycle. First, the generations in progress must retire. The check then
- * seals a new generation, which cannot retire without this node's vote.
+ * Checks that the node takes part in the generation lifecycle. The check waits for the sealed generations to retire,
+ * and then seals a new generation that cannot retire without this node's vote.
  */
 async function expectDuties(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
   const replica = lifecycle.replica(node)?.key.replicaId;
-  await lifecycle.chunks.until('its votes', () =>
+  await lifecycle.chunks.until('the node to vote on every generation', () =>
     lifecycle.records().generations.every(({ votes }) => votes.some((vote) => vote.replica === replica)),
   );
   lifecycle.release();
@@ -56,7 +56,9 @@ interface Absence {
   readonly config?: Partial<EngineConfig>;
 }
 
-/** A node becomes OUT after a few seconds, so that the cluster continues without it. */
+/**
+ * With these settings, a partitioned node becomes OUT after a few seconds, so that the cluster continues without it.
+ */
 const config = { ring: { suspectAfterMs: 1_000, downAfterMs: 2_000, outAfterMs: 3_000, brakePercent: 34 } };
 
 const absences: readonly Absence[] = [
@@ -69,10 +71,10 @@ const absences: readonly Absence[] = [
   { across: 'MERGED', from: 'merging', to: 'merged' },
   { across: 'REPLACE', from: 'merged', to: 'replaced' },
   { across: 'all steps', from: 'active', to: 'replaced', config },
-  { across: 'all steps as the former leader', from: 'active', to: 'replaced', leads: true, config },
-  { across: 'all steps with its drivers running', from: 'sealed', to: 'replaced', works: true, config },
+  { across: 'all steps; it was the leader', from: 'active', to: 'replaced', leads: true, config },
+  { across: 'all steps; its drivers kept running', from: 'sealed', to: 'replaced', works: true, config },
   {
-    across: 'all steps as leader, with its drivers running',
+    across: 'all steps; it was the leader and its drivers kept running',
     from: 'sealed',
     to: 'replaced',
     leads: true,
@@ -94,7 +96,7 @@ describe('C9 and CL-I15: a replica that was partitioned', () => {
     await lifecycle.compact();
     lifecycle.rejoin(node);
     await expectConverged(lifecycle, node);
-    expect(lifecycle.replica(node)?.machine.slot, 'by a snapshot').not.toBe(before);
+    expect(lifecycle.replica(node)?.machine.slot, 'a snapshot has replaced the slot').not.toBe(before);
     node.isUnavailable = false;
     await lifecycle.rounds(1);
     expect(lifecycle.stage()).toBe(absence.to);
@@ -113,22 +115,22 @@ describe('C9 and CL-I15: a new learner', () => {
       const leaving = lifecycle.follower;
       const node = lifecycle.chunks.join();
       const { nodeId } = leaving.engine;
-      await cluster.until('it to be a member', () => node.engine.volume.map !== undefined);
+      await cluster.until('the new node to become a member', () => node.engine.volume.map !== undefined);
       const ordered = lifecycle.leader.engine.member.driver.propose({
         type: 'setNodeState',
         nodeId,
         state: 'draining',
       });
-      await cluster.until('its replica', () => lifecycle.replica(node) !== undefined);
+      await cluster.until('the new node to have a replica', () => lifecycle.replica(node) !== undefined);
       expect(await ordered).toMatchObject({ ok: true });
       expect(lifecycle.replica(node)?.machine.appliedIndex).toBe(0);
       await expectConverged(lifecycle, node);
-      await cluster.until('its vote', () => {
+      await cluster.until('the new replica to become a voter', () => {
         const { key, machine } = defined(lifecycle.replica(node), 'replica');
         const { voters, votersOutgoing } = machine.confState;
         return voters.includes(key.replicaId) && voters.length === 3 && votersOutgoing.length === 0;
       });
-      await cluster.until('the other replica to be removed', () => lifecycle.replica(leaving) === undefined);
+      await cluster.until('the old replica to be removed', () => lifecycle.replica(leaving) === undefined);
       lifecycle.leave(leaving, false);
       await lifecycle.rounds(1);
       expect(lifecycle.stage()).toBe(stage);

@@ -24,7 +24,7 @@ function queue() {
   return { begun, start, end };
 }
 
-it('runs tasks in the order in which they were queued, and ignores a name that is already queued or running', async () => {
+it('runs tasks in queue order, and ignores a task whose name is already queued or running', async () => {
   const { begun, start, end } = queue();
   for (const name of 'abacb') start(name);
   for (let i = 0; i < 5; i++) await end();
@@ -41,7 +41,7 @@ it('runs the next step of an old generation before the first step of a newer one
   expect(begun).toEqual(['export 1', 'export 2', 'readback 1', 'export 3']);
 });
 
-it('gives priority to retrying failed work over work that was queued later', async () => {
+it('retries failed work before it starts work that was queued after the failure', async () => {
   const { begun, start, end } = queue();
   start('old', 1);
   start('second', 2);

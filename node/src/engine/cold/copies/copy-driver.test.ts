@@ -10,7 +10,7 @@ import { ShardWatch } from '../base/shard-watch.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { CopyDriver } from './copy-driver.ts';
 
-it('gives priority to a chunk that blocks a retirement, even if other chunks were queued earlier', async () => {
+it('first copies a chunk that a generation needs in order to retire, even if other chunks were queued earlier', async () => {
   const cluster = await ChunkCluster.start({ nodes: 1 });
   const { context, files } = defined(cluster.nodes[0], 'node');
   const role = defined(await new RoleReader(context, 1).read(), 'role');

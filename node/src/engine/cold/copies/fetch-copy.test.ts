@@ -24,7 +24,7 @@ it('starts copying a chunk only if the disk has space for the whole chunk', asyn
   await fetchWith(bytes.length);
   expect(files.files.has('one')).toBe(true);
   await files.remove('one');
-  // The space check does not apply if the copy blocks the retirement of a generation. Otherwise a full disk could never
+  // The space check is skipped if a generation cannot retire without this copy. Otherwise a full disk could never
   // recover, because hot rows are deleted only after all copies of their chunk exist.
   await fetchWith(0, { freesRows: true });
   expect(files.files.has('one')).toBe(true);
