@@ -37,7 +37,7 @@ async function get<T = Api.ClickStats>(path: string, token = apiToken): Promise<
   return (await api.request('GET', `/api/v1/${path}`, { token })).body as T;
 }
 
-test('returns all-time totals, and the series and breakdowns of a period', async () => {
+test('returns all-time totals, along with a time series and breakdowns for the requested period', async () => {
   await add(
     'hello',
     { count: 3, userAgent: userAgents.iPhone, country: 'de', referrer: 'https://news.example/a' },
@@ -123,7 +123,7 @@ test("a tag's statistics include the clicks of expired links, but not of deleted
   expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0 });
 });
 
-test('keeps 50 referrers per day, returns at most 100 per period, and counts the rest as "other"', async () => {
+test('stores up to 50 referrers per day and returns up to 100 per period; the rest count as "other"', async () => {
   const visits = Array.from({ length: 300 }, (_, i) => ({
     at: `2030-03-0${1 + (i % 3)}`,
     referrer: `https://h${i}.example/`,
@@ -167,7 +167,7 @@ test.each([
   ['from=2020-01-01', 422, 'maximum by day is 1100'],
   ['from=2029-01-01&interval=hour', 422, 'maximum by hour is 92'],
   ['creatorId=%00', 422, 'control character'],
-])('rejects %s', async (query, status, detail) => {
+])('rejects the query %s', async (query, status, detail) => {
   expect(await get(`clicks?${query}`)).toMatchObject({ status, detail: expect.stringContaining(detail) });
 });
 
@@ -176,7 +176,7 @@ test('below feature level 4, a statistics request fails, and the error names the
   expect(await get('clicks?code=hello')).toMatchObject({ status: 412, detail: expect.stringContaining('level 4') });
 });
 
-test('callers see the clicks of a link only if they may read it, and only administrators can import clicks', async () => {
+test("reading a link's clicks requires read access to the link, and importing clicks requires an administrator", async () => {
   await create('other', 'bob', ['b']);
   await add('hello', { count: 2 });
   await add('other', { count: 7 });
@@ -226,7 +226,7 @@ test('search results and tags can be sorted by clicks, with unclicked links last
   ]);
 });
 
-test('an import that is retried with its idempotency key counts once', async () => {
+test('if an import is retried with the same idempotency key, its clicks are counted only once', async () => {
   const visits = Array.from({ length: 500 }, (_, day) => ({ at: new Date(Date.UTC(2028, 0, day)).toISOString() }));
   const request = { body: { code: 'hello', visits }, token: adminToken, headers: { 'idempotency-key': 'once' } };
   for (let i = 0; i < 2; i++) expect((await api.request('POST', '/api/v1/clicks:import', request)).status).toBe(200);

@@ -35,7 +35,7 @@ test('each domain has its own codes, and its links remain after the domain is re
   expect((await get('hello@bücher.example')).body).toEqual(created.body);
 });
 
-test('a retry with the same idempotency key returns the same code, but fails if it names a different domain', async () => {
+test('a retry with the same idempotency key returns the same code, and a retry for another domain fails', async () => {
   const { put, create } = await start();
   await put('a.example');
   await put('b.example');
@@ -100,7 +100,7 @@ test('codes may contain letters of any script, are normalized to NFC, and are li
   expect((await request('GET', '/api/v1/links:search?q=caf%C3%A9')).body).toMatchObject({ links: [{ code: 'café' }] });
 });
 
-test('below feature level 4, a write never reaches a shard if it has a domain or a non-ASCII code', async () => {
+test('below feature level 4, a write with a domain or a non-ASCII code is rejected before it reaches a shard', async () => {
   const { request, put, create, shards } = await start();
   shards.level = 3;
   const responses = [await put('a.example'), await create({ code: 'é' }), await create({ domain: 'a.example' })];

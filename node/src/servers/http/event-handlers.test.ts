@@ -63,7 +63,7 @@ it('pages through the events of all shards in either order, and applies filters'
   expect(await allPages(`${created}&since=2030-01-01T00:00:44Z`)).toEqual(['z43', 'z44']);
 });
 
-it('never skips an event of a shard whose clock is behind', async () => {
+it("if a shard's clock is behind, a cursor still does not skip the shard's events", async () => {
   await create('a1');
   api.shards.nowMs += 60_000;
   await create('z1');
