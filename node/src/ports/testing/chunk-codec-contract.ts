@@ -8,7 +8,7 @@ import type { ChunkCodec } from '../../core/chunk/format/chunk-codec.ts';
 const sentence = utf8('the quick brown fox jumps over the lazy dog; ');
 const text = concatBytes(...Array.from({ length: 200 }, () => sentence));
 
-/** Tests that every ChunkCodec must pass. */
+/** Registers the tests that every ChunkCodec must pass. */
 export function describeChunkCodecContract(name: string, codec: ChunkCodec): void {
   describe(`${name} implements the ChunkCodec contract`, () => {
     it('round-trips with and without a dictionary', () => {
@@ -45,7 +45,7 @@ export function describeChunkCodecContract(name: string, codec: ChunkCodec): voi
       expect(() => codec.decompress(new Uint8Array(0), 5, undefined)).toThrow(DecodeError);
     });
 
-    it('does not allocate the huge window that a frame header claims', () => {
+    it('if a frame header declares a huge window, rejects the frame without allocating the window', () => {
       // These bytes are a frame header and one empty last block. The header declares no content length and a window of
       // 2 GiB (RFC 8878, 3.1.1).
       const greedy = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xa8, 0x01, 0x00, 0x00);

@@ -12,7 +12,7 @@ export interface ChunkFilesFixture {
 
 const name = 'cluster/chunks/00000001/0000-ab.chunk';
 
-/** Tests that every implementation of ChunkFiles must pass. */
+/** Registers the tests that every implementation of ChunkFiles must pass. */
 export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFixture): void {
   describe(`${title} implements the ChunkFiles contract`, () => {
     let fixture: ChunkFilesFixture | undefined;
@@ -33,7 +33,7 @@ export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFix
       await write(files, name, 'abcdef');
       expect(await files.read(name, 0, 6)).toEqual(utf8('abcdef'));
       expect(await files.read(name, 2, 3)).toEqual(utf8('cde'));
-      expect(await files.read(name, 4, 3), 'past the end').toBeUndefined();
+      expect(await files.read(name, 4, 3), 'a read past the end of the copy returns undefined').toBeUndefined();
       expect(await files.read('other', 0, 1)).toBeUndefined();
       expect(await files.list()).toEqual([{ name, sizeBytes: 6 }]);
     });

@@ -8,11 +8,11 @@ export interface KvEngineFixture {
   /** Opens the store. Every call opens the same data. */
   open(): Promise<KvEngine>;
   /**
-   * Stops the store as kill -9 would, and reopens it. Data that is not durable may be lost. Undefined if the fixture
-   * cannot simulate a crash.
+   * Stops the store as kill -9 would, and reopens it. Data that is not durable may be lost. This property is undefined
+   * if the fixture cannot simulate a crash.
    */
   readonly crashAndReopen?: ((engine: KvEngine) => Promise<KvEngine>) | undefined;
-  /** Removes everything. */
+  /** Deletes all of the store's data. */
   dispose(): Promise<void>;
 }
 
@@ -89,7 +89,7 @@ function describePoints(engine: () => KvEngine): void {
       expect(store.getMany('raft', [])).toEqual([]);
     });
 
-    it('makes a batch visible atomically, and only when it is written', () => {
+    it('applies a batch atomically, and not before the batch is written', () => {
       const store = engine();
       putAll(store, 'state', { gone: 'x' });
       const batch = store.batch();
@@ -105,7 +105,7 @@ function describePoints(engine: () => KvEngine): void {
       expect(getText(store, 'state', 'gone')).toBeUndefined();
     });
 
-    it('applies the operations of a batch in their order', () => {
+    it('applies the operations of a batch in order', () => {
       const store = engine();
       const batch = store.batch();
       batch.put('state', utf8('k'), utf8('1'));
@@ -139,7 +139,7 @@ function describePoints(engine: () => KvEngine): void {
       expect(() => batch.put('state', utf8('k'), utf8('2'))).toThrow(/written/);
     });
 
-    it('accepts an empty batch, empty values, and keys and values of any bytes', () => {
+    it('accepts an empty batch, empty values, and arbitrary bytes in keys and values', () => {
       const store = engine();
       store.write(store.batch(), { sync: true });
       const batch = store.batch();
@@ -203,7 +203,7 @@ function describeScans(engine: () => KvEngine): void {
       expect(store.scan('state', range('a', 'z'), { limit: 0 })).toEqual([]);
     });
 
-    it('stops after the row that exceeds maxBytes', () => {
+    it('stops after the row that takes the total size over maxBytes', () => {
       const store = engine();
       putAll(store, 'state', { a: 'x'.repeat(99), b: 'x'.repeat(99), c: 'x'.repeat(99) });
       expect(store.scan('state', range('a', 'z'), { limit: 9, maxBytes: 1 })).toHaveLength(1);
@@ -286,7 +286,7 @@ function describeCursors(engine: () => KvEngine): void {
       expect(found).toEqual(keys.map((key) => `${key}=old`));
     });
 
-    it('seek forwards and backwards within their snapshot, even from the end', () => {
+    it('seek forwards and backwards within their snapshot, even after reaching the end', () => {
       const store = engine();
       putAll(store, 'state', { a: '1', c: '3', e: '5', z: 'outside' });
       const cursor = store.cursor('state', range('a', 'z'));
@@ -303,7 +303,7 @@ function describeCursors(engine: () => KvEngine): void {
       cursor.close();
     });
 
-    it('end a page after the row that exceeds the byte limit, and continue with the next row', () => {
+    it('end a page once its total size exceeds the byte limit, and start the next page at the next row', () => {
       const store = engine();
       const half = 'x'.repeat(cursorPageBytes / 2 - 1);
       putAll(store, 'state', { a: half, b: half, c: '3', d: half.repeat(3), e: '5' });
@@ -369,11 +369,11 @@ function describeDurability(engine: () => KvEngine, reopen: () => Promise<void>,
       for (const column of columns) expect(getText(engine(), column, 'k')).toBe(column);
     });
 
-    it('keeps each synchronous write and all earlier writes across a crash', async (context) => {
+    it('after a crash, keeps every write up to and including the last synchronous write', async (context) => {
       putAll(engine(), 'state', { before: '1' });
       putAll(engine(), 'raft', { synced: '2' }, true);
       putAll(engine(), 'state', { after: '3' });
-      if (!(await crash())) return context.skip('this fixture cannot crash');
+      if (!(await crash())) return context.skip('this fixture cannot simulate a crash');
       expect(getText(engine(), 'state', 'before')).toBe('1');
       expect(getText(engine(), 'raft', 'synced')).toBe('2');
     });
