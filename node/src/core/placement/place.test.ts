@@ -64,7 +64,8 @@ describe('placement (P-I1)', () => {
             const zone = nodes.find((one) => one.id === node)?.zone ?? '';
             used.set(zone, (used.get(zone) ?? 0) + 1);
           }
-          // If a zone still has an unused node, no other zone has more than one copy more than that zone.
+          // Copies are balanced over zones: a zone can be two or more copies behind another zone only if all its nodes
+          // are in use.
           for (const [zone, size] of sizes) {
             const here = used.get(zone) ?? 0;
             if (here < size) expect(Math.max(0, ...used.values())).toBeLessThanOrEqual(here + 1);

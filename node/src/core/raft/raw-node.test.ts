@@ -17,7 +17,7 @@ describe('proposals', () => {
     for (const member of network.members.values()) expect(member.appliedTexts()).toEqual(['a', 'b', 'c']);
   });
 
-  it('are forwarded by followers, unless that is disabled', () => {
+  it('are forwarded by followers, unless forwarding is disabled', () => {
     const forwarding = new Network([1, 2, 3]);
     forwarding.elect(1);
     expect(forwarding.get(2).node.propose([bytes('x')])).toBe('ok');
@@ -115,7 +115,7 @@ describe('a read index', () => {
     expect(leader.node.basicStatus().role).toBe('follower');
   });
 
-  it('is obtained from the leader if a follower requests it', () => {
+  it('is fetched from the leader when the read arrives at a follower', () => {
     const network = new Network([1, 2, 3]);
     network.elect(1);
     network.get(3).node.readIndex(bytes('ctx'));
@@ -157,7 +157,7 @@ describe('a read index', () => {
 });
 
 describe('a restart', () => {
-  it('preserves term, vote, log and commit index, and emits no entry twice', () => {
+  it('preserves the term, vote, log and commit index, and does not emit any entry twice', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     leader.node.propose([bytes('a')]);
@@ -172,7 +172,7 @@ describe('a restart', () => {
 });
 
 describe('flow control', () => {
-  it('stops sending when the byte window is full and resumes with acknowledgements', () => {
+  it('stops sending when the in-flight byte limit is reached, and resumes when acknowledgements arrive', () => {
     const network = new Network([1, 2], { maxInflightBytes: 100, maxSizePerMsgBytes: 0 });
     const leader = network.elect(1);
     network.settle();
@@ -184,7 +184,7 @@ describe('flow control', () => {
     expect(network.get(2).applied.length).toBe(6);
   });
 
-  it('emits committed entries up to the limit, and more only after those are applied', () => {
+  it('emits committed entries up to the size limit, and emits more only after the earlier entries are applied', () => {
     const storage = emptyStorage(votersOnly([1]));
     const config = { ...testConfig, id: 1, storage, asyncStorageWrites: true, maxCommittedSizePerReadyBytes: 250 };
     const node = new RawNode(config);
@@ -267,7 +267,7 @@ describe('a joint configuration', () => {
     expect(leader.node.status().confState).toEqual(votersOnly([1, 2, 4]));
   });
 
-  it('is left on request when it was entered explicitly, and survives a restart', () => {
+  it('survives a restart and is left only on request, if the transition is jointExplicit', () => {
     const network = new Network([1, 2, 3]);
     const leader = network.elect(1);
     leader.node.proposeConfChange(confChangeV2(swap, { transition: 'jointExplicit' }));

@@ -38,18 +38,15 @@ describe('servers with pre-vote and different terms (etcd#8243, etcd#8501, openr
     expect(network.get(1).node.basicStatus()).toMatchObject({ role: 'leader', hardState: { term: 8 } });
   });
 
-  it.each(['MsgApp', 'MsgHeartbeat'] as const)(
-    'if a stale leader sends %s, it learns the current term from the response',
-    (type) => {
-      const member = loneMember({ log: [5], config: { preVote: true } });
-      member.node.step(messageFrom(2, type, { term: 3, index: 1, logTerm: 5 }));
-      const [response] = sent(member, 'MsgAppResp');
-      expect(response).toMatchObject({ to: 2, term: 5 });
-      const leader = winElection(loneMember({ log: [2], config: { preVote: true } }), 2);
-      leader.node.step(messageFrom(3, 'MsgAppResp', { term: response?.term ?? 0 }));
-      expect(leader.node.basicStatus()).toMatchObject({ role: 'follower', hardState: { term: 5 } });
-    },
-  );
+  it.each(['MsgApp', 'MsgHeartbeat'] as const)('return the current term to a stale leader that sends %s', (type) => {
+    const member = loneMember({ log: [5], config: { preVote: true } });
+    member.node.step(messageFrom(2, type, { term: 3, index: 1, logTerm: 5 }));
+    const [response] = sent(member, 'MsgAppResp');
+    expect(response).toMatchObject({ to: 2, term: 5 });
+    const leader = winElection(loneMember({ log: [2], config: { preVote: true } }), 2);
+    leader.node.step(messageFrom(3, 'MsgAppResp', { term: response?.term ?? 0 }));
+    expect(leader.node.basicStatus()).toMatchObject({ role: 'follower', hardState: { term: 5 } });
+  });
 });
 
 it('a leader that steps down after losing its quorum clears its leader ID (etcd#8334, raft-rs#83)', () => {
@@ -63,8 +60,8 @@ it('a leader that steps down after losing its quorum clears its leader ID (etcd#
   expect(sent(member, 'MsgPreVoteResp')).toMatchObject([{ to: 2, reject: false }]);
 });
 
-describe('a server does not vote twice in one term (CCF pre_vote_double_leader)', () => {
-  it('if it is a candidate that becomes a follower in that term', () => {
+describe('protection against voting twice in one term (CCF pre_vote_double_leader)', () => {
+  it('a candidate that becomes a follower in the same term does not vote again', () => {
     const member = loneMember();
     member.node.campaign();
     member.drain();
@@ -74,7 +71,7 @@ describe('a server does not vote twice in one term (CCF pre_vote_double_leader)'
     expect(sent(member, 'MsgVoteResp')).toMatchObject([{ to: 2, reject: true }]);
   });
 
-  it('if it is a leader that steps down in that term', () => {
+  it('a leader that steps down in the same term does not vote again', () => {
     const member = winElection(loneMember({ config: { checkQuorum: true } }), 2);
     tickTimes(member, electionTicks);
     member.drain();
@@ -83,7 +80,7 @@ describe('a server does not vote twice in one term (CCF pre_vote_double_leader)'
     expect(sent(member, 'MsgVoteResp')).toMatchObject([{ to: 3, reject: true }]);
   });
 
-  it('if it becomes a pre-candidate after voting for another candidate', () => {
+  it('a server that votes for another candidate and then becomes a pre-candidate does not vote again', () => {
     const member = loneMember({ config: { preVote: true } });
     member.node.step(messageFrom(2, 'MsgVote', { term: 1 }));
     member.drain();
@@ -95,7 +92,7 @@ describe('a server does not vote twice in one term (CCF pre_vote_double_leader)'
   });
 });
 
-it('if only one follower can reach the leader, a connected majority can still elect a new one (openraft#2080)', () => {
+it('if only one follower can reach the leader, a connected majority can still elect a new leader (openraft#2080)', () => {
   for (const preVote of [false, true]) {
     const network = new Network([1, 2, 3, 4, 5], { checkQuorum: true, preVote, random: seededRandom(11) });
     network.elect(1);
@@ -122,7 +119,7 @@ describe('a learner (raft-rs#57, etcd#10998, redpanda#8495)', () => {
     const leader = network.elect(1);
     leader.node.proposeConfChange(confChangeV1('addLearnerNode', 3));
     network.settle();
-    // Replica 3 becomes a voter again, but only replicas 1 and 2 learn of it before replica 1 dies.
+    // Replica 3 is promoted back to voter, but only replicas 1 and 2 receive that change before replica 1 fails.
     network.isolate(3);
     leader.node.proposeConfChange(confChangeV1('addNode', 3));
     network.settle();
@@ -145,7 +142,10 @@ describe('a learner (raft-rs#57, etcd#10998, redpanda#8495)', () => {
 });
 
 describe('a server with an unapplied configuration change (raft-rs#221, etcd#7625)', () => {
-  /** Creates a follower that has stored and committed a change, while its slow state machine has not applied it yet. */
+  /**
+   * Creates a follower that has stored and committed a configuration change. Its slow state machine has not applied the
+   * change yet.
+   */
   function slowFollower(): { readonly node: RawNode; readonly applying: readonly Message[] } {
     const storage = emptyStorage(votersOnly([1, 2, 3]));
     const node = new RawNode({ ...testConfig, id: 1, storage, asyncStorageWrites: true });

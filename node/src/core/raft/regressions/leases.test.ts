@@ -5,7 +5,10 @@ import { resolveConfig } from '../state/config.ts';
 import { bytes, emptyStorage, Network, testConfig, votersOnly } from '../testing/network.ts';
 import { seededRandom } from '../testing/prng.ts';
 
-/** Pauses the leader, replica 1, as a long garbage collection would, until a new leader has committed a write. */
+/**
+ * Pauses the leader (replica 1) until a new leader has committed a write. This simulates a long garbage collection
+ * pause.
+ */
 function pausedLeader(readOnlyOption: 'safe' | 'leaseBased'): Network {
   const network = new Network([1, 2, 3], { checkQuorum: true, readOnlyOption, random: seededRandom(5) });
   network.elect(1);
@@ -35,7 +38,7 @@ it('a paused leader does not serve stale reads (tikv#964, sofa-jraft#34, etcd#20
   expect(old.readStates).toEqual([]);
 });
 
-it('lease-based reads can be stale, so reads are confirmed by a quorum by default (sofa-jraft#26)', () => {
+it('by default, a quorum confirms each read, because lease-based reads can be stale (sofa-jraft#26)', () => {
   const old = pausedLeader('leaseBased').get(1);
   old.node.readIndex(bytes('ctx'));
   old.drain();
