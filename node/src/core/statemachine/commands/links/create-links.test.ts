@@ -38,7 +38,7 @@ describe('a batch create with one idempotency key per link', () => {
     expect(together.applyAll(single('cccc3333', 0), single('dddd4444', 1))).toEqual(results);
   });
 
-  it('skips links whose idempotency keys are already stored, in either epoch and with any fingerprint', () => {
+  it('skips a link whose idempotency key was already used, even in the previous epoch or by a different request', () => {
     const shard = new TestShard();
     shard.apply(single('aaaa1111', 0));
     shard.timeMs += testWindowMs;
@@ -54,7 +54,7 @@ describe('a batch create with one idempotency key per link', () => {
     });
   });
 
-  it('does not record the idempotency key of a link that was not created, so that a retry can create it', () => {
+  it('does not record the idempotency key of a skipped link, so that a retry can create the link', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('aaaa1111'), batch(['aaaa1111', undefined]));
     expect(shard.apply(batch(['cccc3333', 'dddd4444']))).toMatchObject({ created: { notCreated: [] } });
@@ -128,7 +128,7 @@ describe('creating links in a batch', () => {
     });
   });
 
-  it('has no effect if the cold check is missing or stale', () => {
+  it("has no effect if the leader's check for cold rows is missing or stale", () => {
     const shard = new TestShard();
     shard.state.confState = { ...shard.state.confState, voters: [1, 2, 3] };
     shard.apply(createLinks(['aaaa1111']));
@@ -147,7 +147,7 @@ describe('creating links in a batch', () => {
 });
 
 describe('idempotency of a batch create', () => {
-  it('a retry returns the original results, even if its generated codes differ and a link has been deleted', () => {
+  it('a retry returns the original results, even if different codes were generated for the retry', () => {
     const shard = new TestShard();
     shard.apply(createLink('taken111'));
     const first = createLinks(['aaaa1111', 'taken111', undefined, 'bbbb2222']);

@@ -33,7 +33,7 @@ const visit = () => resolutionOf(shard.read({ type: 'link', code: 'a' }, shard.t
 const history = () => shard.read({ type: 'linkHistory', code: 'a' }, shard.timeMs);
 
 describe('transferLink', () => {
-  it('lists a cold link under its new owner, and preserves its create revision and history across a merge', async () => {
+  it("lists a link from a chunk under its new owner, and keeps the link's create revision and history", async () => {
     apply(createLink('a'));
     moveToChunk();
     const link = linkOf(transfer('bo'));
@@ -46,14 +46,14 @@ describe('transferLink', () => {
     expect([listed('ada'), listed('bo')]).toMatchObject([{ links: [{ code: 'a' }] }, { links: [] }]);
   });
 
-  it('keeps the new owner when an older version is restored', () => {
+  it('is not undone by restoring an older version of the link', () => {
     [createLink('a'), updateLink('a', { disabled: true })].forEach(apply);
     transfer('bo');
     expect(restore('ada', 1)).toEqual({ kind: 'notFound' });
     expect(linkOf(restore('bo', 1))).toMatchObject({ creatorId: 'bo', disabled: false });
   });
 
-  it('changes nothing if the owner is unchanged, ifCreator does not match, or the link is deleted', () => {
+  it('changes nothing if the new owner is the current owner, ifCreator does not match, or the link is deleted', () => {
     apply(createLink('a'));
     expect(linkOf(transfer('ada')).revision).toBe(1);
     expect(transfer('bo', 'bo')).toEqual({ kind: 'notFound' });
@@ -80,15 +80,12 @@ describe('blockLink', () => {
     expect(linkOf(block()).revision).toBe(revision);
   });
 
-  it.each([false, true])(
-    'can be undone, after which the link has disabled=%s again and stays unblocked if a version is restored',
-    (disabled) => {
-      [createLink('a'), updateLink('a', { disabled })].forEach(apply);
-      block();
-      for (const link of [linkOf(block(false)), linkOf(restore())])
-        expect([link.disabled, link.block]).toEqual([disabled, undefined]);
-    },
-  );
+  it.each([false, true])('can be undone, which returns the link to its previous state (disabled=%s)', (disabled) => {
+    [createLink('a'), updateLink('a', { disabled })].forEach(apply);
+    block();
+    for (const link of [linkOf(block(false)), linkOf(restore())])
+      expect([link.disabled, link.block]).toEqual([disabled, undefined]);
+  });
 
   it.each([
     ['before it expires', 'hot'],
@@ -117,7 +114,7 @@ describe('blockLink', () => {
     expect(linkOf(restore()).disabled).toBe(false);
   });
 
-  it('prevents a deleted link from being restored, and keeps its code reserved after a purge', () => {
+  it('prevents a deleted link from being restored, and keeps the code reserved even after the link is purged', () => {
     [createLink('a'), deleteLink('a')].forEach(apply);
     block();
     expect(restore()).toEqual({ kind: 'blocked' });

@@ -9,7 +9,7 @@ function rowsOf(shard: TestShard, namespace: number): number {
 }
 
 describe('creating a link', () => {
-  it('gives a code to exactly one of 1,000 creators that request it', () => {
+  it('succeeds for exactly one of 1,000 creators that request the same code', () => {
     const shard = new TestShard();
     const creates = Array.from({ length: 1000 }, (_, i) => createLink('promo', { creatorId: `creator ${i}` }));
     const results = shard.applyAll(...creates.slice(0, 600)).concat(shard.applyAll(...creates.slice(600)));
@@ -62,7 +62,7 @@ describe('creating a link', () => {
     expect(shard.apply({ ...draw, code: 'bbbb2222' })).toMatchObject({ link: { code: 'bbbb2222' } });
   });
 
-  it('never gives a deleted or expired code to another link', () => {
+  it('by default, never reuses the code of a deleted or expired link', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('deleted'), createLink('expired', { expiresAtMs: 1500 }), deleteLink('deleted'));
     shard.timeMs = 1500;
@@ -78,7 +78,7 @@ describe('creating a link', () => {
     }
   });
 
-  it("reuses a deleted or expired code if the policy allows it, and removes the old link's index rows", () => {
+  it('reuses the code of a deleted or expired link if the policy allows reuse', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('deleted'), createLink('expired', { expiresAtMs: 1500 }), deleteLink('deleted'));
     shard.timeMs = 1500;
@@ -112,7 +112,7 @@ describe('updating a link', () => {
     expect(shard.state.revision).toBe(3);
   });
 
-  it('moves the link in the expiry index', () => {
+  it("updates the link's entry in the expiry index", () => {
     const shard = new TestShard();
     shard.applyAll(createLink('a', { expiresAtMs: 1500 }), updateLink('a', { expiresAtMs: 3000 }));
     expect(shard.findExpired(2999)).toEqual([]);
@@ -151,7 +151,7 @@ describe('collecting an expired link', () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     const [found] = shard.findExpired(1500);
-    if (found === undefined) throw new Error('nothing was found');
+    if (found === undefined) throw new Error('the expiry scan found no link');
     shard.apply(updateLink('a', { expiresAtMs: 5000 }));
     shard.timeMs = 6000;
     expect(shard.apply(found)).toEqual({ kind: 'nothing' });
@@ -161,7 +161,7 @@ describe('collecting an expired link', () => {
     expect(shard.apply({ ...found, revision: 2, expiresAtMs: 5000 })).toEqual({ kind: 'nothing' });
   });
 
-  it("does nothing before the shard’s time reaches the expiry, even if the proposer's clock is ahead", () => {
+  it("does nothing until the shard’s time reaches the link's expiry time, even if the proposer's clock is ahead", () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { expiresAtMs: 1500 }));
     shard.timeMs = 1499;

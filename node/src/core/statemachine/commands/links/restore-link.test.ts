@@ -40,7 +40,7 @@ function actions(): readonly string[] {
   return result.kind === 'linkHistory' ? result.versions.map(({ action }) => action) : [];
 }
 
-it("if a link's versions are in separate chunks, a merge keeps its history, attributes and index rows", async () => {
+it("merging the chunks that hold a link's versions preserves the link's history, attributes and index rows", async () => {
   for (const command of [
     createLink('a', { attributes: { title: 'A' } }),
     updateLink('a', { disabled: true }),
@@ -70,14 +70,14 @@ it.each(['collected', 'in a chunk'])('if an expired link is %s, restoring it cle
   expect(trash()).toMatchObject({ removals: [] });
 });
 
-it('the history of a reused code neither shows nor restores the earlier link', () => {
+it('after a code is reused, the earlier link does not appear in the history and cannot be restored', () => {
   [createLink('a', { creatorId: 'bo' }), deleteLink('a'), createLink('a', { reuseDeadCodes: true })].forEach(apply);
   expect(actions()).toEqual(['created']);
   expect(trash()).toMatchObject({ removals: [] });
   expect(apply(restore(1))).toEqual({ kind: 'versionNotFound' });
 });
 
-it('cannot restore a link that was deleted while history was disabled', () => {
+it('a link that was deleted while history was disabled cannot be restored', () => {
   [createLink('a'), updateLink('a', { disabled: true })].forEach(apply);
   shard.apply(deleteLink('a'));
   expect(apply(restore())).toEqual({ kind: 'notFound' });
@@ -93,7 +93,7 @@ it('if a hot link moves to a chunk before a change is applied, the change must b
   expect(shard.apply(command)).toEqual({ kind: 'lookAgain' });
 });
 
-it("if a transaction changes a link many times, it includes the link's cold rows only once", () => {
+it("if a transaction changes a link many times, its log entry includes the link's cold rows only once", () => {
   [createLink('a'), updateLink('a', { attributes: { notes: 'n'.repeat(4000) } })].forEach(apply);
   moveToChunk();
   const parts = Array.from({ length: 100 }, () => updateLink('a', { disabled: true }));
@@ -103,7 +103,7 @@ it("if a transaction changes a link many times, it includes the link's cold rows
   expect(actions()).toEqual(['updated', 'updated', 'created']);
 });
 
-it('removes expired history and trash entries in a merge', async () => {
+it('a chunk merge removes expired history and trash entries', async () => {
   for (const command of [createLink('a'), deleteLink('a')]) {
     apply(command);
     moveToChunk();
