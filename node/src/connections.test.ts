@@ -16,8 +16,8 @@ let ports: Readonly<Record<'redirect' | 'api' | 'ops' | 'peer', number>>;
 const sockets: Socket[] = [];
 
 /**
- * Starts a node that is limited to 400 open files. That leaves 200 file descriptors for client connections, including
- * 50 for the APIs.
+ * Starts a node that is limited to 400 open files. This limit leaves 200 file descriptors for client connections, of
+ * which 50 are for the APIs.
  */
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'shortlink-connections-'));

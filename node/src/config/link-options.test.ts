@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { checkPublicUrl } from './link-options.ts';
 
 test.each(['', 'https://go.example.com', 'http://go/', 'https://example.com:8443/s/', 'http://[::1]:8080'])(
-  'accepts "%s"',
+  'accepts the public URL "%s"',
   (text) => expect(checkPublicUrl(text)).toBeUndefined(),
 );
 
@@ -15,4 +15,6 @@ test.each([
   'https://go/?a',
   'https://go/#',
   'https://go/"',
-])('rejects "%s" and gives an example', (text) => expect(checkPublicUrl(text)).toContain('https://go.example.com'));
+])('rejects the public URL "%s" and gives an example of a valid URL', (text) =>
+  expect(checkPublicUrl(text)).toContain('https://go.example.com'),
+);

@@ -29,7 +29,7 @@ function problems(sources: Parameters<typeof load>[0]): string[] {
 }
 
 describe('sources', () => {
-  test('the order of precedence is flags, environment variables, the file and then the defaults', () => {
+  test('flags override environment variables, which override the file, which overrides the defaults', () => {
     const yaml = 'redirect: { status: 301, threads: 3, maxAgeSeconds: 9 }';
     const env = { SHORTLINK_REDIRECT_STATUS: '307', SHORTLINK_REDIRECT_THREADS: '2' };
     const config = accepted({ argv: [...needed, '--redirect.status=308'], env, yaml });
@@ -86,7 +86,7 @@ describe('sources', () => {
   });
 });
 
-describe('problems', () => {
+describe('configuration errors', () => {
   test('are all reported at once, each with its source', () => {
     const found = problems({
       argv: ['--redirect.sttaus', '302', '--data.dir', ''],
@@ -105,7 +105,7 @@ describe('problems', () => {
     expect(found[0]).toContain('did you mean redirect.status?');
   });
 
-  test('invalid YAML is reported with the file name and line', () => {
+  test('invalid YAML is reported with the file name and line number', () => {
     expect(problems({ yaml: 'a: [1' })[0]).toMatch(/^config\.yaml: .* line 1/);
     expect(problems({ yaml: '- a' })).toEqual(['config.yaml: must be a mapping of option names to values']);
   });
@@ -164,7 +164,7 @@ describe('the TLS ports of the APIs', () => {
     );
   });
 
-  test('require their own port numbers, and require tokens if they are reachable from other machines', () => {
+  test('must not share a port with another listener, and require tokens if other machines can reach them', () => {
     const open = (address: string): string[] => [...needed, ...files, '--api.tlsAddress', address];
     expect(problems({ argv: open('127.0.0.1:8081') })).toEqual(['api.tlsAddress: uses the same port as api.address']);
     expect(problems({ argv: open('0.0.0.0:8084') })[0]).toMatch(/^api\.tlsAddress: .* set auth\.tokensFile/);
@@ -287,14 +287,14 @@ describe('advertised addresses', () => {
     expect(config.api.advertise).toBe('127.0.0.1:8081');
   });
 
-  test('are required for a joining node that listens on every interface', () => {
+  test('must be set explicitly if a joining node listens on every interface', () => {
     const argv = ['--node.name=b', '--data.dir=/d', '--cluster.join=a.x:1'];
     expect(problems({ argv })[0]).toMatch(/^peer\.advertise: is required/);
     expect(accepted({ argv: [...argv, '--peer.address=10.0.0.2:9'] }).peer.advertise).toBe('10.0.0.2:9');
   });
 });
 
-test('wildcard listeners are dual-stack if requested and the machine has IPv6', () => {
+test('with node.dualStack, wildcard listeners are dual-stack if the machine has IPv6', () => {
   const argv = [...needed, '--node.dualStack=true', '--peer.address=127.0.0.1:1'];
   const host = dualStackHost(networkInterfaces());
   const { redirect, ops, peer, api } = accepted({ argv });
@@ -323,7 +323,7 @@ test('an API on a non-loopback address requires tokens', () => {
   expect(problems({ argv: [...argv, '--auth.tokensFile', 'tokens'] })).toEqual([]);
 });
 
-test('the environment variables of options do not resemble the Service variables that Kubernetes injects', () => {
+test("no option's environment variable can be confused with a Service variable that Kubernetes injects", () => {
   const link = /_(?:SERVICE_HOST|SERVICE_PORT|PORT)(?:_|$)/;
   expect(
     Object.keys(options)
@@ -333,7 +333,7 @@ test('the environment variables of options do not resemble the Service variables
 });
 
 describe('an ambiguous config file', () => {
-  test('causes a warning if YAML changes an unquoted string such as 1.10 by parsing it as a number', () => {
+  test('causes a warning if YAML parses an unquoted string such as 1.10 as a number and so changes its text', () => {
     expect(load({ yaml: 'node: { zone: 1.10 }' })).toMatchObject({
       config: { node: { zone: '1.1' } },
       warnings: ['config.yaml: node.zone: 1.10 is parsed as 1.1; write "1.1" or "1.10" to say which you mean'],

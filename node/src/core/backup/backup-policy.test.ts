@@ -33,7 +33,7 @@ it('if the first backup fails, reports the failure immediately and retries after
   );
 });
 
-it('reports a scheduled backup or verification as overdue once it is half an interval late', () => {
+it('reports a scheduled backup or verification as overdue if it is late by more than half of its interval', () => {
   const state = { ...empty, last, verification };
   expect(backupProblem(state, policy, 36 * hourMs)).toBeUndefined();
   expect(backupProblem(state, policy, 37 * hourMs)?.reason).toBe('BackupOverdue');
