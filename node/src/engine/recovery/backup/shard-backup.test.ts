@@ -47,7 +47,7 @@ it('a queued checkpoint is skipped once another node has become leader', async (
   const { objects } = deposed.context;
   const list = objects.list.bind(objects);
   const response = Promise.withResolvers<void>();
-  // The search for orphans blocks the queue.
+  // Holds back listings, so that the search for orphans blocks the queue.
   const listed = vi.spyOn(objects, 'list').mockImplementation(async (...query) => {
     await response.promise;
     return list(...query);
@@ -117,7 +117,7 @@ describe('a cluster with a full object store', () => {
     { leader: 'a new', isIdle: true },
     { leader: 'a new', isIdle: false },
   ])(
-    'keeps older checkpoints under $leader leader if the newest checkpoint is damaged (idle shard: $isIdle)',
+    'under $leader leader, keeps older checkpoints if the newest one is damaged (idle shard: $isIdle)',
     async (test) => {
       const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
       for (const code of ['a', 'b']) await checkpointWith(chunks, code);
@@ -126,8 +126,8 @@ describe('a cluster with a full object store', () => {
       rejectPuts(defined(chunks.nodes[0], 'node'));
       await idleFor(chunks, 90);
       if (test.leader === 'a new') {
-        // This write advances shard time, so the garbage is due for deletion before the new leader has verified the
-        // checkpoint.
+        // This write advances shard time. As a result, the garbage is due for deletion before the new leader has
+        // verified the checkpoint.
         await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'forget', objects: [] });
         if (!test.isIdle) await addLink(chunks, 'd');
         rejectPuts(chunks.restarted(0));

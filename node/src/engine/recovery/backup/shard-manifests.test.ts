@@ -31,7 +31,7 @@ describe.each(['changed', 'missing'] as const)('a shard manifest that is %s', (k
     expect(await rebuiltRows(chunks)).toEqual({ rows: 1, problems: [] });
   });
 
-  it('makes a restore fail before the old cluster is marked superseded, unless skipDamaged is set', async () => {
+  it('makes a restore fail without marking the old cluster as superseded, unless skipDamaged is set', async () => {
     const { chunks, name } = await withManifest(kind);
     const context = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
     await expect(rebuildInMemory(context, 1)).rejects.toThrow(name);
@@ -40,7 +40,7 @@ describe.each(['changed', 'missing'] as const)('a shard manifest that is %s', (k
     expect(report).toMatchObject({ problems: [expect.stringContaining(name)], shards: [{ chunkSetVersion: 0 }] });
   });
 
-  it('does not keep a new leader from taking checkpoints', async () => {
+  it('does not prevent a new leader from taking checkpoints', async () => {
     const { chunks } = await withManifest(kind);
     chunks.restarted(0);
     await checkpointWith(chunks, 'c');
@@ -65,9 +65,9 @@ it('if a damaged manifest cannot be replaced, it does not count as published', a
 });
 
 it.each([
-  { what: 'one read is damaged', reads: [200] },
-  { what: 'two reads are damaged in different ways', reads: [200, 201] },
-  { what: 'one read finds nothing', reads: [undefined] },
+  { what: 'one read returns corrupt data', reads: [200] },
+  { what: 'two reads return data that is corrupt in different ways', reads: [200, 201] },
+  { what: 'one read reports it as missing', reads: [undefined] },
 ])('an undamaged manifest is not deleted when $what', async ({ reads }) => {
   const { chunks, name } = await withManifest('undamaged');
   const { context, driver } = chunks.restarted(0);
@@ -86,7 +86,7 @@ it.each([
   expect(driver.backups.publishedVersion(1)).toBe(1);
 });
 
-it("a restore finds a checkpoint's manifest even if the listing omits it", async () => {
+it("a restore finds a checkpoint's shard manifest even if the object listing omits the manifest", async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
   await checkpointWith(chunks, 'a');
   await retire(chunks);

@@ -60,7 +60,7 @@ it('getMany needs only one seek for all missing keys that sort between two adjac
   snapshot?.close();
 });
 
-it('reads all rows of a range even if large rows shorten its pages', () => {
+it('reads all rows of a range even if the rows are so large that each page holds only a few', () => {
   const disk = new FakeDisk(new FakePlatter());
   const batch = disk.batch();
   batch.put('state', shardStateKey(scope), encodeShardState(initialShardState()));

@@ -21,7 +21,7 @@ class RequestCount implements ObjectFaults {
     return noFaults.next(operation, name);
   }
 
-  /** Returns the requests since the last call. */
+  /** Returns the request counts since the previous call. */
   take(): Partial<Record<ObjectOperation, number>> {
     const taken = Object.fromEntries(this.#counts);
     this.#counts.clear();

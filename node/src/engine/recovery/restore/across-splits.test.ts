@@ -17,7 +17,7 @@ function put(key: Uint8Array, text: string): Command {
   return { type: 'kvPut', dedup, key, value: utf8(text), ifRevision: undefined };
 }
 
-/** Restores a copy of the cluster. Returns its number of shards, followed by the values of `keys`. */
+/** Restores a copy of the cluster. Returns an array with the copy's shard count, followed by the values of `keys`. */
 async function restored(from: MemoryBucket, nowMs: number, options: Partial<RebuildOptions>): Promise<unknown[]> {
   const bucket = new MemoryBucket();
   const context = { ...rebuildContext(from, nowMs), to: rebuildContext(bucket, nowMs).to };
@@ -31,7 +31,7 @@ async function restored(from: MemoryBucket, nowMs: number, options: Partial<Rebu
   return values;
 }
 
-it('a point-in-time restore and a backup restore both recreate the shards that existed at that time', async () => {
+it('a restore from a point in time or from a backup recreates the shards that existed at that time', async () => {
   const backups = { bucket: new MemoryBucket(), policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: 99 * hourMs } };
   const window = { lengthMs: 4 * hourMs, graceMs: hourMs, sweepEveryMs: hourMs };
   const cluster = await ReshardingCluster.start({

@@ -17,7 +17,7 @@ export async function newestCheckpoint(chunks: ChunkCluster): Promise<Checkpoint
   return defined(await getDocument(from, { kind: 'checkpoint', clusterId, name }), name);
 }
 
-/** Runs rounds until there is another checkpoint, and returns it. */
+/** Runs driver rounds until a new checkpoint is stored, and returns that checkpoint. */
 export async function checkpointed(chunks: ChunkCluster): Promise<CheckpointManifest> {
   const newest = chunks.objects('/checkpoints/').at(-1);
   await chunks.until('a checkpoint', () => chunks.objects('/checkpoints/').at(-1) !== newest);

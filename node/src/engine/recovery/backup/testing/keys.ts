@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Test helpers that write and read a few keys in the first shard of a cluster, and restore the cluster.
+// Test helpers that write and read a few keys in a cluster's first shard, and that restore the cluster.
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { backupLevel } from '@shortlink/common/levels.ts';
@@ -17,13 +17,13 @@ export const keyCount = 8;
 /** Starts a cluster, and waits until its feature level supports backups. */
 export async function clusterWithBackups(options: ChunkClusterOptions): Promise<ChunkCluster> {
   const chunks = await ChunkCluster.start(options);
-  await chunks.until('the level', () =>
+  await chunks.until('the feature level supports backups', () =>
     chunks.cluster.engines.every(({ volume }) => levelOf(volume.map) >= backupLevel),
   );
   return chunks;
 }
 
-/** Sets a key, or deletes it. @returns the revision */
+/** Sets a key, or deletes it if `text` is undefined. Returns the revision of the write. */
 export async function putKey(chunks: ChunkCluster, place: number, text: string | undefined): Promise<number> {
   const { dedup } = create('unused', 'https://a.example/') as Extract<Command, { readonly type: 'createLink' }>;
   const row = { dedup, key: utf8(`0k${place}`), ifRevision: undefined };
@@ -43,7 +43,7 @@ export async function keysOf(chunks: ChunkCluster): Promise<readonly (string | u
   );
 }
 
-/** Restores from one bucket into another, and starts a node on the result. */
+/** Restores a cluster from one bucket into another, and starts one node of the restored cluster. */
 export async function restoreInto(
   from: MemoryBucket,
   nowMs: number,
