@@ -9,15 +9,19 @@ import { create, read, write } from './testing/engine-client.ts';
 import { RingFleet, outTicks } from './testing/ring-fleet.ts';
 import { encodeChunkCopyRange } from './wire/chunk-copy-range-codec.ts';
 
-describe('the loss of a node', () => {
-  it('is repaired twice in a row without an operator in a five-node cluster', async () => {
+describe('when a node is lost', () => {
+  it('a five-node cluster repairs itself without an operator, and does so again after a second loss', async () => {
     const fleet = await RingFleet.of(5, { initialShards: 3 });
     const { cluster } = fleet;
     for (let round = 0; round < 2; round++) {
       await write(cluster, fleet.leader, create(`0kept${round}`, `https://kept.example/${round}`));
       const victim = round === 0 ? fleet.leader : fleet.other;
       await fleet.kill(victim);
-      await cluster.until('OUT', () => fleet.view !== undefined && fleet.node(victim)?.isOut === true, outTicks);
+      await cluster.until(
+        'the node is marked OUT',
+        () => fleet.view !== undefined && fleet.node(victim)?.isOut === true,
+        outTicks,
+      );
       await cluster.until('repair', () => fleet.isFullyReplicated(3), 400);
       expect(fleet.map.nodes).toHaveLength(5);
       for (const engine of fleet.living)
@@ -26,7 +30,7 @@ describe('the loss of a node', () => {
     expect(fleet.map.ringEpoch).toBe(3);
   });
 
-  it('changes nothing if the node returns before it is marked OUT', async () => {
+  it('nothing changes if the node returns before it is marked OUT', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     for (const until of ['SUSPECT', 'DOWN']) {
@@ -34,14 +38,14 @@ describe('the loss of a node', () => {
       cluster.network.cut(victim.nodeId);
       await cluster.until(until, () => fleet.stateOf(victim) === until, outTicks);
       cluster.network.heal(victim.nodeId);
-      await cluster.until('ALIVE', () => fleet.stateOf(victim) === 'ALIVE', outTicks);
+      await cluster.until('the node is marked ALIVE', () => fleet.stateOf(victim) === 'ALIVE', outTicks);
     }
     await cluster.run(100);
     expect(fleet.map.ringEpoch).toBe(1);
     expect(fleet.kinds().filter((kind) => /node|replica/.test(kind))).toEqual([]);
   });
 
-  it('is repaired, and the node keeps its ID but destroys its old replicas when it returns', async () => {
+  it('its replicas are recreated elsewhere; if the node returns, it keeps its ID but destroys its old replicas', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.living.find((e) => e !== fleet.leader && e.host.replicasByShard.has(1)) ?? fleet.other;
@@ -52,9 +56,9 @@ describe('the loss of a node', () => {
     await write(cluster, fleet.leader, create('meanwhile', 'https://a.example/'));
     const again = cluster.start(index);
     expect(again.nodeId).toBe(victim.nodeId);
-    await cluster.until('the node to rejoin', () => fleet.node(again)?.isOut === false, outTicks);
+    await cluster.until('the node rejoins', () => fleet.node(again)?.isOut === false, outTicks);
     await cluster.until(
-      'the old replica to be removed',
+      'the old replica is removed',
       () => again.host.replicasByShard.get(1)?.key.replicaId !== before,
     );
     expect((await read(cluster, again, 'meanwhile')).kind).toBe('link');
@@ -63,29 +67,29 @@ describe('the loss of a node', () => {
     expect(fleet.kinds()).toEqual(expect.arrayContaining(['nodeOut', 'nodeBack']));
   });
 
-  it('does not remove any voter in a three-node cluster, and the node catches up when it returns', async () => {
+  it('a three-node cluster keeps all of its voters, and the node catches up after it returns', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const victim = fleet.other;
     const index = fleet.index(victim);
     await fleet.kill(victim);
-    await cluster.until('OUT', () => fleet.node(victim)?.isOut === true, outTicks);
+    await cluster.until('the node is marked OUT', () => fleet.node(victim)?.isOut === true, outTicks);
     await cluster.run(50);
     expect(fleet.map.shards[0]?.replicas).toHaveLength(3);
     await write(cluster, fleet.leader, create('two', 'https://two.example/'));
     const again = cluster.start(index);
-    await cluster.until('the node to rejoin', () => fleet.node(again)?.isOut === false, outTicks);
+    await cluster.until('the node rejoins', () => fleet.node(again)?.isOut === false, outTicks);
     const applied = (e: Engine): number => e.host.replicasByShard.get(1)?.machine.appliedIndex ?? 0;
-    await cluster.until('it has caught up', () => applied(again) > 1 && applied(again) === applied(fleet.leader));
+    await cluster.until('the node catches up', () => applied(again) > 1 && applied(again) === applied(fleet.leader));
     expect(fleet.kinds()).not.toContain('replicaAdded');
   });
 
-  it('is repaired when a new node joins', async () => {
+  it('a three-node cluster repairs itself once a new node joins', async () => {
     const fleet = await RingFleet.of(3);
     const { cluster } = fleet;
     const victim = fleet.other;
     await fleet.kill(victim);
-    await cluster.until('OUT', () => fleet.node(victim)?.isOut === true, outTicks);
+    await cluster.until('the node is marked OUT', () => fleet.node(victim)?.isOut === true, outTicks);
     const fresh = cluster.start(3);
     await cluster.until('repair', () => fresh.volume.map !== undefined && fleet.isFullyReplicated(3), 600);
     expect(fresh.host.replicasByShard.has(metaShardId)).toBe(true);
@@ -103,18 +107,21 @@ describe('the limit on automatic repair (the brake)', () => {
     if (first === undefined || second === undefined) return;
     await fleet.kill(first);
     await fleet.kill(second);
-    await cluster.until('DOWN', () => fleet.stateOf(first) === 'DOWN' && fleet.stateOf(second) === 'DOWN');
+    await cluster.until(
+      'a transition to DOWN',
+      () => fleet.stateOf(first) === 'DOWN' && fleet.stateOf(second) === 'DOWN',
+    );
     await cluster.run(200);
     expect(fleet.view?.liveness.brake).toContain('2 of 5 nodes are DOWN');
     expect(fleet.map.ringEpoch).toBe(1);
     const markOut: MetaCommand = { type: 'order', operatorEpoch: 0, order: { type: 'hasten', nodeId: first.nodeId } };
     expect((await fleet.propose(markOut)).ok).toBe(true);
-    await cluster.until('the second node to be OUT', () => fleet.node(second)?.isOut === true, outTicks);
+    await cluster.until('the second node is marked OUT', () => fleet.node(second)?.isOut === true, outTicks);
     expect(fleet.view?.liveness.brake).toBeUndefined();
   });
 
   it.each(['a', 'b'])(
-    'permits repair after the failure of machine %s, which hosts two of the five nodes',
+    'permits repair if two of the five nodes fail because they both run on machine %s',
     async (lost) => {
       const fleet = await RingFleet.of(5, { initialShards: 3, supportedLevel: machineLevel });
       const { cluster } = fleet;
@@ -122,7 +129,11 @@ describe('the limit on automatic repair (the brake)', () => {
       for (const [i, machine] of ['a', 'a', 'b', 'b', 'c'].entries()) {
         await cluster.stop(i);
         const restarted = cluster.start(i, { machine });
-        await cluster.until('the machine name', () => fleet.node(restarted)?.machine === machine, outTicks);
+        await cluster.until(
+          'the cluster map shows the machine name',
+          () => fleet.node(restarted)?.machine === machine,
+          outTicks,
+        );
       }
       const machineOf = (nodeId: string) => fleet.map.nodes.find(({ id }) => id === nodeId)?.machine;
       const isSpread = (): boolean =>
@@ -143,15 +154,15 @@ describe('the limit on automatic repair (the brake)', () => {
     const alone = fleet.leader;
     cluster.network.cut(alone.nodeId);
     await cluster.until('another leader', () => fleet.living.some((e) => e !== alone && e.ring.view() !== undefined));
-    await cluster.until('OUT', () => fleet.node(alone)?.isOut === true, outTicks);
+    await cluster.until('the node is marked OUT', () => fleet.node(alone)?.isOut === true, outTicks);
     cluster.network.heal(alone.nodeId);
-    await cluster.until('the node to rejoin', () => fleet.node(alone)?.isOut === false, outTicks);
+    await cluster.until('the node rejoins', () => fleet.node(alone)?.isOut === false, outTicks);
     expect(fleet.kinds().filter((kind) => kind === 'nodeOut')).toHaveLength(1);
   });
 });
 
 describe('a new leader of the meta group', () => {
-  it('waits the full timeout again before it marks a node OUT', async () => {
+  it('restarts the timeout after which a node is marked OUT', async () => {
     const fleet = await RingFleet.of(5);
     const { cluster } = fleet;
     const victim =
@@ -166,12 +177,12 @@ describe('a new leader of the meta group', () => {
     expect(fleet.stateOf(victim)).toBe('ALIVE');
     await cluster.run(40);
     expect(fleet.node(victim)?.isOut).toBe(false);
-    await cluster.until('OUT', () => fleet.node(victim)?.isOut === true, outTicks);
+    await cluster.until('the node is marked OUT', () => fleet.node(victim)?.isOut === true, outTicks);
   });
 });
 
 describe('an operator', () => {
-  it('can place a hold on a restarting node, so that the node is not marked OUT until the hold expires', async () => {
+  it('can place a hold on a restarting node, which prevents it from being marked OUT until the hold expires', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const victim = fleet.other;
@@ -195,7 +206,7 @@ describe('a node that restarts with a different weight or zone', () => {
     const index = fleet.index(node);
     await fleet.kill(node);
     const again = cluster.start(index, { weight: 300, zone: 'b' });
-    await cluster.until('the change', () => fleet.map.ringEpoch === 2, outTicks);
+    await cluster.until('the ring update', () => fleet.map.ringEpoch === 2, outTicks);
     expect(fleet.node(again)).toMatchObject({ weight: 300, zone: 'b', isOut: false });
     expect(fleet.kinds()).toEqual(['formed', 'nodeChanged']);
   });
@@ -209,7 +220,7 @@ describe('any node', () => {
     return response ?? expect.fail('no response');
   }
 
-  it('forwards ring reports and admin commands to the meta group leader', async () => {
+  it('forwards admin commands and requests for the ring report to the meta group leader', async () => {
     const fleet = await RingFleet.of(4);
     const { cluster } = fleet;
     const through = fleet.other;
@@ -259,7 +270,7 @@ describe('any node', () => {
       type: 'accepted',
     });
     await fleet.kill(victim);
-    await cluster.until('SUSPECT', () => fleet.stateOf(victim) === 'SUSPECT');
+    await cluster.until('the node is marked SUSPECT', () => fleet.stateOf(victim) === 'SUSPECT');
     expect(await sendAdmin(fleet, through, markOut)).toEqual({ type: 'accepted' });
     const after = await sendAdmin(fleet, through, { type: 'ring' });
     if (after.type !== 'ring') expect.fail(after.type);
@@ -276,12 +287,12 @@ describe('an unhealthy node', () => {
     const { cluster } = fleet;
     const unhealthy = fleet.other;
     const disk = vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
-    await cluster.until('DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
+    await cluster.until('a transition to DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
     expect(fleet.leader.deps.peers.isConnected(unhealthy.nodeId)).toBe(true);
     expect(unhealthy.member.heartbeats.problem).toBe('waiting for the disk');
-    await cluster.until('OUT', () => fleet.node(unhealthy)?.isOut === true, outTicks);
+    await cluster.until('the node is marked OUT', () => fleet.node(unhealthy)?.isOut === true, outTicks);
     disk.mockRestore();
-    await cluster.until('the node to rejoin', () => fleet.node(unhealthy)?.isOut === false, outTicks);
+    await cluster.until('the node rejoins', () => fleet.node(unhealthy)?.isOut === false, outTicks);
   });
 
   it('receives no forwarded reads from nodes that have no replica of the shard', async () => {
@@ -308,7 +319,7 @@ describe('an unhealthy node', () => {
     await cluster.until('the liveness update', () => !idle.ring.isSilent(unhealthy.nodeId), outTicks);
   });
 
-  it('is not asked for chunk copies, because such requests fail immediately on the sender', async () => {
+  it('receives no requests for chunk copies, because the sender fails those requests immediately', async () => {
     const fleet = await RingFleet.of(3);
     const { leader, other: unhealthy } = fleet;
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
@@ -333,9 +344,9 @@ describe('an unhealthy node', () => {
       ?.host.replicasByShard.get(shard?.shard ?? 1)
       ?.raw.transferLeader(shard?.key.replicaId ?? 0);
     vi.spyOn(unhealthy.host.disk, 'isFresh').mockReturnValue(false);
-    await cluster.until('DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
+    await cluster.until('a transition to DOWN', () => fleet.stateOf(unhealthy) === 'DOWN', outTicks);
     const leads = (): boolean => [...unhealthy.host.replicasByShard.values()].some((replica) => replica.isLeader);
-    await cluster.until('the node to lead no shard', () => !leads(), outTicks);
+    await cluster.until('the node stops leading shards', () => !leads(), outTicks);
     expect(fleet.node(unhealthy)?.isOut).toBe(false);
   });
 });

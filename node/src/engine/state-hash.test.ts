@@ -38,7 +38,7 @@ describe('the state hash (H-I8)', () => {
     const healthy = (i: number): boolean | undefined => engineAt(cluster, i).host.replicasByShard.get(1)?.healthy;
     const other = (victim + 1) % 3;
     for (let i = 0; i < 200; i++) await write(cluster, engineAt(cluster, other), create(`s${i}`, 'https://s.example/'));
-    await cluster.until('the mismatch to be noticed', () => healthy(victim) === false, 600);
+    await cluster.until('the hash mismatch is detected', () => healthy(victim) === false, 600);
     expect([0, 1, 2].filter((i) => i !== victim).map(healthy)).toEqual([true, true]);
     // A request to the diverged node is served by another replica.
     expect((await read(cluster, engineAt(cluster, victim), 's199')).kind).toBe('link');
@@ -52,7 +52,7 @@ describe('the state hash (H-I8)', () => {
     expect((await read(cluster, engineAt(cluster, victim), 's199')).kind).toBe('link');
   });
 
-  it('stops the followers of a corrupt leader, and clearDiverged lets those followers elect a new leader', async () => {
+  it('stops the followers of a corrupt leader; after `clearDiverged`, they can elect a new leader', async () => {
     const cluster = await formedCluster(3);
     const { leader, follower: damaged, other } = await rolesIn(cluster);
     const correct = [leader, other];
@@ -86,7 +86,7 @@ describe('the state hash (H-I8)', () => {
     await writeLinks(cluster, leader, 10);
 
     cluster.start(damaged);
-    await cluster.until('the mismatch to be noticed', () => !replicaAt(cluster, damaged).healthy);
+    await cluster.until('the hash mismatch is detected', () => !replicaAt(cluster, damaged).healthy);
     expect(healthy()).toEqual([true, true, false]);
   });
 

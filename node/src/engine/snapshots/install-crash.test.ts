@@ -11,7 +11,7 @@ import { appliedIndex, liveRows, strayRows } from '../testing/shard-rows.ts';
 import type { TestCluster } from '../testing/test-cluster.ts';
 
 const shard = 1;
-/** These values do not fit into one snapshot part. */
+/** Together, these values are too large for one snapshot part. */
 const values = { count: 2, bytes: 140_000 };
 
 interface OneBehind {
@@ -104,14 +104,15 @@ async function rejoin({ left, node, slots }: OneBehind, crash?: Crash): Promise<
     if (steps !== crash?.step) return;
     const sender = cluster.engines.findIndex(({ host }) => host.replicasByShard.get(shard)?.isLeader === true);
     const victim = crash.of === 'receiver' ? node : sender;
-    assert(victim >= 0, 'a node sends the snapshot');
+    assert(victim >= 0, 'the shard has a leader that sends the snapshot');
     cluster.crash(victim, crash.survives === 'nothing' ? 0 : Number.MAX_SAFE_INTEGER);
     restarted = slotRowsOf(cluster.start(victim).deps.kv);
   };
   const lifecycle = await LifecycleCluster.open(left, onStep);
   const problems: string[] = [];
   if (restarted !== undefined) {
-    if (rowsByIndex.get(restarted.index) !== restarted.rows) problems.push('a mixture');
+    if (rowsByIndex.get(restarted.index) !== restarted.rows)
+      problems.push('the rows do not match the applied index after the restart');
     if (restarted.strays.length > 0) problems.push('stray rows remain after the restart');
   }
   const back = lifecycle.chunks.restarted(node);
@@ -120,12 +121,12 @@ async function rejoin({ left, node, slots }: OneBehind, crash?: Crash): Promise<
   if (after.rows !== slotRowsOf(lifecycle.leader.engine.deps.kv).rows)
     problems.push('rows differ from those of the leader');
   if (after.strays.length > 0) problems.push('stray rows remain after the snapshot was installed');
-  if ((await lifecycle.misread(back)).length > 0) problems.push('links that are not found');
-  if (crash !== undefined && restarted === undefined) problems.push('no crash');
+  if ((await lifecycle.misread(back)).length > 0) problems.push('some links cannot be read');
+  if (crash !== undefined && restarted === undefined) problems.push('the planned crash did not occur');
   return { staged, restarted, problems };
 }
 
-describe('C9 and CL-I15: a crash during snapshot installation', () => {
+describe('a crash during snapshot installation (C9, CL-I15)', () => {
   let behind: OneBehind;
   let staged: readonly number[] = [];
   beforeAll(async () => {
@@ -133,7 +134,7 @@ describe('C9 and CL-I15: a crash during snapshot installation', () => {
     ({ staged } = await rejoin(behind));
   });
 
-  it('is tested at more than ten steps of the installation', () => {
+  it('can be injected at more than ten steps of the installation', () => {
     expect(staged.length).toBeGreaterThan(10);
   });
 
@@ -157,8 +158,8 @@ describe('C9 and CL-I15: a crash during snapshot installation', () => {
       }
       expect(problems).toEqual([]);
       if (crash.of === 'sender') return;
-      expect(found, 'the old rows').toContain(behind.slots[behind.node]?.index);
-      expect(found.size, 'and newer ones').toBeGreaterThan(1);
+      expect(found, 'some crashes leave the old rows in place').toContain(behind.slots[behind.node]?.index);
+      expect(found.size, 'some crashes leave the new rows in place').toBeGreaterThan(1);
     },
   );
 });

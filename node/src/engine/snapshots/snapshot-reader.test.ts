@@ -30,7 +30,7 @@ function partsOf(valueSizes: readonly number[]): readonly Uint8Array[] {
   return parts;
 }
 
-it('splits a snapshot into parts within the transport limit, even if rows have the maximum size', () => {
+it('a snapshot is split into parts that fit the transport limit, even if rows have the maximum size', () => {
   // The state machine adds at most a few bytes to a value.
   const largest = limits.kvValueMaxBytes + 1024;
   const sizes = [10, largest, largest, 200_000, largest, 20, 200_000, 200_000, 30];
@@ -41,11 +41,11 @@ it('splits a snapshot into parts within the transport limit, even if rows have t
   expect(parts.map(decodePart).at(-1)).toEqual({ kind: 'end', rowCount: sizes.length });
 });
 
-it('packs small rows together', () => {
+it('small rows are packed into the same part', () => {
   expect(partsOf(Array.from({ length: 100 }, () => 10)).length).toBeLessThan(5);
 });
 
-it('accepts a part that is full of minimum-size rows, and rejects a part with too many rows', () => {
+it('a part that is full of minimum-size rows is accepted, and a part with too many rows is rejected', () => {
   const row = { key: new Uint8Array(keyPrefixBytes), value: new Uint8Array(0) };
   const partWith = (length: number): Uint8Array => encodeRowsPart(Array.from({ length }, () => row));
   expect(decodePart(partWith(Math.floor((256 * 1024) / keyPrefixBytes))).kind).toBe('rows');
