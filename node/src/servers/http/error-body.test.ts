@@ -15,7 +15,7 @@ it.each([
   ['unavailable', 503, 'Backup store unavailable'],
   ['denied', 412, 'Precondition failed'],
 ] as const)(
-  'if another thread reports a backup store error of kind %s, the response has the right status and title',
+  'a backup store error of kind "%s" keeps its HTTP status and title when it comes from another thread',
   async (kind, status, title) => {
     const openStore = async () => Promise.reject(new ObjectStoreError(kind, 'cannot list'));
     const backups: Backups = new BackupRequests(

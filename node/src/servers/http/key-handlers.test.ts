@@ -46,7 +46,7 @@ it.each([
   [{ value: 'a', valueBase64: 'YQ==' }, 'exactly one of value and valueBase64 is required'],
   [{ valueBase64: 'a b' }, 'valueBase64 must be padded Base64'],
   [{ valeu: 'a' }, 'valeu is not a known field; expected one of: value, valueBase64'],
-])('rejects %j with a reason', async (body, detail) => {
+])('rejects the request body %j and explains why', async (body, detail) => {
   expect(await api.request('PUT', path, { body })).toMatchObject({ status: 422, body: { detail } });
 });
 
@@ -54,13 +54,13 @@ it.each([
   [{ 'if-match': '*' }, 'If-Match'],
   [{ 'if-none-match': '"5"' }, 'If-None-Match'],
   [{ 'if-match': '"5"', 'if-none-match': '*' }, 'If-None-Match'],
-])('rejects an unsupported condition, and writes nothing: %o', async (headers, field) => {
+])('rejects a PUT with the unsupported precondition %o, and writes nothing', async (headers, field) => {
   const response = await api.request('PUT', '/api/v1/keys/missing', { body: { value: 'x' }, headers });
   expect(response).toMatchObject({ status: 422, body: { field } });
   expect(await api.request('GET', '/api/v1/keys/missing')).toMatchObject({ status: 404 });
 });
 
-it.each(['*', '"5"'])('rejects a deletion with If-None-Match: %s, and keeps the key', async (value) => {
+it.each(['*', '"5"'])('rejects a DELETE with the header "If-None-Match: %s", and keeps the key', async (value) => {
   const kept = '/api/v1/keys/kept';
   await api.request('PUT', kept, { body: { value: 'x' } });
   const response = await api.request('DELETE', kept, { headers: { 'if-none-match': value } });

@@ -26,7 +26,7 @@ beforeAll(async () => {
 });
 afterAll(async () => api.server.close());
 
-it('stores options, keeps them in an update, and never shows the password or its hash', async () => {
+it("a link's options are stored and survive an update, and no response contains the password or its hash", async () => {
   const body = { ...all, code: 'a', creatorId: 'ann', rules: [{ countries: [' uk', 'GB'], devices: [], url }] };
   const responses = [
     await api.request('POST', '/api/v1/links', { body }),
@@ -96,7 +96,7 @@ it('limits the number of passwords in a batch, and uses a different salt for eac
   expect(new Set(page.links.map(({ passwordHash }) => passwordHash)).size).toBe(20);
 });
 
-it('only an admin export includes the password hash, and a link is disabled if it is imported without its hash', async () => {
+it('only admin exports include password hashes; a protected link imported without its hash is disabled', async () => {
   const link = await api.links.create({ url, code: 'moved', password: 'p', maxVisits: 2 }, { timeoutMs: 1000 });
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   const exported = async (code: string, token?: string) => {

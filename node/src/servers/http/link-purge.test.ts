@@ -36,7 +36,7 @@ async function recordIds(kind: Parameters<typeof listRecords>[1]): Promise<strin
 }
 
 it.each(['live', 'deleted', 'expired'])(
-  'a purge erases a %s link, its history and its clicks, and does not affect other links',
+  'purging a link in the %s state erases the link, its history and its clicks, but not other links',
   async (state) => {
     const fields = { url, expiredUrl: url, maxVisits: 5, expiresAtMs: api.shards.nowMs + 1000, creatorId: 'a' };
     const link = await api.links.create({ ...fields, code: 'a' }, options);
@@ -81,7 +81,7 @@ it('a purge requires an administrator and an existing code', async () => {
   expect((await api.request('GET', '/api/v1/links/a')).status).toBe(200);
 });
 
-it('if a purge fails midway, it reports that it may be incomplete, and it can be repeated', async () => {
+it('if a purge fails midway, the error says that the purge may be incomplete, and a retry succeeds', async () => {
   await api.links.create({ url, code: 'a' }, options);
   const write = api.shards.write.bind(api.shards);
   const failing = vi.spyOn(api.shards, 'write').mockImplementation(async (shard, commands, ...rest) => {

@@ -13,7 +13,7 @@ function components(): Readonly<Record<string, unknown>> {
 }
 
 describe('the OpenAPI document', () => {
-  test('is OpenAPI 3.1 with unique operations, known tags and no dangling reference', () => {
+  test('uses OpenAPI 3.1, and has unique operation IDs, only declared tags and no dangling references', () => {
     expect(document['openapi']).toMatch(/^3\.1\./);
     expect(asObject(document['info'])).toMatchObject({ title: 'Shortlink', version: expect.any(String) });
     const ids = operations().map(({ operation }) => operation['operationId']);
