@@ -62,7 +62,7 @@ it(
     for (const { janitor } of threads) await during(chunks, janitor.round());
     for (let i = 0; i < 3; i++) {
       await fill();
-      await chunks.until('its chunk', () => hotGenerations() === 1);
+      await chunks.until('the filled generation to retire', () => hotGenerations() === 1);
     }
     await chunks.until('object store space to be freed', () => storedBytes() < before / 4, 600);
   },

@@ -58,7 +58,7 @@ describe('unreferenced objects', () => {
     const young = recordsOf(chunks).garbage.map(({ name }) => name);
     expect(namesIn(chunks)).toEqual(expect.arrayContaining(young));
     await chunks.until(
-      'nothing left to do',
+      'all background work to finish',
       () => {
         checkReferenced(chunks);
         return isClean(chunks, 4);
@@ -72,7 +72,7 @@ describe('unreferenced objects', () => {
     }
   });
 
-  it('are kept until a new manifest has been published without them', { tags: ['slow'] }, async () => {
+  it('are kept until a manifest that no longer lists them is published', { tags: ['slow'] }, async () => {
     let isRejected = true;
     const faults = {
       next: (operation: string, name: string) => {
@@ -87,7 +87,7 @@ describe('unreferenced objects', () => {
     for (let round = 0; round < 100; round++) await chunks.round();
     expect(namesIn(chunks)).toEqual(expect.arrayContaining(garbage.map(({ name }) => name)));
     isRejected = false;
-    await chunks.until('nothing left to do', () => isClean(chunks, 4), 600);
+    await chunks.until('all background work to finish', () => isClean(chunks, 4), 600);
   });
 
   it(
@@ -107,11 +107,11 @@ describe('unreferenced objects', () => {
       await chunks.until('overdue garbage', () => (overdue.mock.lastCall?.[0] ?? 0) >= 60_000);
       expect(overdue.mock.lastCall?.[0]).toBeLessThan(minAgeMs);
       for (const rejection of rejections) rejection.mockRestore();
-      await chunks.until('its deletion', () => overdue.mock.lastCall?.[0] === 0);
+      await chunks.until('the overdue garbage to be deleted', () => overdue.mock.lastCall?.[0] === 0);
     },
   );
 
-  it('are kept once another cluster has been rebuilt from them', async () => {
+  it("are kept if another cluster has been rebuilt from this cluster's objects", async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, merges, collector });
     await load(chunks, 0, 120);
     await chunks.until('garbage', () => recordsOf(chunks).garbage.length > 0);
@@ -134,7 +134,7 @@ describe('unreferenced objects', () => {
       const chunks = await ChunkCluster.start({ nodes: 3, merges, faults, collector });
       await load(chunks, 0, 120);
       await chunks.until(
-        'nothing left to do',
+        'all background work to finish',
         () => {
           checkReferenced(chunks);
           const names = recordsOf(chunks).chunks.map(({ object }) => object.name);
@@ -146,26 +146,22 @@ describe('unreferenced objects', () => {
   );
 });
 
-it(
-  'if a response is lost and the command is retried, the recorded object is not abandoned and no data is lost',
-  { tags: ['slow'] },
-  async () => {
-    const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesResponses: true });
-    await load(chunks, 0, 120);
-    await chunks.until(
-      'nothing left to do',
-      () => {
-        checkReferenced(chunks);
-        return isClean(chunks, 4);
-      },
-      600,
-    );
-    const events = chunks.nodes.flatMap((node) => node.events);
-    expect(events.filter((event) => event === 'mergeAbandoned' || event === 'corrupt')).toEqual([]);
-    for (let i = 0; i < 120; i++)
-      expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
-  },
-);
+it('retrying a command after a lost response neither abandons a merge nor loses data', { tags: ['slow'] }, async () => {
+  const chunks = await ChunkCluster.start({ nodes: 3, merges, collector, losesResponses: true });
+  await load(chunks, 0, 120);
+  await chunks.until(
+    'all background work to finish',
+    () => {
+      checkReferenced(chunks);
+      return isClean(chunks, 4);
+    },
+    600,
+  );
+  const events = chunks.nodes.flatMap((node) => node.events);
+  expect(events.filter((event) => event === 'mergeAbandoned' || event === 'corrupt')).toEqual([]);
+  for (let i = 0; i < 120; i++)
+    expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), `c${i}`)).toMatchObject({ kind: 'link' });
+});
 
 it('if MERGED is applied but its response is lost, the merge outputs get the usual grace period (CL-I13)', async () => {
   const chunks = await ChunkCluster.start({ nodes: 3, merges });
@@ -187,7 +183,7 @@ it('if MERGED is applied but its response is lost, the merge outputs get the usu
 });
 
 describe('orphaned objects', () => {
-  it('are deleted once they are old and no log entry can reference them', async () => {
+  it('are deleted once they are old enough and can no longer be referenced by a log entry', async () => {
     const chunks = await ChunkCluster.start({ nodes: 3, collector });
     await load(chunks, 0, 40);
     await chunks.until('a chunk', () => recordsOf(chunks).chunks.length > 0);
@@ -200,7 +196,7 @@ describe('orphaned objects', () => {
     for (const name of [...lost, ...kept]) chunks.bucket.put(name, Uint8Array.of(1), nowMs);
     chunks.bucket.startUpload(attempt(1, 4, 4), { partBytes: 10, timeoutMs: 1 }, 1, nowMs);
     for (let round = 0; round < 3; round++) await chunks.round();
-    expect(namesIn(chunks), 'young').toEqual(expect.arrayContaining([...lost, ...kept]));
+    expect(namesIn(chunks), 'recent orphans are kept').toEqual(expect.arrayContaining([...lost, ...kept]));
     await chunks.until(
       'the orphans to be deleted',
       () => lost.every((name) => chunks.bucket.get(name) === undefined),

@@ -35,7 +35,7 @@ async function run(chunks: ChunkCluster, request: MaintenanceRequest, place = 0)
   const { maintenance } = nodeOf(chunks, place);
   const started = await maintenance.start(request);
   expect(started?.state.kind).toBe('running');
-  expect(await maintenance.start(request), 'one at a time').toBeUndefined();
+  expect(await maintenance.start(request), 'a second job cannot start while the first is running').toBeUndefined();
   let state = started?.state;
   await chunks.until(
     'the end of the job',
@@ -50,7 +50,9 @@ async function run(chunks: ChunkCluster, request: MaintenanceRequest, place = 0)
 
 async function scrub(chunks: ChunkCluster, repair: boolean, place = 0): Promise<readonly ScrubFinding[]> {
   const report = await run(chunks, { kind: 'scrub', repair }, place);
-  return report.kind === 'scrub' ? report.shards.flatMap(({ findings }) => findings) : expect.fail('no scrub');
+  return report.kind === 'scrub'
+    ? report.shards.flatMap(({ findings }) => findings)
+    : expect.fail('the report is not a scrub report');
 }
 
 async function readAll(chunks: ChunkCluster): Promise<void> {
@@ -68,7 +70,7 @@ function flip(chunks: ChunkCluster, name: string): void {
   chunks.bucket.put(name, bytes, chunks.cluster.nowMs);
 }
 
-it('until the object store has passed its safety check, garbage collection and repair fail and report why', async () => {
+it('garbage collection and repair fail with a reason until the object store has passed its safety check', async () => {
   const chunks = await clusterWithChunks();
   nodeOf(chunks).mayWrite = false;
   for (const request of [
@@ -105,7 +107,7 @@ describe('a scrub', () => {
     const chunks = await clusterWithChunks({ collector: { orphanMinAgeMs: 1 } });
     const [first, second] = recordsOf(chunks).chunks.map(({ object }) => object.name);
     chunks.bucket.delete(first ?? '');
-    flip(chunks, second ?? expect.fail('one chunk only'));
+    flip(chunks, second ?? expect.fail('expected at least two chunks'));
     for (const node of chunks.nodes) node.isUnavailable = true;
     const clusterId = chunks.cluster.engines[0]?.volume.map?.clusterId ?? '';
     const extra = chunkName(clusterId, 1, { generation: 1, index: 999_999, term: 1 }, '0'.repeat(16));
@@ -136,7 +138,7 @@ describe('a scrub', () => {
   );
 
   it.each(['retire', 'replace'] as const)(
-    'repairs a corrupt object even if the %s command adds it to the chunk set during the scrub',
+    'repairs a corrupt object that the %s command adds to the chunk set during the scrub',
     async (step) => {
       const merges = { maxCandidates: 2, targetBytes: 1e6 };
       const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: step === 'retire' ? 1 : 1e9, merges });
@@ -149,7 +151,7 @@ describe('a scrub', () => {
         await write(chunks.cluster, engineAt(chunks.cluster, 0), create(code, 'https://example.com/'));
         if (step === 'replace') await retire(chunks);
       }
-      await chunks.until('the last step', () => isReady);
+      await chunks.until('the command to be proposed', () => isReady);
       const { generations, merge } = recordsOf(chunks);
       const { name } = merge?.result?.outputs[0]?.object ?? generations[0]?.object ?? expect.fail('no object');
       const { objects } = nodeOf(chunks).context;
@@ -166,7 +168,9 @@ describe('a scrub', () => {
       await chunks.until('a chunk', () => recordsOf(chunks).chunks.some(({ object }) => object.name === name));
       flip(chunks, name);
       isChunk.resolve();
-      await chunks.until('its repair', () => recordsOf(chunks).garbage.some((one) => one.name === name));
+      await chunks.until('the corrupt object to be replaced', () =>
+        recordsOf(chunks).garbage.some((one) => one.name === name),
+      );
       for (let round = 0; round < 20; round++) await chunks.round();
       expect(await scrub(chunks, false)).toEqual([]);
     },
@@ -182,7 +186,7 @@ describe('a scrub', () => {
     expect(recordsOf(chunks).chunks.map(({ object }) => object.name)).toContain(name);
   });
 
-  it('if a read fails, reports the object as unreadable rather than corrupt, and does not repair it', async () => {
+  it('reports an object as unreadable rather than corrupt if the read fails, and attempts no repair', async () => {
     let isUnavailable = false;
     const faults = {
       next: (operation: string) => ({
