@@ -50,7 +50,7 @@ function describeCreation(stores: Stores): void {
       expect(await textOf(store, 'a')).toBe('first');
     });
 
-    it('is created by exactly one of several concurrent writers, and the other writers get the result "exists"', async () => {
+    it('is created by exactly one of several concurrent writers; the others get "exists"', async () => {
       const { store, other } = stores();
       for (const size of [10, 200_000]) {
         const name = `race-${size}`;
@@ -65,7 +65,7 @@ function describeCreation(stores: Stores): void {
       }
     });
 
-    it('may be empty, and hold any bytes', async () => {
+    it('may be empty or contain arbitrary bytes', async () => {
       const { store } = stores();
       expect(await store.put('empty', new Uint8Array(0), call)).toBe('created');
       expect(await bodyOf(store, 'empty')).toHaveLength(0);
@@ -75,7 +75,7 @@ function describeCreation(stores: Stores): void {
       expect(await bodyOf(store, 'all')).toEqual(all);
     });
 
-    it('contains the bytes as they were at the time of the call, even if they are a view into a larger buffer', async () => {
+    it('is not affected if the caller modifies the source buffer after calling put', async () => {
       const { store } = stores();
       const buffer = Buffer.from('..hello..');
       const body = buffer.subarray(2, 7);
@@ -164,7 +164,7 @@ function describeReads(stores: Stores): void {
       }
     });
 
-    it('fail if they request a whole object that exceeds maxBytes', async () => {
+    it('of a whole object fail if the object is larger than maxBytes', async () => {
       const { store } = stores();
       await store.put('a', pattern(1000), call);
       expect(await kindOf(store.get('a', { ...call, maxBytes: 999 }))).toBe('invalid');

@@ -9,13 +9,13 @@ export interface ObjectStoreFixture {
   readonly store: ObjectStore;
   /** A second store that shares the objects of the first, as if another process had opened it. */
   readonly other: ObjectStore;
-  /** Closes the stores and removes everything. */
+  /** Closes the stores and deletes all of their data. */
   dispose(): Promise<void>;
 }
 
 /** Known differences between real object stores. The product does not depend on these behaviours. */
 export interface StoreTraits {
-  /** False if the store lists abandoned uploads only by their full name, not by prefix (MinIO). */
+  /** False if the store can find an abandoned upload by its full name but not by a prefix (MinIO). */
   readonly listsUploadsByPrefix: boolean;
   /** True if a put may fail while the only other object in its directory is being deleted (versitygw). */
   readonly racesOnEmptyDirectories?: boolean;

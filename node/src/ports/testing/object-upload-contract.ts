@@ -13,7 +13,7 @@ interface Begun {
   readonly whole: Uint8Array;
 }
 
-/** Starts an upload of `count` parts, the last of which is shorter. */
+/** Starts an upload of `count` parts. The last part is shorter than the others. */
 async function begin(store: ObjectStore, name: string, count = 2, seed = 1): Promise<Begun> {
   const partBytes = Math.max(store.minPartBytes, 1000);
   const lengths = Array.from({ length: count }, (_, i) => (i === count - 1 ? 123 : partBytes));
@@ -53,11 +53,12 @@ export function describeUploads(stores: Stores): void {
       expect(range).toEqual(whole.slice(partBytes - 10, partBytes + 10));
     });
 
-    it('accepts parts in any order, concurrently and repeatedly', async () => {
+    it('accepts parts that are written out of order, concurrently or more than once', async () => {
       const { store } = stores();
       const { upload, parts, whole } = await begin(store, 'a', 3);
       const [first, second, third] = parts;
-      if (first === undefined || second === undefined || third === undefined) throw new Error('three parts');
+      if (first === undefined || second === undefined || third === undefined)
+        throw new Error('expected the upload to have three parts');
       await upload.writePart(3, pattern(400, 7), call);
       await upload.writePart(2, pattern(second.length, 8), call);
       await Promise.all([
@@ -77,7 +78,7 @@ export function describeUploads(stores: Stores): void {
       await expectBody(store, 'a', begun.whole);
     });
 
-    it("stores a part's bytes as they were when writePart was called", async () => {
+    it('is not affected if the caller modifies the source buffer after calling writePart', async () => {
       const { store } = stores();
       const { upload, parts, whole } = await begin(store, 'a', 1);
       const buffer = Buffer.concat([Uint8Array.of(1, 2), parts[0] ?? new Uint8Array(0), Uint8Array.of(3)]);
@@ -138,7 +139,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       expect(await textOf(store, 'a')).toBe('first');
     });
 
-    it('creates the object exactly once if it races with other uploads and puts of the same name', async () => {
+    it('can race with other uploads and puts of the same name, and exactly one writer creates the object', async () => {
       const { store, other } = stores();
       const uploads = await Promise.all(
         [1, 2, 3, 4].map(async (seed) => begin(seed % 2 === 0 ? store : other, 'race', 1, seed)),
@@ -156,7 +157,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       await Promise.all(uploads.map(async ({ upload }) => upload.abort(call)));
     });
 
-    it('keeps its completed object if complete or abort is called afterwards', async () => {
+    it('leaves the object intact if complete or abort is called after completion', async () => {
       const { store } = stores();
       const begun = await begin(store, 'a', 1);
       await writeAll(begun);
@@ -167,7 +168,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       await expectBody(store, 'a', begun.whole);
     });
 
-    it('leaves nothing once it is aborted', async () => {
+    it('leaves no data behind after it is aborted', async () => {
       const { store, other } = stores();
       const begun = await begin(store, 'a/b');
       await writeAll(begun);
@@ -179,7 +180,7 @@ export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
       expect(await other.abortUploads({ prefix: 'a/b', startedBeforeMs: Date.now() + 3_600_000 }, call)).toEqual([]);
     });
 
-    it('can be aborted by name prefix and age after it has been abandoned', async () => {
+    it('can be selected by name prefix and start time, and aborted by another process', async () => {
       const { store, other } = stores();
       const hourAgo = Date.now() - 3_600_000;
       const inAnHour = Date.now() + 3_600_000;
