@@ -39,10 +39,10 @@ describe('a leader that is removed or demoted (etcd#11038, raft#77, raft-rs#584,
   });
 });
 
-describe('when the leader of a two-member group is removed (etcd#10563, redpanda#3055)', () => {
+describe('removing the leader of a two-member group (etcd#10563, redpanda#3055)', () => {
   const commitsNewEntries = (message: Message): boolean => message.type === 'MsgApp' && message.entries.length === 0;
 
-  it('the remaining replica learns of the removal if the removed leader does not step down', () => {
+  it('if the removed leader does not step down, the remaining replica learns of the removal', () => {
     const network = new Network([1, 2]);
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -56,7 +56,7 @@ describe('when the leader of a two-member group is removed (etcd#10563, redpanda
     expect(network.elect(2).node.basicStatus().role).toBe('leader');
   });
 
-  it("the remaining replica is elected with the removed leader's vote if that leader steps down", () => {
+  it('if the removed leader steps down, its vote elects the remaining replica', () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true, preVote: true, checkQuorum: true });
     const leader = network.elect(1);
     network.lose = commitsNewEntries;
@@ -70,7 +70,7 @@ describe('when the leader of a two-member group is removed (etcd#10563, redpanda
     expect(network.get(2).node.status()).toMatchObject({ role: 'leader', confState: { voters: [2] } });
   });
 
-  it('the remaining replica needs no vote from the removed replica if leadership is transferred first', () => {
+  it('if leadership is transferred first, the remaining replica needs no vote from the removed replica', () => {
     const network = new Network([1, 2], { stepDownOnRemoval: true });
     network.elect(1).node.transferLeader(2);
     network.settle();
@@ -85,8 +85,8 @@ describe('when the leader of a two-member group is removed (etcd#10563, redpanda
   });
 });
 
-describe('configuration changes across leaders (copycat#23, camunda#60086, camunda#62837)', () => {
-  it('are rejected until a new leader has committed an entry in its term and has applied its log', () => {
+describe('configuration changes after a leader change or a restart (copycat#23, camunda#60086, camunda#62837)', () => {
+  it('a new leader rejects changes until it has committed an entry in its term and has applied its log', () => {
     const member = winElection(loneMember({ log: [1, 1] }), 2);
     member.node.proposeConfChange(confChangeV1('addNode', 4));
     member.drain();
@@ -101,12 +101,12 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
     expect(member.node.status().confState.voters).toEqual([1, 2, 3, 4]);
   });
 
-  it('include leaving a joint configuration, which a new leader does only after the first commit of its term', () => {
+  it('a new leader leaves a joint configuration only after it has committed an entry in its term', () => {
     const joint = { ...votersOnly([1, 2, 4]), votersOutgoing: [1, 2, 3], autoLeave: true };
     const storage = emptyStorage(joint);
     storage.append(entriesOf(1, 1, 1, 1));
     storage.setHardState({ term: 1, vote: 0, commit: 1 });
-    // Entries are applied one by one, so that the leader could propose the change too early.
+    // Entries are applied one at a time, which gives a faulty leader the chance to propose the change too early.
     const member = winElection(new Member(1, storage, { maxCommittedSizePerReadyBytes: 1 }), 2);
     const lastIndex = (): number => member.node.basicStatus().lastIndex;
     expect(lastIndex()).toBe(4);
@@ -123,7 +123,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
     expect(member.node.status().confState).toEqual(votersOnly([1, 2, 4]));
   });
 
-  it('must be applied before a restarted server campaigns, if they are already committed', () => {
+  it('a restarted server does not campaign until it has applied the committed configuration changes', () => {
     const storage = emptyStorage(votersOnly([1, 2, 3]));
     storage.append([{ ...encodeConfChangeEntry(confChangeV1('removeNode', 3)), term: 1, index: 1 }]);
     storage.setHardState({ term: 1, vote: 0, commit: 1 });
@@ -136,7 +136,7 @@ describe('configuration changes across leaders (copycat#23, camunda#60086, camun
   });
 });
 
-it('the checker detects an empty disk that reuses a replica ID (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
+it('the checker detects a replica ID that is reused with an empty disk (openraft FAQ 09-reuse-node-id, tigerbeetle#2767)', () => {
   // The engine never reuses a replica ID (node/src/engine/regressions/replica-ids-are-not-reused.test.ts). This test
   // shows that reuse would violate safety.
   const mutant = mutants.find(({ name }) => name.includes('empty disk'));

@@ -46,14 +46,14 @@ it('the target of a leadership transfer serves no read before its first commit (
   expect(network.get(3).readStates).toEqual([{ index: 3, requestContext: bytes('ctx') }]);
 });
 
-it('a duplicate read request is not confirmed by heartbeats that were sent before it arrived (raft#397, etcd#20418)', () => {
+it('a duplicate read request is not confirmed by heartbeats that predate the duplicate (raft#397, etcd#20418)', () => {
   const network = new Network([1, 2, 3]);
   const leader = network.elect(1);
   leader.node.readIndex(bytes('first'));
   const heartbeats = leader.drain().filter((message) => message.type === 'MsgHeartbeat');
   const early = responses(network, heartbeats);
-  // The heartbeats for the second request are lost. The responses to the first request's heartbeats arrive after the
-  // second request has been made.
+  // The heartbeats for the second request are lost. The responses to the earlier heartbeats are delayed until after the
+  // second request.
   leader.node.readIndex(bytes('second'));
   leader.node.readIndex(bytes('first'));
   leader.drain();

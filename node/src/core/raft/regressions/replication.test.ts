@@ -16,7 +16,7 @@ describe('an append response (CCF#4485, CCF#5927, CCF#6000, CCF#6016)', () => {
     expect(member.node.basicStatus().hardState.commit).toBe(0);
   });
 
-  it('never raises the match index if it is a rejection', () => {
+  it('never raises the match index if the response is a rejection', () => {
     const member = winElection(loneMember({ log: [1, 1] }), 2);
     const rejection = { term: 2, index: 2, reject: true, rejectHint: 3, logTerm: 2 };
     for (const from of [2, 3]) member.node.step(messageFrom(from, 'MsgAppResp', rejection));
@@ -33,7 +33,7 @@ describe('an append response (CCF#4485, CCF#5927, CCF#6000, CCF#6016)', () => {
   });
 });
 
-describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540c904)', () => {
+describe('the replication progress of a follower (raft#149, openraft 6d53aa12, openraft 9540c904)', () => {
   const lastIndex = 6;
   const responses = fc.array(
     fc.record({
@@ -65,7 +65,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
     );
   });
 
-  it('does not fall below the match index after a late rejection', () => {
+  it('keeps its next index above its match index after a late rejection', () => {
     const member = winElection(loneMember({ log: [1, 1, 2, 2, 3] }), 2);
     member.node.step(messageFrom(3, 'MsgAppResp', { term: 4, index: 5 }));
     member.drain();
@@ -75,7 +75,7 @@ describe('the progress of a follower (raft#149, openraft 6d53aa12, openraft 9540
     expect(member.node.status().progress[2]).toMatchObject({ state: 'probe', match: 5, next: 6 });
   });
 
-  it('decreases with every rejected probe, so that probing terminates', () => {
+  it('has a lower next index after every rejected probe, so that probing terminates', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(6), fc.nat(4)), { maxLength: 20 }), (hints) => {
         const member = winElection(loneMember({ log: [1, 1, 2, 2, 3] }), 2);
@@ -125,7 +125,7 @@ it('after a voter is removed, an entry is committed if a majority of the remaini
   expect(member.appliedTexts().at(-1)).toBe('x');
 });
 
-it('a leader commits exactly the entries stored by a majority of voters (openraft d60f1e85, a10d9906, #1802)', () => {
+it('a leader commits exactly the entries that a majority of voters has stored (openraft d60f1e85, a10d9906, #1802)', () => {
   const groups = fc.record({
     voters: fc.integer({ min: 1, max: 7 }),
     learners: fc.nat(3),
@@ -215,7 +215,7 @@ describe('a late disk acknowledgement (etcd#1690, cockroach#124440)', () => {
   });
 });
 
-it('the bytes in flight to a silent follower are limited (cockroach#90314, dragonboat#103)', () => {
+it('a leader limits the bytes in flight to an unresponsive follower (cockroach#90314, dragonboat#103)', () => {
   const maxInflightBytes = 4_000;
   const payload = new Uint8Array(1_000);
   const config = { maxInflightBytes, maxSizePerMsgBytes: 1_500 };
@@ -231,7 +231,7 @@ it('the bytes in flight to a silent follower are limited (cockroach#90314, drago
     member.node.step(messageFrom(2, 'MsgAppResp', { term: 1, index: 2 + count }));
   }
   tickTimes(member, 1);
-  // One message may exceed the limit of the window.
+  // The bytes in flight may exceed the limit by one message.
   expect(bytesTo3).toBeLessThanOrEqual(maxInflightBytes + 1_500);
   expect(bytesTo3).toBeGreaterThanOrEqual(maxInflightBytes);
   expect(member.node.status().progress.map(({ inflightFull }) => inflightFull)).toEqual([false, false, true]);
