@@ -21,8 +21,8 @@ import {
 import { retireOldest } from './testing/lifecycle.ts';
 import { TestShard } from './testing/test-shard.ts';
 
-// Bytes that released versions have written to logs, rows and messages. They must never change: a failure here means
-// that the next version cannot read the previous version's data.
+// The byte encodings that released versions have written to logs, rows and messages. They must never change. A failure
+// in this file means that the next version cannot read the previous version's data.
 
 const dedup = { key: new Uint8Array(16).fill(0xaa), fingerprint: new Uint8Array(8).fill(0xbb) };
 const dedupHex = 'aa'.repeat(16) + 'bb'.repeat(8);

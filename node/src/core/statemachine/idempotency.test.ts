@@ -9,7 +9,7 @@ function remembered(shard: TestShard): number {
 }
 
 describe('a retry within the window', () => {
-  it('returns the original result of every kind of mutation, without a second effect', () => {
+  it('returns the original result for every kind of mutation, and does not apply the mutation again', () => {
     const shard = new TestShard();
     shard.applyAll(createLink('taken'), createLink('changing'), createLink('going'), kvPut('k', 'v'), kvPut('d', 'v'));
     const commands = [
@@ -26,7 +26,7 @@ describe('a retry within the window', () => {
     ];
     const first = shard.applyAll(...commands);
     const { revision } = shard.state;
-    // Later changes must not affect the repeated result.
+    // Later changes must not affect the result that a retry returns.
     shard.applyAll(updateLink('custom', { url: 'https://other/' }), deleteLink('changing'), kvPut('k', 'x'));
     shard.timeMs += testWindowMs;
     expect(shard.applyAll(...commands)).toEqual(first);
@@ -62,7 +62,7 @@ describe('a retry within the window', () => {
     expect(shard.apply(put)).toEqual(failure);
   });
 
-  it('is rejected if the request differs', () => {
+  it('is rejected if a different request reuses the idempotency key', () => {
     const shard = new TestShard();
     shard.apply(createLink('a', { dedup: dedup('key', 'one') }));
     const other = createLink('b', { dedup: dedup('key', 'two') });
@@ -90,14 +90,14 @@ describe('a retry within the window', () => {
 });
 
 describe('the idempotency table', () => {
-  it('keeps each record for at least one window, and expires it as later writes arrive', () => {
+  it('keeps each record for at least one window, and removes expired records as later writes arrive', () => {
     for (let offsetMs = 0; offsetMs < testWindowMs; offsetMs += 500) {
       const shard = new TestShard();
       shard.apply(createLink('opens-the-epoch'));
       shard.timeMs += offsetMs;
       const create = createLink('a');
       const first = shard.apply(create);
-      // Intervening traffic rotates the epochs as early as possible.
+      // The writes in this loop make the epochs rotate as early as possible.
       for (let stepMs = 500; stepMs <= testWindowMs; stepMs += 500) {
         shard.timeMs += 500;
         shard.apply(kvPut('traffic', `${stepMs}`));

@@ -12,7 +12,10 @@ import { actorsOf } from './base/actors.ts';
 import { dedupKeysOf, specOf, specOfNumber } from './table.ts';
 import type { Command } from './table.ts';
 
-/** Returns the link, key and idempotency rows by key. The epoch is removed from idempotency keys. */
+/**
+ * Returns a map of the shard's link rows, key-value rows and idempotency rows. The map keys of idempotency rows omit
+ * the epoch.
+ */
 function rowsOf(shard: TestShard): Map<string, string> {
   const rows = new Map<string, string>();
   for (const { key, value } of shard.memory.rows()) {
@@ -28,7 +31,7 @@ function rowsOf(shard: TestShard): Map<string, string> {
   return rows;
 }
 
-it('each command declares the row of every link and key that it changes', () => {
+it('each command declares every link row and key-value row that it changes', () => {
   fc.assert(
     fc.property(history, (steps) => {
       const shard = new TestShard();

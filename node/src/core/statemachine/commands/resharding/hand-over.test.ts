@@ -38,7 +38,7 @@ describe('a new shard created by a split or merge', () => {
     );
   });
 
-  it('rejects a write until it opens, and then applies a retry of that write', () => {
+  it('rejects a write before the shard opens, and accepts a retry of that write afterwards', () => {
     const shard = successor();
     const put = kvPut('k', 'v');
     shard.apply(inherit(1, 'a'));
@@ -73,7 +73,7 @@ describe('a closed shard', () => {
     expect([shard.apply(create), shard.apply(createLink('b'))]).toEqual([first, { kind: 'moved' }]);
   });
 
-  it('ignores a delayed close or reopen of an earlier resharding', () => {
+  it('ignores a delayed close or reopen command from an earlier resharding', () => {
     const shard = new TestShard();
     const steps = [
       ['close', 2],

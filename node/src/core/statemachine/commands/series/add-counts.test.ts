@@ -40,7 +40,7 @@ function moveToChunk(): void {
   expect(retireOldest(shard)).toMatchObject({ verdict: 'done' });
 }
 
-it("ignores a writer's repeated and delayed batches, even if the writer's record is in a chunk", () => {
+it("a writer's duplicate and delayed batches are ignored, even if the writer's record is in a chunk", () => {
   for (const sequence of [1, 1, 3, 1, 2]) apply(batch(sequence, { n: sequence }));
   moveToChunk();
   apply(batch(3, { n: 3 }));
@@ -48,7 +48,7 @@ it("ignores a writer's repeated and delayed batches, even if the writer's record
   expect([totals(), bucket()]).toEqual([{ n: -6 }, { n: -6 }]);
 });
 
-it('after a split or merge, ignores a batch that was already applied under an earlier writer ID', () => {
+it('after a split or merge, a batch is ignored if it was already applied under an earlier writer ID', () => {
   apply(batch(5, { n: 1 }));
   moveToChunk();
   for (const sequence of [5, 6, 6])
@@ -56,7 +56,7 @@ it('after a split or merge, ignores a batch that was already applied under an ea
   expect(totals()).toEqual({ n: 11 });
 });
 
-it('changes nothing if rows moved to a chunk after the cold check', () => {
+it('a batch has no effect if rows moved to a chunk after the leader checked for cold rows', () => {
   apply(batch(1, { n: 1 }, { series: 'unrelated' }));
   moveToChunk();
   apply(batch(2, { n: 1 }));
@@ -67,7 +67,7 @@ it('changes nothing if rows moved to a chunk after the cold check', () => {
   expect(totals()).toEqual({ n: 2 });
 });
 
-it('applies both deltas when a batch contains two deltas for the same cold rows', () => {
+it('if a batch contains two deltas for the same cold rows, both are applied', () => {
   apply(batch(1, { n: 1 }));
   moveToChunk();
   const { deltas } = batch(2, { n: 2 });
@@ -75,14 +75,14 @@ it('applies both deltas when a batch contains two deltas for the same cold rows'
   expect([totals(), bucket()]).toEqual([{ n: 5 }, { n: 5 }]);
 });
 
-it('counts names beyond the cap under "other", and keeps counting existing names separately', () => {
+it('once the cap on names is reached, new names are counted under "other" and existing names keep their own counts', () => {
   const caps = [{ prefix: 'r:', max: 2 }];
   apply(batch(1, { 'r:other': 1, 'r:a': 1 }, { caps }));
   apply(batch(2, { 'r:b': 1, 'r:c': 2, 'r:d': 4, 'r:a': 8, free: 1 }, { caps }));
   expect(bucket()).toEqual({ 'r:a': 9, 'r:b': 1, 'r:other': 7, free: 1 });
 });
 
-it('saturates at the largest safe integer', () => {
+it('a count saturates at the largest safe integer', () => {
   const max = Number.MAX_SAFE_INTEGER;
   for (const sequence of [1, 2]) apply(batch(sequence, { up: max, down: -max }));
   expect(totals()).toEqual({ up: max, down: -max });

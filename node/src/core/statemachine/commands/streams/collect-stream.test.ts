@@ -8,7 +8,7 @@ import { retireOldest } from '../../testing/lifecycle.ts';
 import { appendStream } from '../../testing/stream-commands.ts';
 import { TestShard } from '../../testing/test-shard.ts';
 
-it('once a stream has expired in shard time, collectStream deletes it even if it is stored only in chunks', () => {
+it('collectStream deletes an expired stream even if the stream is stored only in chunks', () => {
   const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
   const list = (prefix: string, timeMs?: number) =>
     shard.read({ type: 'streams', prefix, after: '', limit: 9 }, timeMs);
@@ -27,7 +27,7 @@ it('once a stream has expired in shard time, collectStream deletes it even if it
   for (const prefix of ['', remindersPrefix]) expect(list(prefix, 0)).toMatchObject({ names: [] });
 });
 
-it('removes an expiry reminder if its stream has no head row, so that it does not stay due forever', () => {
+it('collectStream removes the expiry reminder of a stream without a head row, so the reminder does not stay due', () => {
   const shard = new TestShard();
   const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: 5000, startsClosed: false };
   shard.apply(appendStream('a', ['x'], { create }));
