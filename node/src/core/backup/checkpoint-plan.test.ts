@@ -31,11 +31,11 @@ it('keeps a checkpoint part while its generation or an older generation is still
   expect(neededParts(parts, { timeMs: 99, generations: [{ id: 4 }], idempotencyEpochs: [] })).toEqual([]);
 });
 
-it('keeps a part while its idempotency records are still live', () => {
+it('keeps a checkpoint part while the idempotency records in that part are still live', () => {
   const parts = [part(10), part(20), part(30)];
   const facts = { timeMs: 99, generations: [{ id: 2 }], idempotencyEpochs: [28, 15] };
   expect(names(neededParts(parts, facts))).toEqual(['rows-20', 'rows-30']);
-  expect(holdsHotRows(part(20), facts), 'its links are already in chunks').toBe(false);
+  expect(holdsHotRows(part(20), facts), 'the links in this part are already in chunks').toBe(false);
 });
 
 it('writes a full checkpoint when the incremental parts are too many or too large', () => {
@@ -79,7 +79,10 @@ it('writes a full checkpoint when an old part may contain rows that are now in c
   expect(hasStaleParts(parts, { generations: [{ id: 2 }] }, 110, rule)).toBe(true);
   expect(hasStaleParts(parts, { generations: [{ id: 2 }] }, 109, rule)).toBe(false);
   expect(hasStaleParts(parts, { generations: [{ id: 2 }, { id: 1 }] }, 120, rule), 'all rows are hot').toBe(false);
-  expect(hasStaleParts(parts.slice(1), { generations: [{ id: 2 }] }, 120, rule), 'changes of generation 1').toBe(true);
+  expect(
+    hasStaleParts(parts.slice(1), { generations: [{ id: 2 }] }, 120, rule),
+    'the part may contain changes from generation 1',
+  ).toBe(true);
   expect(hasStaleParts([part(20, { kind: 'all', generation: 2 })], { generations: [{ id: 2 }] }, 120, rule)).toBe(
     false,
   );
@@ -91,7 +94,7 @@ it("deletes garbage after its minimum age, even if the shard's clock does not ad
   expect(deletableGarbage(garbage, 50, { minAgeMs: 100, knownForMs: () => 100 })).toEqual(['old']);
 });
 
-it('uses a shorter rewrite interval and garbage grace period only if the erasure deadline requires them', () => {
+it('shortens the rewrite interval and the garbage grace period only if necessary to meet the erasure deadline', () => {
   expect(checkpointAgesWithin(15 * 24 * 60 * 60_000, 1000)).toEqual(defaultCheckpointAges);
   expect(checkpointAgesWithin(2000, 1000)).toEqual({ rewriteAfterMs: 1000, garbageMinAgeMs: 1400 });
 });

@@ -41,7 +41,7 @@ class LoadedCluster {
 }
 
 describe('balancing by load (P-I16)', () => {
-  /** Creates a cluster in which one node leads two busy shards. Returns the cluster after one minute of balancing. */
+  /** Creates a cluster in which one node leads two busy shards, and then runs the balancer for one minute. */
   function separated(): { cluster: LoadedCluster; busy: number[]; load: (shard: number) => number } {
     const cluster = new LoadedCluster(3, 9);
     const busy = cluster.ledBy('n0').slice(0, 2);
@@ -50,7 +50,7 @@ describe('balancing by load (P-I16)', () => {
     return { cluster, busy, load };
   }
 
-  it("gives each busy shard's leader a node without other leaders, and then makes no further moves", () => {
+  it('moves leaders until each busy shard is the only shard that its node leads, and then stops', () => {
     const { cluster, busy, load } = separated();
     for (const shard of busy) expect(cluster.ledBy(cluster.groups.leaderNode(shard) ?? '')).toEqual([shard]);
     expect(cluster.run(120, load)).toBe(0);

@@ -71,12 +71,12 @@ describe('bestCut', () => {
     expect(bestCut(sampleOf('apple', 'melon', 'mango', 'plum'))).toEqual({ at: utf8('me'), smallerPercent: 50 });
   });
 
-  it('returns no split point if all sampled keys are equal, and reports an uneven split next to a hot key', () => {
+  it('returns no split point if all sampled keys are equal, and an uneven split if one key is hot', () => {
     expect(bestCut(sampleOf('hot', 'hot'))).toBeUndefined();
     expect(bestCut([{ key: utf8('hot'), weight: 9 }, ...sampleOf('z')])?.smallerPercent).toBe(10);
   });
 
-  it('leaves sampled keys on both sides of the split point, and never splits the protected key span', () => {
+  it('returns a split point that has sampled keys on both sides and does not divide the protected key range', () => {
     const key = fc.stringMatching(/^[a-c]{1,3}$/);
     fc.assert(
       fc.property(fc.array(key), key, key, (keys, a, b) => {

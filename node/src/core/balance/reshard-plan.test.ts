@@ -34,7 +34,7 @@ describe('automatic splits', () => {
     expect(candidatesAfter(60, (shard, minute) => (minute % 4 === 1 ? {} : busy(shard)))).toEqual([]);
   });
 
-  it('are triggered by chunk size (or by hot data size if there is no object store) until maxShards is reached', () => {
+  it("are triggered by the size of a shard's chunks (or hot data, without an object store), up to maxShards", () => {
     const large = (shard: number) => (shard === 1 ? { hotBytes: 3 * gib } : { chunkBytes: 2.1 * gib });
     expect(candidatesAfter(0, large)).toEqual(['split 2 size']);
     expect(candidatesAfter(0, large, { hasObjectStore: false })).toEqual(['split 1 size']);
@@ -51,7 +51,7 @@ describe('automatic merges', () => {
     expect(candidatesAfter(week, (_, minute) => ({ writesPerSecond: minute === dayMinutes ? 400 : 0 }))).toEqual([]);
   });
 
-  it('skip shards that are too large in total, and keep boundaries that were not created automatically', () => {
+  it('skip a pair of shards if their combined size is too large or their boundary was not created automatically', () => {
     expect(candidatesAfter(week, () => ({ chunkBytes: gib / 4 }))).toEqual([]);
     expect(candidatesAfter(week, () => ({}), { isAutoCut: false })).toEqual([]);
   });

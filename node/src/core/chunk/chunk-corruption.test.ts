@@ -57,14 +57,14 @@ function section(name: 'model' | 'filter' | 'index' | 'properties'): Uint8Array 
   return bytes.subarray(offset, offset + length);
 }
 
-describe('a chunk with changed bytes', () => {
-  it('is valid before any byte is changed, and has blocks in all four namespaces', async () => {
+describe('chunk corruption', () => {
+  it('the intact test chunk is valid and has blocks in all four namespaces', async () => {
     await expect(verifyBytes(bytes)).resolves.toBeUndefined();
     expect(tail.properties.namespaces.map((one) => one.namespace)).toEqual([0x10, 0x11, 0x12, 0x20]);
     expect(tail.index.blockCount).toBeGreaterThan(8);
   });
 
-  it('is rejected if any byte is changed', { tags: ['slow'] }, async () => {
+  it('a chunk is rejected if any byte is changed', { tags: ['slow'] }, async () => {
     for (let at = 0; at < bytes.length; at++) {
       const by = 1 << (at % 8);
       await expect(verifyBytes(flipped(bytes, at, by)), `byte ${at} changed by ${by}`).rejects.toThrow(
@@ -73,7 +73,7 @@ describe('a chunk with changed bytes', () => {
     }
   });
 
-  it('either returns the correct value for a key or throws ChunkCorruptError', async () => {
+  it('a lookup in a corrupt chunk either returns the correct value or throws ChunkCorruptError', async () => {
     const dataBytes = bytes.length - summary.tailBytes;
     for (let at = 0; at < dataBytes; at += 11) {
       const reader = await openBytes(flipped(bytes, at, 0x10));
@@ -86,13 +86,13 @@ describe('a chunk with changed bytes', () => {
     }
   });
 
-  it('is rejected if it is truncated at any point', async () => {
+  it('a chunk is rejected if it is truncated at any point', async () => {
     for (let length = 0; length < bytes.length; length += 3) {
       await expect(openBytes(bytes.subarray(0, length)), `${length} bytes`).rejects.toThrow(ChunkCorruptError);
     }
   });
 
-  it('is rejected if the source has fewer bytes than expected', async () => {
+  it('a chunk is rejected if its actual size or tail size differs from the expected size', async () => {
     const source = new BytesSource(bytes.subarray(0, -10));
     await expect(openTail(source, { codec, chunkBytes: bytes.length })).rejects.toThrow(ChunkCorruptError);
     await expect(
@@ -103,7 +103,7 @@ describe('a chunk with changed bytes', () => {
     ).rejects.toThrow(ChunkCorruptError);
   });
 
-  it('is rejected if a byte range or a whole block is copied to another position', async () => {
+  it('a chunk is rejected if a byte range or a whole block is copied to another position', async () => {
     const place = fc.nat({ max: bytes.length - 1 });
     await fc.assert(
       fc.asyncProperty(place, place, fc.integer({ min: 1, max: 300 }), async (from, to, length) => {
@@ -118,7 +118,7 @@ describe('a chunk with changed bytes', () => {
     await expect(verifyBytes(swapped)).rejects.toThrow(ChunkCorruptError);
   });
 
-  it('is rejected if its tail belongs to another chunk', async () => {
+  it('a chunk is rejected if its tail belongs to another chunk', async () => {
     const other = buildChunk(rows.slice(1));
     const mixed = new Uint8Array(bytes.length - summary.tailBytes + other.summary.tailBytes);
     mixed.set(bytes.subarray(0, bytes.length - summary.tailBytes));
@@ -127,7 +127,7 @@ describe('a chunk with changed bytes', () => {
   });
 });
 
-describe('decoders that receive damaged bytes without a checksum check', () => {
+describe('decoding damaged bytes without checksum verification', () => {
   type Decode = (bytes: Uint8Array) => unknown;
 
   /**
@@ -162,7 +162,7 @@ describe('decoders that receive damaged bytes without a checksum check', () => {
   }
 
   it.each(['model', 'index', 'properties', 'filter'] as const)(
-    'either decode a damaged %s or throw DecodeError',
+    'decoding a damaged %s section either succeeds or throws DecodeError',
     (name) => {
       const decoders: Record<typeof name, Decode> = {
         model: (broken) => decodeChunkModel(broken, codec),
@@ -174,7 +174,7 @@ describe('decoders that receive damaged bytes without a checksum check', () => {
     },
   );
 
-  it('either decode damaged blocks or throw DecodeError', { tags: ['slow'] }, () => {
+  it('decoding a damaged block either succeeds or throws DecodeError', { tags: ['slow'] }, () => {
     for (let block = 0; block < tail.index.blockCount; block++) {
       const { offset, storedBytes, rowCount, rawBytes } = tail.index.entry(block);
       const namespace = tail.namespaceOf(block);
@@ -192,16 +192,16 @@ describe('decoders that receive damaged bytes without a checksum check', () => {
   });
 });
 
-describe('declared lengths that exceed the data', () => {
+describe('a declared length that exceeds the available data', () => {
   const huge = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f];
 
   it.each([
-    ['blocks of an index', () => new BlockIndex(Uint8Array.from([...huge, 0]))],
+    ['the blocks of an index', () => new BlockIndex(Uint8Array.from([...huge, 0]))],
     ['URL prefixes', () => decodeChunkModel(Uint8Array.from([...huge, 0]), codec)],
     ['knots', () => decodeChunkModel(Uint8Array.from([0, ...huge, 0]), codec)],
     ['a frame', () => decodeChunkModel(Uint8Array.from([0, 0, 0, 0, 0, 1, ...huge, 0]), codec)],
     ['a filter', () => FuseFilter.decode(Uint8Array.from([16, ...huge, 0]))],
-  ])('are rejected before memory is allocated: %s', (_, decode) => {
+  ])('is rejected before memory is allocated for %s', (_, decode) => {
     const before = process.memoryUsage();
     expect(decode).toThrow(DecodeError);
     const after = process.memoryUsage();
