@@ -81,18 +81,18 @@ async function expectResponse(
   produced.add(`${id} ${result.status}`);
 }
 
-describe('responses match the OpenAPI document', () => {
+describe('responses match the OpenAPI document:', () => {
   const link = '/api/v1/links/c';
   const large = { url: 'a'.repeat(5_000_000) };
 
-  test('routing hint requests', async () => {
+  test('operations that request a routing hint', async () => {
     const offer = vi.spyOn(api.links, 'routingHint').mockReturnValue('80000000');
     for (const [id, body] of Object.entries({ createLink: { url }, createLinks: { links: [{ url }] } }))
       await expectResponse(id, 412, { body, headers: { 'x-shortlink-near': 'ask' } });
     offer.mockRestore();
   });
 
-  test('links', async () => {
+  test('link operations', async () => {
     await expectResponse('createLink', 201, {
       body: { url, code: 'c', expiresAt: '2031-01-01T00:00:00Z' },
       headers: { 'idempotency-key': 'k' },
@@ -121,7 +121,7 @@ describe('responses match the OpenAPI document', () => {
     await expectResponse('updateLink', 410, { path: link, body: { disabled: true } });
   });
 
-  test('keys', async () => {
+  test('key operations', async () => {
     const path = '/api/v1/keys/k';
     const conditions = { path, headers: { 'if-match': '"999"' } };
     await expectResponse('getKey', 404, { path });
@@ -137,7 +137,7 @@ describe('responses match the OpenAPI document', () => {
     await expectResponse('deleteKey', 200, { path });
   });
 
-  test('changes', async () => {
+  test('transactions', async () => {
     const created = { createLink: { code: 'd', url } };
     const deleted = { deleteLink: { code: 'd' } };
     await expectResponse('change', 404, { body: [deleted] });
@@ -149,7 +149,7 @@ describe('responses match the OpenAPI document', () => {
     await expectResponse('change', 410, { body: [deleted] });
   });
 
-  test('streams', async () => {
+  test('stream operations', async () => {
     const path = '/api/v1/streams/team%2Fnews%3A1';
     const messages = { path: `${path}/messages` };
     const [one, two] = [1, 2].map((number) => ({ path: `${path}/messages/${number}` }));
@@ -179,12 +179,12 @@ describe('responses match the OpenAPI document', () => {
     await expectResponse('deleteStream', 204, { path });
   });
 
-  test('watches', async () => {
+  test('watch operations', async () => {
     await expectResponse('watch', 307, { query: '?code=c', token: undefined });
     await expectResponse('watch', 404, { on: storeless });
   });
 
-  test('cluster and administration', async () => {
+  test('cluster and admin operations', async () => {
     await expectResponse('getCluster', 200);
     api.shards.formed = false;
     await expectResponse('getCluster', 200);
@@ -221,7 +221,7 @@ describe('responses match the OpenAPI document', () => {
     api.shards.adminResponse = undefined;
   });
 
-  test('chunks', async () => {
+  test('chunk operations', async () => {
     const path = '/api/v1/admin/shards/1:upload';
     await expectResponse('uploadShard', 202, { path });
     await expectResponse('createLink', 201, { body: { url, code: 'f' } });
@@ -261,7 +261,7 @@ describe('responses match the OpenAPI document', () => {
       await expectResponse('listChunks', 422, { query });
   });
 
-  test('chunk jobs', async () => {
+  test('chunk job operations', async () => {
     await expectResponse('getChunkJob', 404);
     await expectResponse('getChunkJob', 412, { on: storeless });
     await expectResponse('collectChunks', 412, { body: {}, on: storeless });
@@ -298,7 +298,7 @@ describe('responses match the OpenAPI document', () => {
 
   const revocationPath = `/api/v1/tokens/${issuerOf({ id: forApp.issuerId })}.1.2.abcdefghijkl`;
 
-  test('signed tokens', async () => {
+  test('signed token operations', async () => {
     const body = { grants: ['watch code=c'] };
     await expectResponse('issueToken', 422, { body: { grants: ['fly'] } });
     const token = api.signed.keys.sign({ ...forApp, ...body, expiresAtMs: Date.now() + 60_000 });
@@ -324,7 +324,7 @@ describe('responses match the OpenAPI document', () => {
     }
   });
 
-  test('every scoped operation requires a token, and returns its documented errors when the shards fail', async () => {
+  test('every protected operation requires a token, and returns its documented errors when the shards fail', async () => {
     const bodies: Readonly<Record<string, unknown>> = {
       createLink: { url, code: 'e' },
       collectChunks: {},
@@ -355,7 +355,7 @@ describe('responses match the OpenAPI document', () => {
       if ('403' in asObject(operation['responses']) && id !== 'issueToken')
         await expectResponse(id, 403, { path, query, ...body, token: pageToken });
       await failing(api, new ServiceError('unavailable', 'no leader'), async () => {
-        // The rows of a batch fail individually, so the batch request itself succeeds.
+        // In a batch, each item fails separately, so the request as a whole succeeds.
         const byRow = ['createLinks', 'uploadShards'];
         if (!byRow.includes(id)) await expectResponse(id, 503, { path, query, ...body });
       });
@@ -367,7 +367,7 @@ describe('responses match the OpenAPI document', () => {
     api.shards.formed = true;
   });
 
-  test('paths that are not UTF-8 are malformed', async () => {
+  test('a path that is not valid UTF-8 is rejected with 400', async () => {
     for (const id of ['getLink', 'deleteLink']) await expectResponse(id, 400, { path: '/api/v1/links/%ff' });
     for (const id of ['getKey', 'putKey', 'deleteKey'])
       await expectResponse(id, 400, { path: '/api/v1/keys/%ff', ...(id === 'putKey' ? { body: { value: 'v' } } : {}) });

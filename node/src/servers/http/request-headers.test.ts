@@ -27,7 +27,7 @@ test.each([
   ['DELETE /streams/s', 'if-match', '"1"', 422],
   ['POST /admin/operator:takeEpoch', 'idempotency-key', 'k', 422],
   ['POST /admin/shards:upload', 'idempotency-key', 'k', 202],
-])('%s with %s: %s returns %d', async (line, name, value, status) => {
+])('%s with the header "%s: %s" returns %d', async (line, name, value, status) => {
   const [method = '', path = ''] = line.split(' ');
   expect((await (await start()).request(method, `/api/v1${path}`, { headers: { [name]: value } })).status).toBe(status);
 });
@@ -42,7 +42,7 @@ test('a body is decoded with its declared charset, and a compressed body is reje
   expect((await api.request('GET', '/api/v1/keys/k')).body).toMatchObject({ value: 'Müller' });
 });
 
-test('an oversized body gets 413 instead of 100 Continue', async () => {
+test('if Content-Length exceeds the limit, the server responds with 413 instead of 100 Continue', async () => {
   const headers = { ...json, expect: '100-continue', 'content-length': 5_000_000 };
   const call = request(`${(await start()).origin}/api/v1/links`, { method: 'POST', headers });
   const [first] = (await Promise.race([once(call, 'information'), once(call, 'response')])) as [IncomingMessage];

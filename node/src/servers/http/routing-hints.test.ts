@@ -56,7 +56,7 @@ it.each(['eu', 'us'])(
   },
 );
 
-it('a retry through another region returns the first result (RG-I4)', async () => {
+it('if a request is retried in another region, the retry returns the original result (RG-I4)', async () => {
   const near = (await hintOf('us')) ?? '';
   for (const headers of [{ 'idempotency-key': 'hinted', 'x-shortlink-near': near }, { 'idempotency-key': 'plain' }]) {
     const first = await create('us', headers);
