@@ -32,7 +32,7 @@ function write(kv: KvEngine, fill: (batch: WriteBatch) => void): void {
 }
 
 describe('the log of a replica', () => {
-  it('does not recover its old tail after a snapshot reset and a restart', () => {
+  it('does not regain its old entries when it is reset by a snapshot and then reopened', () => {
     const kv = new FakeDisk(new FakePlatter());
     const log = open(kv);
     write(kv, (batch) => log.append(entries(1, 10, 2), batch));
@@ -42,7 +42,7 @@ describe('the log of a replica', () => {
     expect(open(kv).term(6)).toBe(3);
   });
 
-  it('keeps the entries that follow a snapshot reset in the same batch', () => {
+  it('keeps entries that are appended after a snapshot reset, even within the same write batch', () => {
     const kv = new FakeDisk(new FakePlatter());
     const log = open(kv);
     write(kv, (batch) => log.append(entries(1, 10, 2), batch));

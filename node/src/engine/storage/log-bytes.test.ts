@@ -12,7 +12,7 @@ function filled(entries: number): LogBytes {
 }
 
 describe('LogBytes', () => {
-  it('finds the index after which the remaining entries fit into the given number of bytes', () => {
+  it('finds the compaction index that keeps the log within the given number of bytes', () => {
     const log = filled(12);
     expect(log.total).toBe(72 * kib);
     expect(log.indexBehind(72 * kib)).toBe(0);

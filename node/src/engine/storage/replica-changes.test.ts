@@ -28,7 +28,7 @@ function withEntry(kv: KvReader, index: number, commands: readonly Command[]): K
   };
 }
 
-it('reports the creator of a deleted link, even if the create command was still pending when the delete was proposed', async () => {
+it("a deletion reports the link's creator, even if it was proposed before the create command was applied", async () => {
   const cluster = await formedCluster(1);
   const engine = engineAt(cluster, 0);
   const { kv } = engine.deps;

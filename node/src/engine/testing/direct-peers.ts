@@ -43,7 +43,7 @@ export class DirectNetwork {
     this.#cut.add(node);
   }
 
-  /** Cuts the connection between two nodes only. */
+  /** Cuts the connection between two nodes. Their other connections are not affected. */
   cutPair(a: NodeId, b: NodeId): void {
     this.#cutPairs.add(`${a} ${b}`).add(`${b} ${a}`);
   }
@@ -96,10 +96,13 @@ export class DirectNetwork {
   #copy(to: PeerHandler | undefined, from: NodeId, source: SnapshotSource): void {
     let sink: SnapshotSink | undefined;
     try {
-      if (to === undefined) throw new Error('cut off');
+      if (to === undefined) throw new Error('the receiver is unreachable');
       sink = to.onSnapshot(from, source.header);
       for (let part = source.next(); part !== undefined; part = source.next()) {
-        assert(part.length <= limits.snapshotChunkMaxBytes, `a part of ${part.length} bytes`);
+        assert(
+          part.length <= limits.snapshotChunkMaxBytes,
+          `a snapshot part of ${part.length} bytes exceeds the limit`,
+        );
         sink.part(part);
       }
       sink.end();

@@ -57,7 +57,7 @@ export async function readOne(cluster: Mover, engine: Engine, operation: ReadOp)
   return defined(result, 'result');
 }
 
-/** Reads all operations in one request. */
+/** Runs all read operations in one request. */
 export async function readMany(cluster: Mover, engine: Engine, operations: readonly ReadOp[]): Promise<ReadResult[]> {
   let outcome: ReadResult[] | undefined;
   let problem: string | undefined;

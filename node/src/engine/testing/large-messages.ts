@@ -35,7 +35,7 @@ export async function during<T>(cluster: Mover, work: Promise<T>): Promise<T> {
   let isOver = false;
   const end = (): void => void (isOver = true);
   work.then(end, end);
-  await cluster.until('the operation to finish', () => isOver, 3000);
+  await cluster.until('the operation finishes', () => isOver, 3000);
   return work;
 }
 

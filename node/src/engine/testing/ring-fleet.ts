@@ -79,7 +79,7 @@ export class RingFleet {
   async propose(command: MetaCommand): Promise<MetaResult> {
     let result: MetaResult | undefined;
     void this.leader.member.driver.propose(command).then((response) => (result = response));
-    await this.cluster.until('a response of the meta group', () => result !== undefined);
+    await this.cluster.until('a response from the meta group', () => result !== undefined);
     return result ?? expect.fail('no result');
   }
 

@@ -10,7 +10,7 @@ import { readReplicaRecords, readStaging } from '../storage/directory.ts';
 import { nextSlotKey } from '../storage/engine-keys.ts';
 
 const scanRows = 1_000_000;
-/** Longer values are represented by their hash. */
+/** Values that are longer than this are represented by their hash. */
 const longBytes = 1000;
 
 function rowsOfSlot(kv: KvReader, shard: ShardId, slot: number): string[] {
