@@ -33,8 +33,8 @@ async function scheduleOf(
   };
   const watch = { latest: [shardWith(1, ...made)] };
   const schedule = new ErasureSchedule({ ...context, observer }, watch, settings);
-  // Advances the clock to just after the start of a search period. The periods of shard 1 start at 0.382 of each search
-  // interval.
+  // Advances the clock to just after the start of a search period. For shard 1, the periods are offset by 0.382 of the
+  // search interval.
   chunks.cluster.nowMs += 1.4 * settings.searchEveryMs - (chunks.cluster.nowMs % settings.searchEveryMs);
   for (const { record, bytes } of made) chunks.bucket.put(record.object.name, bytes, chunks.cluster.nowMs - ageMs);
   schedule.round(watch.latest, role);
@@ -93,7 +93,7 @@ it('a chunk with deleted messages is merged once it is old enough', async () => 
   expect(await overdue(0)).toEqual([false, false, false, false, true, true]);
 });
 
-it('if a chunk appears after a search, it is not merged before the next search', async () => {
+it('a chunk that appears after a search is not merged until the next search', async () => {
   const [made, clean] = [chunk('1'), chunkOfRows(`${chunkPrefix(clusterId, 1)}2`, [batchRow('events', 2, 'here')])];
   const { schedule, watch, search } = await scheduleOf([made, clean], { ageMs: settings.rewriteAfterMs });
   watch.latest = [shardWith(1, clean)];
@@ -123,7 +123,7 @@ it('a process finds deleted messages even if it runs for less than one search in
   expect(schedule.overdueChunk(1)).toBeDefined();
 });
 
-it('if a node leads only briefly, as in a rolling restart, it does not search for deleted messages', async () => {
+it('a node that leads only briefly, as in a rolling restart, does not search for deleted messages', async () => {
   const { seen, roundAfter, rest } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   for (let i = 0; i < 3; i++) {
     roundAfter(settings.searchEveryMs / 20);

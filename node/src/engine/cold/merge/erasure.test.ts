@@ -180,7 +180,10 @@ it('if messages expire while their shard is idle, they are erased from every obj
   const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
   const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
   const chunks = await ChunkCluster.start({ nodes: 1, collector: { minAgeMs: minuteMs }, erasures, work });
-  await chunks.until('the level of streams', () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel);
+  await chunks.until(
+    'the feature level to support streams',
+    () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel,
+  );
   await append(chunks, 'aged', 'to-go');
   await append(chunks, 'whole', 'to-stay');
   await change(chunks, 'aged', { action: 'keep', retention: { ...keepAll, seconds: 10 * 3600 } });
@@ -233,14 +236,13 @@ it('if disk space is short, a shard erases deleted messages even from young chun
  * one hour for garbage collection.
  */
 async function erasingWithinThreeHours(): Promise<ChunkCluster> {
-  // Checkpoints contain the idempotency records, so checkpoints would normally be kept for the whole of this long
-  // idempotency window.
+  // Checkpoints contain idempotency records, so they would normally be kept until this long idempotency window ends.
   const config = { ...longTimeout.config, idempotencyWindowMs: 7 * 24 * 60 * minuteMs };
   const checkpointAges = checkpointAgesWithin(110 * minuteMs, 60 * minuteMs);
   return ChunkCluster.start({ nodes: 1, config, work: { ...longTimeout.work, checkpointAges } });
 }
 
-it('if a hot message is deleted, it is erased from old checkpoints by the deadline, even on an idle shard', async () => {
+it('even on an idle shard, a message deleted from the hot tier is erased from old checkpoints by the deadline', async () => {
   const chunks = await erasingWithinThreeHours();
   await append(chunks, 'short', 'one-to-go', 'one-to-stay');
   for (let round = 0; round < 20; round++) await chunks.round();
@@ -253,7 +255,7 @@ it('if a hot message is deleted, it is erased from old checkpoints by the deadli
   expect(await textsOf(chunks, 'short')).toEqual(['one-to-stay']);
 });
 
-it('a deleted message is kept for the retention window, and erased from all objects by the deadline (ST-I6)', async () => {
+it('a deleted message stays in the object store for the retention window, but is erased by the deadline (ST-I6)', async () => {
   // An eight-hour deadline includes ten minutes for sealing, an hour for garbage collection and two hours for the
   // retention window.
   const restMs = 290 * minuteMs;
@@ -291,7 +293,7 @@ it('even on an idle shard, a message is erased from a checkpoint that was taken 
   expect(await inCheckpoints()).toEqual([]);
 });
 
-it('an erased message is removed from checkpoints even if shard time is ahead of the clock', async () => {
+it("a deleted message is erased from checkpoints even if the shard's time is ahead of the node's clock", async () => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, config: longTimeout.config });
   const { cluster } = chunks;
   cluster.aheadMsByNode.set(0, 365 * 24 * 60 * minuteMs);

@@ -6,7 +6,7 @@ import { ChunkCluster } from '../testing/chunk-cluster.ts';
 import { chunkWithDeadMessage, shardWith } from '../testing/dead-messages.ts';
 import { findDeadMessages } from './find-dead-messages.ts';
 
-/** Creates a node that holds these copies. `onRead` is called before each read of a copy. */
+/** Creates a node that holds the given chunk copies. `onRead` is called before each read of a copy. */
 async function nodeWith(copies: ReadonlyMap<string, Uint8Array>, onRead: (name: string) => void = () => {}) {
   const { bucket, nodes } = await ChunkCluster.start({ nodes: 1 });
   const { context } = defined(nodes[0], 'node');
@@ -28,7 +28,7 @@ it('a search resumes at its current key if a merge replaces the chunk that is be
   const { context } = await nodeWith(copies, (name) => {
     if (name !== 'replaced') return;
     latest = shardWith(2, early, last, merged);
-    // A search that restarted from the beginning would not find this copy.
+    // Deletes the first copy, so that the search would fail if it restarted from the beginning.
     copies.delete('early');
   });
   expect([...(await findDeadMessages(context, () => latest)).chunks]).toEqual(['early', 'last', 'merged']);
@@ -40,7 +40,7 @@ it('a search fails if a chunk in the set is missing', async () => {
   await expect(findDeadMessages(context, () => shard)).rejects.toThrow(/lost/);
 });
 
-it('reads from the object store if a copy is corrupt', async () => {
+it('a search reads from the object store if a copy is corrupt', async () => {
   const made = chunkWithDeadMessage('damaged', 'events');
   const { bucket, context } = await nodeWith(new Map([['damaged', made.bytes.map((byte) => byte ^ 0x40)]]));
   const shard = shardWith(1, made);
@@ -49,12 +49,12 @@ it('reads from the object store if a copy is corrupt', async () => {
   expect([...(await findDeadMessages(context, () => shard)).chunks]).toEqual(['damaged']);
 });
 
-it('estimates how many bytes of a chunk would be freed by erasing the messages', async () => {
+it('a search estimates how many bytes of a chunk would be freed by erasing its deleted messages', async () => {
   const made = chunkWithDeadMessage('one', 'events', 'x'.repeat(100_000));
   const { context } = await nodeWith(new Map([['one', made.bytes]]));
   const { bytes } = await findDeadMessages(context, () => shardWith(1, made));
   const { sizeBytes } = made.record.object;
-  expect(sizeBytes, 'it is compressed').toBeLessThan(50_000);
+  expect(sizeBytes, 'the chunk is compressed').toBeLessThan(50_000);
   expect(bytes).toBeGreaterThan(0.9 * sizeBytes);
   expect(bytes).toBeLessThan(sizeBytes);
 });

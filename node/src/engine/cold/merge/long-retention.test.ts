@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs many generations of messages through seals and merges. `STREAM_GENERATIONS=1000` prints the figures of ADR 0039.
+// Runs many generations of messages through seals and merges. Set `STREAM_GENERATIONS=1000` to print the figures cited
+// in ADR 0039.
 import { createHash } from 'node:crypto';
 import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
@@ -46,7 +47,10 @@ async function startShard(names: readonly Name[]) {
     merges: { maxCandidates, targetBytes: 1 << 20 },
     collector: { minAgeMs: 60_000 },
   });
-  await chunks.until('the level of streams', () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel);
+  await chunks.until(
+    'the feature level to support streams',
+    () => levelOf(engineAt(chunks.cluster, 0).volume.map) >= streamLevel,
+  );
   /** Rows and bytes that were written to chunks. */
   const [sealed, merged] = [
     { rows: 0, bytes: 0 },
@@ -95,7 +99,7 @@ async function expectKept(chunks: ChunkCluster, name: Name, last: number): Promi
   const first = last - texts.length + 1;
   expect(texts).toEqual(texts.map((_, i) => `${first + i} ${textOf(name, first + i)}`));
   const promised = name === 'all' ? last : Math.min(last, keptMessages);
-  // The count is approximate, because a byte limit also includes message framing, and retention samples are taken at
+  // The count is approximate for two reasons: a byte limit includes message framing, and retention samples are taken at
   // intervals of 1/16 of the limit.
   expect(texts.length).toBeGreaterThanOrEqual(name === 'bytes' ? 0.98 * promised : promised);
   expect(texts.length).toBeLessThanOrEqual(name === 'count' ? promised : 1.1 * promised);
@@ -108,7 +112,7 @@ it.each<{ names: readonly Name[] }>([
   { names: ['all'] },
   { names: ['count', 'age', 'bytes', 'all'] },
 ])(
-  'chunks keep streams readable and hold less than twice the retained data (retention: $names)',
+  'streams stay readable, and their chunks take less than twice the size of the retained data (retention: $names)',
   { tags: ['slow'] },
   async ({ names }) => {
     const { chunks, sealed, merged } = await startShard(names);
@@ -122,7 +126,7 @@ it.each<{ names: readonly Name[] }>([
       const keptBytes = (sealed.bytes * kept) / (last * names.length);
       worstRatio = Math.max(worstRatio, bytesOf(watched(chunks).records) / keptBytes);
       await chunks.until('merges', () => runsOf(watched(chunks).records.chunks).length < maxCandidates);
-      // The stream without a limit is checked only at the end. If a merge lost a message, the message would still be
+      // The stream without a limit is checked only at the end, because a message lost in any merge would still be
       // missing then.
       for (const name of names)
         if (generation === generations || (name !== 'all' && generation % 5 === 0))
