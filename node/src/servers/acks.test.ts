@@ -81,7 +81,7 @@ describe('the HTTP API', () => {
     },
   );
 
-  test("reports the shard's replica count if that count is too low for the acknowledgement level", async () => {
+  test('if a shard has too few replicas for the acknowledgement level, the error includes the replica count', async () => {
     const { request, shards } = await start();
     const map = shards.map();
     const limitReplicas = (...counts: number[]) =>
@@ -125,7 +125,7 @@ describe('gRPC', () => {
   }
   const put = create(PutRequestSchema, { key: utf8('k'), value: utf8('v') });
 
-  test("reports in the trailers that the write was committed if a replica's acknowledgement is missing", async () => {
+  test('if a replica does not acknowledge a committed write, the error trailers report the write as committed', async () => {
     const { kvClient, options, kv } = await start('all');
     await expect(kvClient.put(put, options)).rejects.toSatisfy(
       (error: { metadata: { get(name: string): unknown[] } }) =>
@@ -174,7 +174,7 @@ describe('the live listener', () => {
     expect(await response.json()).toMatchObject({ status: 503, committed: true });
   });
 
-  test('responds before the commit at acknowledgement level "none", and rejects appends when the queue is full', async () => {
+  test('at acknowledgement level "none", responds before the commit and returns 503 once the queue is full', async () => {
     await using live = await serveStreams();
     await live.request('PUT', 'log', append('quorum', ''));
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -188,7 +188,7 @@ describe('the live listener', () => {
     expect((await live.request('POST', 'log', append('none'))).status).toBe(202);
   });
 
-  test('counts an append as lost if it fails after it was accepted at acknowledgement level "none"', async () => {
+  test('at acknowledgement level "none", counts an accepted append as lost if the write later fails', async () => {
     await using live = await serveStreams();
     expect((await live.request('POST', 'missing', append('none'))).status).toBe(202);
     await expect.poll(() => live.lostAppends).toMatchObject([{ kind: 'notFound' }]);

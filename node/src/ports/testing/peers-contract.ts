@@ -34,7 +34,7 @@ export interface PeersFixture {
 export class RecordingHandler implements PeerHandler {
   readonly frames: { readonly from: NodeId; readonly frame: PeerFrame }[] = [];
   readonly disconnects: NodeId[] = [];
-  /** The events of arriving snapshots, in order. */
+  /** The events recorded for incoming snapshots, in order. */
   readonly snapshotEvents: string[] = [];
   /** The handler rejects a snapshot whose header is `rejectHeader`, and a part whose text is `rejectPart`. */
   rejectHeader: string | undefined;
@@ -154,7 +154,7 @@ export function describePeersContract(name: string, fixture: () => Promise<Peers
 }
 
 function describeFrames(world: () => World): void {
-  it('delivers frames whole and in the order in which they were sent, in both directions', async () => {
+  it('delivers frames intact and in order, in both directions', async () => {
     const { fixture, handlers } = world();
     const { a, b } = await world().pair();
     const count = 200;
@@ -195,7 +195,7 @@ function describeFrames(world: () => World): void {
     expect(a.peers.isConnected('node-x')).toBe(false);
   });
 
-  it('flush returns a promise only if a frame was sent since the last flush', async () => {
+  it('returns a promise from flush() only if a frame was sent since the last flush', async () => {
     const { fixture, handlers } = world();
     const { a } = await world().pair();
     await a.peers.flush();
@@ -208,7 +208,7 @@ function describeFrames(world: () => World): void {
 }
 
 function describeConnections(world: () => World): void {
-  it('reports a lost peer, and reconnects when it returns', async () => {
+  it('reports that a peer has disconnected, and reconnects after the peer restarts', async () => {
     const { fixture, handlers } = world();
     const { a, b } = await world().pair();
     await b.crash();
@@ -243,7 +243,7 @@ function describeConnections(world: () => World): void {
     await fixture.until(() => handlers.a.frames.length === 1);
   });
 
-  it('never connects nodes of different clusters, and never connects a node that has no cluster', async () => {
+  it('does not connect nodes unless they belong to the same cluster', async () => {
     const { fixture, handlers } = world();
     const a = await fixture.addNode({ nodeId: 'node-a', clusterId: cluster, handler: handlers.a });
     const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'cluster-2', handler: handlers.b });
@@ -256,7 +256,7 @@ function describeConnections(world: () => World): void {
     }
   });
 
-  it('fails snapshots and calls once it is closed, and reports no further disconnects', async () => {
+  it('after close(), fails snapshot transfers and calls, and reports no disconnects', async () => {
     const { fixture, handlers } = world();
     const { a, b } = await world().pair();
     await a.peers.close();
@@ -303,7 +303,7 @@ function describeSnapshots(world: () => World): void {
     expect(source.outcomes).toEqual(['failed']);
   });
 
-  it('fails a snapshot transfer if the receiver rejects a part, and aborts the sink once', async () => {
+  it('if the receiver rejects a part, fails the snapshot transfer and aborts the sink exactly once', async () => {
     world().handlers.b.rejectPart = 'two';
     const source = new TextSource('header', ['one', 'two', 'three']);
     await send(source);
@@ -311,11 +311,11 @@ function describeSnapshots(world: () => World): void {
     expect(source.outcomes).toEqual(['failed']);
   });
 
-  it('fails a snapshot transfer if the source throws, and the receiver never completes the snapshot', async () => {
+  it('if the source throws, fails the transfer without completing the snapshot on the receiver', async () => {
     const source = new TextSource('header', ['one', 'throw', 'three']);
     await send(source);
     expect(source.outcomes).toEqual(['failed']);
-    // The receiver may not have seen the snapshot at all. Otherwise, its last event is `abort`.
+    // If the receiver saw any of the snapshot, its last event must be `abort`.
     const events = world().handlers.b.snapshotEvents;
     const arrived = events.slice(0, -1);
     expect(arrived).toEqual(['node-a: header', 'one'].slice(0, arrived.length));
@@ -340,7 +340,7 @@ function describeCalls(world: () => World): void {
     expect(texts).toEqual(['response to one', 'response to two']);
   });
 
-  it('rejects a call that fails, times out or reaches no node', async () => {
+  it('rejects a call if the handler throws, the call times out, or the peer is down', async () => {
     const { fixture } = world();
     const { a, b } = await world().pair();
     await expect(a.peers.call(b.address, utf8('fail'), 10_000)).rejects.toMatchObject({ kind: 'unavailable' });

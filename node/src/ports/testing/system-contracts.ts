@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Clock } from '../clock.ts';
 import type { Random } from '../random.ts';
 
-/** Tests that every Clock must pass. */
+/** Registers the tests that every Clock must pass. */
 export function describeClockContract(name: string, make: () => Clock): void {
   describe(`${name} implements the Clock contract`, () => {
     it('has a monotonic time that never decreases', () => {
@@ -16,7 +16,7 @@ export function describeClockContract(name: string, make: () => Clock): void {
       }
     });
 
-    it('gives the wall time in milliseconds since 1970', () => {
+    it('returns the wall-clock time in milliseconds since the Unix epoch', () => {
       const now = make().nowMs();
       expect(Number.isInteger(now)).toBe(true);
       expect(now).toBeGreaterThan(Date.UTC(2020, 0, 1));
@@ -25,7 +25,7 @@ export function describeClockContract(name: string, make: () => Clock): void {
   });
 }
 
-/** Tests that every Random must pass. */
+/** Registers the tests that every Random must pass. */
 export function describeRandomContract(name: string, make: () => Random): void {
   describe(`${name} implements the Random contract`, () => {
     it('returns the requested number of bytes, different each time', () => {
