@@ -17,7 +17,7 @@ const keepMs = 5000;
 let entries = 0;
 const random = { bytes: (length: number) => new Uint8Array(length).fill(++entries) };
 
-/** Applies the commands as one audited entry, and returns the new events. */
+/** Applies the commands as one log entry with audit events enabled, and returns the new events. */
 function audit(shard: TestShard, ...commands: readonly Command[]): readonly AuditEvent[] {
   const before = eventsOf(shard).length;
   shard.applyAll(...withEvents(commands, keepMs, random));
@@ -53,7 +53,7 @@ it('records one event for each kind of change (EV-I1)', () => {
   expect(audit(shard, ...shard.findExpired(2000))).toMatchObject([{ type: 'link.expired', actor: undefined }]);
 });
 
-it('records nothing for retries, rejections, changes without an effect, and visits', () => {
+it('records no event for a retry, a rejected command, a no-op change or a visit', () => {
   const shard = new TestShard();
   const [create, update] = [createLink('a', { attributes: { maxVisits: 5 } }), updateLink('a', { disabled: true })];
   expect(audit(shard, create, create, update)).toHaveLength(2);
@@ -62,7 +62,7 @@ it('records nothing for retries, rejections, changes without an effect, and visi
   expect(audit(shard, create, update, ...rejected, block('a', false), visit)).toEqual([]);
 });
 
-it('records each created link of a batch with its own actor', () => {
+it("records an event for each link that a batch creates, attributed to that link's actor", () => {
   const shard = new TestShard();
   shard.apply(createLink('taken'));
   const actors = [
@@ -77,7 +77,7 @@ it('records each created link of a batch with its own actor', () => {
   ]);
 });
 
-it('records the net effect of a transaction, and nothing if it is rolled back', () => {
+it("records a transaction's net effect, and records nothing for a transaction that is rolled back", () => {
   const shard = new TestShard();
   shard.apply(createLink('a'));
   const updates = () => [updateLink('a', { disabled: true }), updateLink('a', { url: 'https://example.com/new' })];
@@ -93,7 +93,7 @@ it('records an event for a change even if the same log entry then closes the sha
   expect(summary(audit(new TestShard(), ...commands))).toEqual(['link.created a']);
 });
 
-it('does not annotate a log entry if events are disabled, the feature level is too low, or no link changes', () => {
+it('requests no events for a log entry if events are disabled, the feature level is too low, or no link changes', () => {
   const { memory: reader, scope, state } = new TestShard();
   const tier = { reader, scope, generations: state.generations };
   const context = { tier, seenIndex: 0, shardLevel: 4, clusterLevel: 5, eventsKeepMs: keepMs, random };
@@ -113,7 +113,7 @@ it('the largest log entry still fits in a peer frame after events are added', ()
   expect(growth * limits.proposalMaxBytes).toBeLessThan(limits.peerFrameMaxBytes);
 });
 
-it('frees both rows of an expired event, in the hot tier and in a chunk merge', () => {
+it("an expired event's record and time index row are both removed, whether they are hot or in a chunk", () => {
   const shard = new TestShard();
   audit(shard, createLink('a'));
   const eventRows = () =>

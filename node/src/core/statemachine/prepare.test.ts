@@ -96,7 +96,7 @@ describe('preparing a proposal', () => {
     expect(codesOf(prepared).sort()).toEqual(['abcx', 'abcy', 'abcz']);
   });
 
-  it("checks generated codes for collisions only if the shard's row count reaches 1/1024 of the code space", () => {
+  it("checks generated codes for collisions only once the shard's row count reaches 1/1024 of all possible codes", () => {
     const shard = new TestShard();
     const readsOf = (codeLength: number): number => {
       shard.memory.pointReads = 0;
@@ -135,12 +135,12 @@ describe('preparing a proposal', () => {
     expect(new Set(codes).size).toBe(7);
   });
 
-  it('keeps the codes that passed the cold check', () => {
+  it('keeps the codes of a batch create once they have been checked against cold rows', () => {
     const checked = createLinks(['aaaa1111', undefined], { coldVersion: 7 });
     expect(prepare([checked])).toEqual({ kind: 'prepared', commands: [checked] });
   });
 
-  it('leaves rows of a batch create without a code only if every code in the range is taken', () => {
+  it('assigns a code to each row of a batch create until the range has no free codes left', () => {
     const shard = new TestShard();
     const shardRange = { start: utf8('abc0'), end: utf8('abc4') };
     shard.applyAll(createLink('abc0'), createLink('abc1'));
@@ -174,8 +174,8 @@ describe('preparing a proposal', () => {
   });
 
   it.each<[string, Command]>([
-    ['a code with a slash at its end', createLink('a/')],
-    ['a code with a slash at its start', createLink('/a')],
+    ['a code that ends with a slash', createLink('a/')],
+    ['a code that starts with a slash', createLink('/a')],
     ['a code with a malformed domain', createLink('a@B')],
     ['a code with a line break', createLink('a\n')],
     ['a code of 256 bytes', createLink('a'.repeat(256))],
@@ -189,7 +189,7 @@ describe('preparing a proposal', () => {
     ['a create with neither a custom nor a generated code', createLink('', { code: undefined })],
     ['a batch create with an empty URL', createLinks(['aaaa1111'], { rows: newLinkRows([{ url: '' }]) })],
     [
-      'a batch create with a URL of too many bytes',
+      'a batch create with an oversized URL',
       createLinks(['aaaa1111'], { rows: newLinkRows([{ url: 'ä'.repeat(4097) }]) }),
     ],
     ['a batch create with an empty creator', createLinks(['aaaa1111'], { rows: newLinkRows([{ creatorId: '' }]) })],
@@ -207,8 +207,8 @@ describe('preparing a proposal', () => {
     ['a batch create with fewer codes than rows', createLinks(['aaaa1111', 'bbbb2222'], { codes: new Uint8Array(8) })],
     ['a batch create with an invalid code', createLinks(['aaaa_111'])],
     ['a batch create with a code length of 65', createLinks(['aaaa1111'], { codeLength: 65, codes: undefined })],
-    ['a short idempotency key', createLink('a', { dedup: { ...dedup(), key: new Uint8Array(15) } })],
-    ['a long fingerprint', kvPut('k', 'v', { dedup: { ...dedup(), fingerprint: new Uint8Array(9) } })],
+    ['an idempotency key that is too short', createLink('a', { dedup: { ...dedup(), key: new Uint8Array(15) } })],
+    ['a fingerprint that is too long', kvPut('k', 'v', { dedup: { ...dedup(), fingerprint: new Uint8Array(9) } })],
     ['an empty key', kvPut('', 'v')],
     ['an empty batch', kvBatch()],
     ['a batch of 1,001 operations', kvBatch(...Array.from({ length: 1001 }, () => operation('k', 'v')))],
@@ -232,7 +232,7 @@ function pointKey(code: string): Uint8Array {
 }
 
 describe('routing', () => {
-  it('is based on the code or key, or on the idempotency key if a create has no code', () => {
+  it("uses the command's link code or key, and falls back to the idempotency key for a create without a code", () => {
     expect(routingKeyOf(createLink('a/b'))).toEqual(utf8('a/b'));
     expect(routingKeyOf(deleteLink('x'))).toEqual(utf8('x'));
     expect(routingKeyOf(kvBatch(operation('first', '1'), operation('second', '2')))).toEqual(utf8('first'));

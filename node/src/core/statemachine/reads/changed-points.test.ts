@@ -25,7 +25,7 @@ function ownersIn(shard: TestShard, entry: readonly Command[], earlier: readonly
   return points.list(tierOf(shard), () => earlier)[0]?.owners;
 }
 
-it("finds a link's creator whether the link moved to a chunk before or after the log entry", () => {
+it("finds a link's creator even if the link moved to a chunk, before or after the change was proposed", () => {
   const shard = new TestShard(1, initialShardState({ ...emptyConfState, voters: [1, 2, 3] }));
   shard.apply(createLink('a'));
   const whileHot = noted(shard, updateLink('a'));
@@ -36,7 +36,7 @@ it("finds a link's creator whether the link moved to a chunk before or after the
   expect(ownersIn(shard, [updateLink('a')], [])).toBeUndefined();
 });
 
-it('reports a link as ownerless only if the in-flight entries are known and none of them creates it', () => {
+it('reports a link as ownerless only if it is certain that no in-flight entry creates the link', () => {
   const shard = new TestShard();
   const entry = noted(shard, deleteLink('a'));
   expect(ownersIn(shard, entry, [])).toEqual([]);
@@ -44,7 +44,7 @@ it('reports a link as ownerless only if the in-flight entries are known and none
   expect(ownersIn(shard, entry, undefined)).toBeUndefined();
 });
 
-it('if a create cannot replace an existing link, the previous owner is neither read nor recorded', () => {
+it('does not look up a previous owner for a create that cannot replace an existing link', () => {
   const shard = new TestShard();
   const getMany = vi.spyOn(shard.memory, 'getMany');
   const creates = [createLink('a'), createLink('b', { generated: true, reuseDeadCodes: true }), createLinks(['c'])];

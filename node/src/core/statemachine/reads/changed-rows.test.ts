@@ -41,7 +41,7 @@ it('rereads concurrently changed rows until all rows reflect the same log index 
   expect(read).toEqual({ index: 6, values: ['count 2', 'item 0', 'item 1', 'item 2'] });
 });
 
-it('returns no rows if they keep changing during every reread', () => {
+it('returns no rows if a row changes again during every reread', () => {
   expect(readWhile((put) => put('counter', 'again'))).toBeUndefined();
 });
 
