@@ -29,7 +29,7 @@ test.each([
   ['domain=default&status=active&status=expired', ['bob', 'ann']],
   ['domain=Go.Example', []],
   ['status=disabled', []],
-])('?%s returns %j', async (query, codes) => {
+])('a search with the query "%s" returns %j', async (query, codes) => {
   const { body } = await api.request('GET', `${search}?${query}`);
   expect(body).toMatchObject({ links: codes.map((code) => ({ code })), complete: true });
 });
@@ -42,7 +42,7 @@ test.each([
   ['disabled', 'maybe'],
   ['cursor', '!'],
   ['domain', 'go.example/a'],
-])('an invalid %s parameter is rejected, and the error names it', async (field, value) => {
+])('a search with an invalid %s parameter is rejected, and the error names the parameter', async (field, value) => {
   expect(await api.request('GET', `${search}?${field}=${value}`)).toMatchObject({ status: 422, body: { field } });
 });
 

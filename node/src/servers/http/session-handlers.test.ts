@@ -20,7 +20,7 @@ async function signIn(token = adminToken): Promise<{ readonly cookie: string }> 
   return { ...marker, cookie: headers.get('set-cookie')?.split(';')[0] ?? expect.fail('no cookie') };
 }
 
-test('a session is valid until sign-out, despite spaces around its token or Basic credentials from a proxy', async () => {
+test("a session lasts until sign-out; whitespace around the token and a proxy's Basic credentials are ignored", async () => {
   const session = { ...(await signIn(` ${adminToken}\r\n`)), authorization: 'Basic YTpi' };
   expect((await call('GET', session)).body).toMatchObject({ name: 'root', role: 'admin' });
   expect((await call('DELETE', session)).headers.get('set-cookie')).toContain('Max-Age=0');
@@ -28,7 +28,7 @@ test('a session is valid until sign-out, despite spaces around its token or Basi
   expect((await call('DELETE', session)).status).toBe(204);
 });
 
-test('the cookie is Secure behind a TLS-terminating proxy that replaces Host', async () => {
+test('behind a proxy that terminates TLS and replaces the Host header, the cookie has the Secure attribute', async () => {
   const proxied = { ...marker, origin: 'https://links.example', 'sec-fetch-site': 'same-origin' };
   const { headers } = await call('POST', proxied, { token: adminToken });
   expect(headers.get('set-cookie')).toMatch(

@@ -73,7 +73,7 @@ async function start(change: (issuer: string) => Partial<Config['oidc']> = () =>
   return { ...services, provider, accounts, browser: () => new SignInClient(publicUrl) };
 }
 
-/** Checks that the response is a page that contains these texts. Also checks that the browser has no session. */
+/** Checks that the response is an HTML page with the given status and texts, and that the browser has no session. */
 async function expectFailure(
   browser: SignInClient,
   response: Response,
@@ -97,7 +97,7 @@ test('sign-in reads groups from the UserInfo endpoint, and ignores extra callbac
 });
 
 describe('signing in', { tags: ['slow'] }, () => {
-  test('two subjects with one email address are different users', async () => {
+  test('two provider accounts with the same email address become different users', async () => {
     const { browser } = await start();
     const [ann, twin] = [browser(), browser()];
     await Promise.all([ann.signIn('ann'), twin.signIn('twin')]);
@@ -113,13 +113,13 @@ describe('signing in', { tags: ['slow'] }, () => {
     }
   });
 
-  test.each(['/', '/.well-known/openid-configuration'])('works with an issuer that ends in %s', async (suffix) => {
+  test.each(['/', '/.well-known/openid-configuration'])('succeeds if the issuer URL ends in "%s"', async (suffix) => {
     const browser = (await start((issuer) => ({ issuer: issuer + suffix }))).browser();
     await browser.signIn('ann');
     expect(await browser.session()).toMatchObject({ role: 'editor' });
   });
 
-  test('a provider outage affects only new sign-ins, and only while it lasts', async () => {
+  test('during a provider outage, new sign-ins fail but existing sessions remain valid', async () => {
     const { provider, browser } = await start();
     const [first, second] = [browser(), browser()];
     provider.isAvailable = false;
@@ -142,7 +142,7 @@ describe('signing in', { tags: ['slow'] }, () => {
 });
 
 describe('a sign-in callback', () => {
-  test('creates no session if it has a wrong state, comes from another browser, or replays a code', async () => {
+  test('creates no session if it has the wrong state parameter, comes from another browser, or reuses a code', async () => {
     const { browser } = await start();
     const [own, other] = [browser(), browser()];
     const url = await own.callbackUrl('ann');
@@ -217,7 +217,7 @@ describe('the sign-in failure page', { tags: ['slow'] }, () => {
     await expectFailure(second, await second.signIn('ann'), 403, 'is disabled', 'enable it');
   });
 
-  test('states the cause and the fix if the user has lost all groups (earlier sessions are also revoked)', async () => {
+  test("states the cause and the fix if the user has lost all groups (the user's sessions are also revoked)", async () => {
     const { accounts, browser } = await start();
     const [first, second] = [browser(), browser()];
     await first.signIn('ann');

@@ -6,7 +6,7 @@ import { apiToken, startApi } from '../testing/api-fixture.ts';
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 const path = '/api/v1/streams/a/messages';
 
-/** Starts an API server with a stream that has used half of its TTL. */
+/** Starts an API server with one stream. Half of the stream's TTL has already elapsed. */
 async function start(clusterId?: string) {
   const api = await startApi();
   onTestFinished(async () => api.server.close());
@@ -24,7 +24,7 @@ it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (target) => {
   await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
 });
 
-it('a read from a position reports whether earlier messages were deleted, or were lost in a restore', async () => {
+it('a read that resumes from a position reports messages that were deleted or were lost in a restore', async () => {
   const { request } = await start();
   const { position } = (await request('GET', path)).body as { position: string };
   await request('DELETE', `${path}/1`);
@@ -54,7 +54,7 @@ it.each([
   }
 });
 
-it('a transaction rejects a message that is nested too deeply, and the error names that message', async () => {
+it('if a message in a transaction is nested too deeply, the request fails and the error names the message', async () => {
   const { request } = await start();
   const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
   const body = `[{"appendStream":{"stream":"b","create":true,"messages":[1,${deep}]}}]`;

@@ -25,7 +25,7 @@ async function keyOf(name: string, role: 'member' | 'contributor' = 'member'): P
   return (await admin.createApiKey({ body: { name, role } })).token;
 }
 
-test('users can join a team by provider group or by user ID, and can then create links for the team', async () => {
+test('a user who joins a team, through a provider group or by user ID, can create links for the team', async () => {
   const ann = await signedIn(api, 'ann', ['members', 'ops-group']);
   const bob = await signedIn(api, 'bob', ['members']);
   const eve = await signedIn(api, 'eve', ['members']);
@@ -41,7 +41,7 @@ test('users can join a team by provider group or by user ID, and can then create
   expect([await create(ann), await create(bob), await create(eve)]).toMatchObject([created, created, { status: 403 }]);
 });
 
-test('members see only their teams, and only administrators see who belongs to a team', async () => {
+test("members see only their own teams, and only administrators can see a team's member list", async () => {
   await admin.setTeam({ name: 'ops', body: { members: ['ann', 'cy'] } });
   await admin.setTeam({ name: 'hr', body: {} });
   const ops = { name: 'ops', creatorId: 'team:ops', isMember: true, revision: expect.any(Number) as number };
@@ -145,7 +145,7 @@ test('rejects invalid names and nested teams', async () => {
   await expect(admin.setTeam({ name: 'ops', body: { members: ['team:hr'] } })).rejects.toThrow('cannot be a member');
 });
 
-test('an export records that a link is blocked, and an import does not unblock the link', async () => {
+test('a blocked link stays blocked after it is exported and imported', async () => {
   await admin.createLink({ body: { url, code: 'a' } });
   await admin.blockLink({ body: { code: 'a' } });
   const { links } = await admin.exportLinks({});
