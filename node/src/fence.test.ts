@@ -45,7 +45,7 @@ test('a node without a fence does not wait', async () => {
   expect(await node()).toBe(true);
 });
 
-test('a fenced node is live but not ready, and it continues to start once the fence is removed', async () => {
+test('a fenced node is live but not ready, and its startup resumes once the fence is removed', async () => {
   writeFileSync(path, 'true\n');
   fence = new Fence(path, logger, 1);
   const waiting = node();

@@ -59,7 +59,7 @@ describe('a node that cannot start', { tags: ['slow'] }, () => {
   it('explains the failure in one sentence if its peer port is in use', { tags: ['slow'] }, async () => {
     const { code, lines } = await run(['--peer.address', takenAddress]);
     expect(code).toBe(1);
-    // The gRPC library logs a line of its own first.
+    // The gRPC library first logs its own line.
     expect(lines.at(-1)).toMatch(/^shortlink: cannot listen for other nodes on .*EADDRINUSE.*; stop the process/);
   });
 });

@@ -43,7 +43,7 @@ describe('a watch', () => {
       clients.every(
         ({ known, events }) => [...known.keys()].join() === expected.join() && events.at(-1)?.type === 'mark',
       );
-    await cluster.until('the first state', () => allKnow('/old'));
+    await cluster.until('the initial state', () => allKnow('/old'));
     await put(cluster, engineAt(cluster, 1), 'k1', 'one');
     await cluster.until('a new key', () => allKnow('/old', 'k1'));
     expect(clients.map(({ events }) => events.filter(({ type }) => type === 'reset').length)).toEqual([0, 0, 0, 0, 0]);
@@ -58,7 +58,7 @@ describe('a watch', () => {
     await write(cluster, engine, create('old', 'https://a.example/old'));
     await put(cluster, engine, 'k1', 'one');
     client.connect(watches, interest);
-    await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
+    await cluster.until('the initial state', () => client.events.at(-1)?.type === 'mark');
     client.close();
     await put(cluster, engine, 'k2', 'two');
     client.connect(watches, interest);
@@ -81,10 +81,10 @@ describe('a watch', () => {
     const engine = engineAt(cluster, 2);
     const client = new WatchingClient();
     client.connect(watchedNode(engine), interest);
-    await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
+    await cluster.until('the initial state', () => client.events.at(-1)?.type === 'mark');
     cluster.network.cut(engine.nodeId);
     const marks = client.events.length;
-    await cluster.until('the end', () => client.error !== undefined, 400);
+    await cluster.until('the watch fails', () => client.error !== undefined, 400);
     expect(client.error).toMatchObject({ kind: 'unavailable' });
     expect(client.events.length - marks).toBeLessThanOrEqual(1);
     await put(cluster, engineAt(cluster, 0), 'k1', 'meanwhile');
@@ -99,10 +99,10 @@ describe('a watch', () => {
     const [writer, leaving] = [engineAt(cluster, 1), engineAt(cluster, 0)];
     const client = new WatchingClient();
     client.connect(watchedNode(leaving), interest);
-    await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
+    await cluster.until('the initial state', () => client.events.at(-1)?.type === 'mark');
     expect(localSlot(leaving.deps.kv, 1)).toBeDefined();
     writer.admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
-    await cluster.until('the replica to be removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
+    await cluster.until('the replica is removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
     for (const key of ['k1', 'k2', 'k3']) {
       await put(cluster, writer, key, 'new');
       const writtenMs = cluster.nowMs;
@@ -121,11 +121,11 @@ describe('a watch', () => {
       if (kv.get('state', shardStateKey({ shard: 1, slot })) !== undefined) halves++;
     };
     const cluster = new TestCluster(4, {}, { onStep });
-    await cluster.until('the cluster', () => cluster.engines.every((engine) => engine.health().ready));
+    await cluster.until('cluster formation', () => cluster.engines.every((engine) => engine.health().ready));
     const leaving = engineAt(cluster, 0);
     slot = defined(localSlot(leaving.deps.kv, 1), 'replica').slot;
     engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
-    await cluster.until('the replica to be removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
+    await cluster.until('the replica is removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
     expect(halves).toBe(0);
   });
 
@@ -135,7 +135,7 @@ describe('a watch', () => {
     for (const key of ['k1', 'k2']) await put(cluster, writer, key, 'old');
     const client = new WatchingClient();
     client.connect(watchedNode(behind), interest);
-    await cluster.until('the first state', () => client.events.at(-1)?.type === 'mark');
+    await cluster.until('the initial state', () => client.events.at(-1)?.type === 'mark');
     const slot = localSlot(behind.deps.kv, 1)?.slot;
     cluster.network.cut(behind.nodeId);
     // Writes enough data for the other nodes to compact their logs, and does so before the watch times out.
@@ -145,7 +145,7 @@ describe('a watch', () => {
     await put(cluster, writer, 'k3', 'new');
     cluster.network.heal(behind.nodeId);
     await cluster.until(
-      'a mark after the snapshot',
+      'a bookmark after the snapshot',
       () => client.known.has('k3') && client.events.at(-1)?.type === 'mark',
     );
     expect(localSlot(behind.deps.kv, 1)?.slot).not.toBe(slot);

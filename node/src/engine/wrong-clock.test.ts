@@ -6,7 +6,7 @@ const shard = 1;
 const dayMs = 24 * 3_600_000;
 
 it.each([0, 1])(
-  'if only two of three nodes start and the clock of node %i is a day ahead, the other node leads',
+  "if only two of three nodes start and node %i's clock is a day ahead, the node with the correct clock leads",
   async (ahead) => {
     for (let seed = 1; seed <= 4; seed++) {
       const cluster = await formedCluster(3, {}, seed);
@@ -17,7 +17,7 @@ it.each([0, 1])(
       await cluster.until('a leader', () => [0, 1].some((i) => engineAt(cluster, i).replicas.leads(shard)));
       // The node with the wrong clock may be elected first. It then rejects the write and transfers leadership.
       await Promise.allSettled([write(cluster, right, create('a', 'https://example.com/'))]);
-      await cluster.until('the right leader', () => right.replicas.leads(shard), 50);
+      await cluster.until('the node with the correct clock becomes leader', () => right.replicas.leads(shard), 50);
       await write(cluster, engineAt(cluster, ahead), create('b', 'https://example.com/'));
       expect(right.replicas.byShard.get(shard)?.machine.status().timeMs).toBeLessThanOrEqual(cluster.nowMs);
     }

@@ -21,7 +21,7 @@ import { clusterOfVolume } from './unused-volume.ts';
 
 const clusterId = '96d2f0a4-5a92-4c1e-9d3b-0123456789ab';
 
-it('sets a survivor’s data aside only once the salvage is complete', async () => {
+it('a survivor’s data is moved aside only after the salvage is complete', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-salvaged-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const data = join(directory, 'data');

@@ -65,8 +65,8 @@ export interface TestVolumes {
   /** Clusters with different seeds have different IDs. */
   readonly seed?: number | undefined;
   /**
-   * Called whenever node `i` completes a step that is observable by other nodes or after a restart. A test may crash
-   * the node at that point.
+   * Called whenever node `i` completes a step whose effect is visible to other nodes or survives a restart. A test may
+   * crash the node at that point.
    */
   readonly onStep?: ((i: number, cluster: TestCluster) => void) | undefined;
 }
@@ -90,7 +90,9 @@ export class TestCluster {
   readonly freeBytesByNode = new Map<number, number>();
   /** How far each node's wall clock is ahead of `nowMs`. */
   readonly aheadMsByNode = new Map<number, number>();
-  /** The reason for which the formation guard rejects a new cluster, or undefined to allow it. */
+  /**
+   * The reason why the formation guard rejects a new cluster. If it is undefined, the guard allows the cluster to form.
+   */
   rejection: string | undefined | Promise<never>;
   nowMs = 1_700_000_000_000;
   #soon: (() => void)[] = [];
@@ -109,7 +111,7 @@ export class TestCluster {
     for (let i = 0; i < nodes; i++) this.start(i);
   }
 
-  /** Starts node `i` with the data on its platter. */
+  /** Starts node `i` with the data that is on its simulated disk. */
   start(i: number, more: Partial<EngineConfig> = {}): Engine {
     const name = `n${i}`;
     const platter = (this.platters[i] ??= new FakePlatter());
@@ -161,7 +163,7 @@ export class TestCluster {
     return engine;
   }
 
-  /** Stops node `i` normally; `start` starts it again on the same platter. */
+  /** Stops node `i` gracefully. `start` restarts the node with the same disk. */
   async stop(i: number): Promise<void> {
     const engine = this.engines[i];
     if (engine !== undefined) this.network.detach(engine.nodeId);

@@ -43,7 +43,7 @@ export function describeCacheFiles(title: string, fixtureOf: () => CacheFilesFix
       expect(await files.read(1, 0, 3)).toEqual(utf8('new'));
     });
 
-    it('starts empty, even if another process has left files', async () => {
+    it('starts empty, even if a previous process left files behind', async () => {
       await (await open()).append(1, utf8('abc'));
       const files = await open();
       expect(await files.read(1, 0, 3)).toBeUndefined();
