@@ -75,9 +75,9 @@ test('a token without a scope may use gRPC reflection', async () => {
 });
 
 test.each([
-  ['revoked on another node', status.UNAUTHENTICATED],
-  ['unverifiable', status.UNAVAILABLE],
-])('a gRPC watch closes when its API key is %s', async (_, code) => {
+  ['is revoked on another node', status.UNAUTHENTICATED],
+  ['can no longer be verified', status.UNAVAILABLE],
+])('a gRPC watch closes when its API key %s', async (_, code) => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const { grpc, key, asMember } = await startWithMember();
   const call = serviceClient(WatchService, grpc.client).watch(asMember);
@@ -96,14 +96,11 @@ test.each([
   ['creatorId=ann', 200],
   ['creatorId=bob', 403],
   ['code=bob', 403],
-])(
-  "a member's watch of %s returns %d, even if a proxy adds Basic credentials to the request",
-  async (query, expected) => {
-    const live = await startLive();
-    onTestFinished(async () => live.server.close());
-    const { token } = await live.apiKeys.create(member, options);
-    const response = await live.request(`${query}&access_token=${token}`, { headers: { authorization: 'Basic YTpi' } });
-    await response.body?.cancel();
-    expect(response.status).toBe(expected);
-  },
-);
+])('when a member watches %s, the status is %d even if a proxy adds Basic credentials', async (query, expected) => {
+  const live = await startLive();
+  onTestFinished(async () => live.server.close());
+  const { token } = await live.apiKeys.create(member, options);
+  const response = await live.request(`${query}&access_token=${token}`, { headers: { authorization: 'Basic YTpi' } });
+  await response.body?.cancel();
+  expect(response.status).toBe(expected);
+});

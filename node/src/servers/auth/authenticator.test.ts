@@ -9,7 +9,7 @@ import { parseAdminToken, parseTokens } from './tokens-file.ts';
 const hash = (token: string) => createHash('sha256').update(token).digest('hex');
 const file = `# tokens\napi ${hash('a')} the app\r\n\nadmin ${hash('b').toUpperCase()} root # on call\n`;
 
-test('a tokens file is read line by line', () => {
+test('parses one token per line of a tokens file', () => {
   expect(parseTokens(file).map(({ scope, name }) => [scope, name])).toEqual([
     ['api', 'the app'],
     ['admin', 'root'],
@@ -71,7 +71,7 @@ test.each(['', ' \n', 'two words', 'a\nb', 'ü'])('%j is not a valid admin token
   expect(() => parseAdminToken(text)).toThrow('must contain one token');
 });
 
-test('an accepted client certificate grants both the api and admin scopes', () => {
+test('an accepted client certificate grants the admin scope', () => {
   const authenticator = newAuthenticator(undefined, true);
   const kindOf = (hasClientCertificate: boolean) =>
     authenticator.authenticate({ authorization: undefined, hasClientCertificate }, 'admin').kind;
@@ -90,7 +90,7 @@ test('without authentication, the APIs may listen only on a loopback address', (
   }
 });
 
-test.each(['limited', 'live'])('a token with the %s scope has only its grants', (scope) => {
+test.each(['limited', 'live'])('a token with the %s scope is permitted only what its grants list', (scope) => {
   const grants =
     'watch code=hello, watch prefix=colour/, watch creatorId=ann, read stream=news.*, append stream=news.ann, write code=new';
   const authenticator = newAuthenticator(() => parseTokens(`${scope} ${hash('a')} Ann’s page | ${grants}`));
@@ -124,7 +124,7 @@ test.each(['limited', 'live'])('a token with the %s scope has only its grants', 
   expect(authenticator.authenticate(credentials, 'api').kind).toBe('forbidden');
 });
 
-test('a tokens file is loaded despite wildcards that can never match, and each of them causes a warning', () => {
+test('a wildcard that can never match causes a warning, but the tokens file still loads', () => {
   const warnings: string[] = [];
   const line = `limited ${'0'.repeat(64)} page | watch code=*, read stream=news/*, read stream=news.*, read key=%2A`;
   expect(parseTokens(line, (warning) => warnings.push(warning))).toHaveLength(1);

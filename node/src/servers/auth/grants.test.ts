@@ -10,8 +10,8 @@ test.each([
   ['read prefix=a/', 'a', 'a0', false],
   ['read prefix=', '', undefined, true],
   ['read key=a', 'a', 'b', false],
-])('the grant "%s" covers the keys from %j to %j: %j', (grant, value, end, expected) => {
-  const grants = parseGrants(grant) ?? expect.fail('no grant');
+])('whether the grant "%s" covers the key range from %j to %j: %j', (grant, value, end, expected) => {
+  const grants = parseGrants(grant) ?? expect.fail('the grant could not be parsed');
   expect(isGranted(grants, { action: 'read', item: 'range', value, end })).toBe(expected);
   expect(isGranted(grants, { action: 'write', item: 'range', value, end })).toBe(false);
 });
@@ -31,7 +31,7 @@ test.each([
   ['a.b.*', 'a.*.c', false],
   ['a.>.c', 'a.*.c', false],
   ['*', '>', false],
-])('a grant for the streams %s covers %s: %j', (granted, value, expected) => {
-  const grants = parseGrants(`read stream=${granted}`) ?? expect.fail('no grant');
+])('whether a grant for the stream pattern "%s" covers "%s": %j', (granted, value, expected) => {
+  const grants = parseGrants(`read stream=${granted}`) ?? expect.fail('the grant could not be parsed');
   expect(isGranted(grants, { action: 'watch', item: 'stream', value })).toBe(expected);
 });

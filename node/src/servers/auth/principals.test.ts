@@ -48,7 +48,7 @@ test('a signed token cannot have more permissions or a later expiry than the tok
   expect(issue(token, ['read prefix=colour/red'], 900).expiresAtMs).toBe(expiresAtMs);
 });
 
-test('a signed token expires, and loses permissions that its issuer loses', () => {
+test("a signed token is limited by its expiry time and by its issuer's current permissions", () => {
   const { issue, authorize, clock, file } = fixture();
   const { token } = issue('b', ['read prefix=colour/']);
   clock.now += 14 * minuteMs;
@@ -77,7 +77,7 @@ test('removing a signing key invalidates the tokens that it signed, even during 
   ).toThrow('not in the cluster map');
 });
 
-test("if a token's signing key is unknown, the token is reported as expired for up to a day after its expiry", () => {
+test('a token with an unknown signing key is reported as expired until one day after its expiry time', () => {
   const { issue, authorize, signed, clock } = fixture();
   const { token } = issue('a', ['read prefix=colour/']);
   const forged = `${token.slice(0, -86)}${'A'.repeat(86)}`;
@@ -92,7 +92,7 @@ test("if a token's signing key is unknown, the token is reported as expired for 
 });
 
 test.each([0, 1, 2])(
-  'if a token was derived through three nodes, removing the signing key of node %d invalidates the token',
+  'if three nodes exchange a token in turn, removing the signing key of node %d invalidates the final token',
   (removed) => {
     const privateKeys = [0, 1, 2].map(() => generateKeyPairSync('ed25519').privateKey);
     const publicKeys = privateKeys.map(publicKeyText);
@@ -115,10 +115,10 @@ test('a token does not grow when it is exchanged at the node that signed it', ()
 
 test.each([
   ['the admin token', 'admin token'],
-  ['client certificates', 'client certificate'],
-  ['another token after truncation', `${'x'.repeat(128)} one`],
+  ['the client certificate identity', 'client certificate'],
+  ['another token (after truncation)', `${'x'.repeat(128)} one`],
 ])(
-  'removing a static token invalidates its derived tokens, even if the static token shares its name with %s',
+  'if a static token has the same name as %s, removing the static token still invalidates its derived tokens',
   (_, name) => {
     const { issue, file, signed, of } = fixture();
     const other = `api ${hash('b')} ${'x'.repeat(128)} two`;
@@ -167,7 +167,7 @@ test('repeated authorization checks do not scan all tokens, but still detect a r
   expect(check()).toEqual(['unauthenticated', 'unauthenticated']);
 });
 
-test('revocation affects open requests and derived tokens, but no other token', () => {
+test('revoking a token invalidates its derived tokens, even in open requests, but not unrelated tokens', () => {
   const { issue, authorize, signed, authenticator, of } = fixture();
   const grants = ['read prefix=colour/'];
   const [{ id, token, expiresAtMs }, neighbour] = [issue('a', grants), issue('a', grants)];

@@ -13,11 +13,11 @@ it.each([
   ['a?', 'a*', false],
   ['a?', String.raw`a\*`, true],
   [String.raw`a\*`, 'ab', false],
-])('the grant room=%s covers %s: %s', (granted, required, isCovered) => {
+])('whether the grant "room=%s" covers "%s": %s', (granted, required, isCovered) => {
   expect(coversRooms(granted, required)).toBe(isCovered);
 });
 
-it('a grant covers a pattern only if it covers every room that the pattern matches', () => {
+it('if a grant covers a pattern, the grant covers every room that the pattern matches', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '*', '?', '\\', '[', ']'), maxLength: 3 });
   const escapes = (granted: string, required: string, room: string): boolean =>
     coversRooms(granted, required) && matchesGlob(required, room) && !matchesGlob(granted, room);
@@ -37,7 +37,7 @@ it('a missing permission is formatted as a grant that covers exactly the request
   expect(isGranted(grants, roomPermission('read', room))).toBe(false);
 });
 
-it('room grants reject unsupported actions, and the stream wildcard ">" causes a warning', () => {
+it('a room grant is invalid with an unsupported action, and causes a warning with the stream wildcard ">"', () => {
   expect(['watch room=a', 'append room=a', 'read room='].map(parseGrant)).toEqual([undefined, undefined, undefined]);
   expect(grantWarning('read room=chat.*')).toBeUndefined();
   expect(grantWarning('read room=chat.>')).toContain('use "*"');

@@ -19,7 +19,7 @@ function fixture() {
   return { batches, revoke: async (caller: Principal, id: string) => revoker.revoke(caller, id, 1000) };
 }
 
-test('only the issuer, an admin and the token itself can revoke a token', async () => {
+test('a token can be revoked only by its issuer, an admin or its bearer', async () => {
   const { revoke, batches } = fixture();
   for (const other of [page(2), { ...shop, id: 'line:other' }])
     await expect(revoke(other, idOf(1))).rejects.toMatchObject({ kind: 'forbidden' });
