@@ -18,8 +18,8 @@ import { RemovalWatch } from './shared/removal-watch.ts';
 import { startApi } from './testing/api-fixture.ts';
 
 /**
- * Simulates a cluster member. The test sets the member's state by calling `become`, and a call without a state removes
- * the member.
+ * Simulates a cluster member. `become(state)` sets the member's state, and `become()` removes the member from the
+ * cluster map.
  */
 function member() {
   let useMap: ((map: Pick<ClusterMap, 'nodes'>) => void) | undefined;
@@ -70,7 +70,7 @@ it.each([
   await expect.poll(() => idle.closed, { timeout: 10_000 }).toBe(true);
 });
 
-it('the gRPC port of a leaving node sends GOAWAY, finishes running calls and still accepts connections', async () => {
+it('the gRPC server of a leaving node sends GOAWAY, finishes in-flight calls and still accepts connections', async () => {
   const { removal, become } = member();
   const grpc = await startGrpc({ removal });
   onTestFinished(grpc.close);

@@ -35,7 +35,7 @@ test('the cookie is HttpOnly and SameSite=Strict, and outlives its token by a da
   expect(Object.keys(body as object)).toEqual(['id', 'expiresAt', 'ttlSeconds']);
 });
 
-test('an HTTPS page gets a Secure cookie, which is partitioned if the page is cross-site', async () => {
+test('a page served over HTTPS gets a Secure cookie; a cross-site cookie also has the Partitioned attribute', async () => {
   const attributes = async (site: string): Promise<readonly string[] | undefined> => {
     const requestHeaders = { origin: 'https://app.example', 'sec-fetch-site': site };
     const { headers } = await api.request('POST', path, { body: { grants, cookie: true }, headers: requestHeaders });
@@ -66,7 +66,7 @@ test.each([
   expect(response).toMatchObject({ status: 422, body: { field } });
 });
 
-test('warns about a grant that cannot match', async () => {
+test('the response contains a warning if a grant can never match anything', async () => {
   const response = await api.request('POST', '/api/v1/tokens', { body: { grants: ['watch code=*'] } });
   expect(response).toMatchObject({ status: 200, body: { warnings: [expect.stringContaining('links=all')] } });
 });

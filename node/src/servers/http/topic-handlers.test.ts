@@ -23,7 +23,7 @@ async function start(partitions = 2, options: Parameters<typeof startApi>[0] = {
   return { ...fixture, api, heartbeat, commit, append };
 }
 
-test("the key's SHA-256 hash selects the partition, and an append without a key keeps its partition when retried", async () => {
+test("the key's SHA-256 hash selects the partition; a retried append without a key uses the same partition", async () => {
   const { api, append } = await start(7);
   // SHA-256("abc") begins with ba7816bf.
   expect(await append([1, 2], 'abc')).toEqual({ partition: 0xba78_16bf % 7, firstNumber: 1, nextNumber: 3 });
@@ -31,7 +31,7 @@ test("the key's SHA-256 hash selects the partition, and an append without a key 
   expect(await retry()).toEqual(await retry());
 });
 
-test('a topic cannot be recreated with other settings, and its partitions and offsets are deleted with it', async () => {
+test('an existing topic cannot be created with different settings; deleting it removes its partitions and offsets', async () => {
   const { api, heartbeat, commit, append, request } = await start(1);
   await api.createTopic({ topic: 'orders', body: { partitions: 1 } });
   await expect(api.createTopic({ topic: 'orders', body: { partitions: 3 } })).rejects.toMatchObject({ status: 409 });
@@ -47,7 +47,7 @@ test('a topic cannot be recreated with other settings, and its partitions and of
   await expect(commit(old)).rejects.toMatchObject({ status: 412 });
 });
 
-test('a partition moves to a new member only after the previous member has committed its offset and released the partition', async () => {
+test('a partition is reassigned only after its previous owner has released it, and the committed offset is kept', async () => {
   const { heartbeat, commit, api } = await start();
   const both = await heartbeat('a');
   expect(await heartbeat('b')).toEqual([]);
@@ -60,7 +60,7 @@ test('a partition moves to a new member only after the previous member has commi
   expect(await heartbeat('b')).toMatchObject([{ partition: 1, stream: 'orders.1', offset: 3 }]);
 });
 
-test('a member cannot commit after it is replaced, is restarted or has left, or after an offset reset', async () => {
+test('a commit is rejected after the member is replaced, restarts or leaves, or after the offsets are reset', async () => {
   const { heartbeat, commit, append, shards, api } = await start(1);
   await append([1, 2, 3]);
   const replacements = [
@@ -82,7 +82,7 @@ test('a member cannot commit after it is replaced, is restarted or has left, or 
   }
 });
 
-test('a commit cannot move the offset backwards or past the end, and lag counts only retained messages', async () => {
+test("a commit cannot move the offset backwards or past the partition's end; lag counts only retained messages", async () => {
   const { heartbeat, commit, append, api, request } = await start(1);
   await append([1, 2, 3, 4, 5]);
   const [held] = await heartbeat('a');

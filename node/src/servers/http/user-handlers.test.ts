@@ -37,7 +37,7 @@ async function statuses(...credentials: readonly RequestOptions[]): Promise<numb
 }
 
 describe('users', () => {
-  test('can be listed only by admins, but any credential except a signed token can look up user names', async () => {
+  test('only admins can list users, but any caller can look up user names unless it uses a signed token', async () => {
     const { body } = await api.request('GET', '/api/v1/users', admin);
     expect(body).toMatchObject({ users: [{ id: ann.id, name: 'ann', role: 'member', disabled: false }] });
     for (const path of ['', `/${ann.id}`])
@@ -76,7 +76,7 @@ describe('users', () => {
     expect(await statuses(...all)).toEqual([401, 401]);
   });
 
-  test("if a personal key is created during its user's deletion, it stays invalid after the user signs in again", async () => {
+  test('a personal key that is created while its user is being deleted stays invalid after a new sign-in', async () => {
     await api.request('DELETE', `/api/v1/users/${ann.id}`, admin);
     const late = { name: 'late', userId: ann.id, creatorId: `user:${ann.id}` };
     const { token } = await api.apiKeys.createPersonal(late, { timeoutMs: 1000 });
@@ -97,7 +97,7 @@ describe('users', () => {
     expect((await api.request('DELETE', `/api/v1/users/${id}`, session)).status).toBe(412);
   });
 
-  test('the default role applies only if a user comes from the current issuer and has no matching group', () => {
+  test('the default role applies only to users of the current issuer who have no group with a role', () => {
     const users = new Users(fakeDependencies(api.shards), {
       ...userPolicy,
       roles: ['cn=a = viewer'],
@@ -131,7 +131,7 @@ describe('a personal key', () => {
     });
   });
 
-  test('is suspended after the grace period, until the next sign-in', async () => {
+  test('is suspended if its user has not signed in within the grace period, and works again after a sign-in', async () => {
     const { token } = await createKey();
     api.shards.nowMs += userPolicy.keyGraceDays * dayMs - 1;
     expect(await statuses({ token })).toEqual([200]);
@@ -163,7 +163,7 @@ describe('a personal key', () => {
     expect(await statuses({ token })).toEqual([401]);
   });
 
-  test('stays revoked together with its signed tokens if the create request is repeated', async () => {
+  test('is not reactivated by a retry of its create request after revocation, nor are its signed tokens', async () => {
     const request = { name: 'laptop', userId: ann.id, creatorId: `user:${ann.id}` };
     const create = async () => api.apiKeys.createPersonal(request, { timeoutMs: 1000, idempotencyKey: 'setup' });
     const { key, token } = await create();
@@ -196,7 +196,7 @@ describe('a personal key', () => {
     expect(await statuses(...all, ann.session)).toEqual([401, 401, 200]);
   });
 
-  test('is not created beyond the per-user limit, even by concurrent requests', async () => {
+  test('cannot be created once its user has reached the key limit, even by concurrent requests', async () => {
     for (let i = 0; i < maxPersonalKeys; i++) await createKey();
     expect(await Promise.all([createKey(), createKey()])).toMatchObject([{ status: 412 }, { status: 412 }]);
     expect(await api.apiKeys.listPersonal(ann.id, { timeoutMs: 1000 })).toHaveLength(maxPersonalKeys);

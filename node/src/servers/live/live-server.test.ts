@@ -7,7 +7,7 @@ import { startLive } from './testing/live-fixture.ts';
 let live: Awaited<ReturnType<typeof startLive>>;
 afterEach(async () => live.server.close());
 
-/** Returns the allowed origin, the credentials flag and the Vary header. */
+/** Returns the values of the Access-Control-Allow-Origin, Access-Control-Allow-Credentials and Vary headers. */
 async function corsOf(origin: string, query = 'key='): Promise<unknown> {
   const { headers } = await live.request(query, { headers: { origin } });
   return ['access-control-allow-origin', 'access-control-allow-credentials', 'vary'].map((name) => headers.get(name));
@@ -40,7 +40,7 @@ it('without authentication, only localhost and listed origins are allowed', asyn
     expect(await statusFor(origin)).toBe(200);
 });
 
-it('a token with limited grants is rejected for resources outside its grants, whether or not they exist', async () => {
+it('a token is rejected for any resource outside its grants, whether or not the resource exists', async () => {
   const entry = parseTokens(`live ${createHash('sha256').update('t').digest('hex')} page | watch key=k`);
   live = await startLive({ tokens: () => entry });
   const statusFor = async (query: string): Promise<number> =>
@@ -80,7 +80,7 @@ it('a CORS preflight needs no token', async () => {
   expect(headers.get('access-control-allow-headers')).toBe('authorization,last-event-id');
 });
 
-it('other paths and methods are rejected as in the HTTP API', async () => {
+it('unknown paths and unsupported methods get the same errors as in the HTTP API', async () => {
   live = await startLive();
   const post = await live.request('key=k', { method: 'POST', body: 'x' });
   expect([post.status, post.headers.get('allow'), post.headers.get('content-type')]).toEqual([
