@@ -67,7 +67,7 @@ describe('caches over HTTP', () => {
   });
 });
 
-it('caches over gRPC store bytes, and apply scopes and grants', async () => {
+it('the gRPC cache API stores binary values and enforces scopes and grants', async () => {
   const grpc = await startGrpc({ authenticator });
   onTestFinished(async () => grpc.close());
   const [admin, caches] = [serviceClient(CacheAdminService, grpc.client), serviceClient(CacheService, grpc.client)];

@@ -49,7 +49,7 @@ async function responseText(method: string, path: string, body?: unknown): Promi
 describe.each([
   ['https://BÜCHER.corp.example./', 'xn--bcher-kva.corp.example, which is blocked by links.blockedDestinations'],
   ['https://corp.example.org/', 'corp.example.org, which is not in links.allowedDestinations'],
-])('%s', (bad, reason) => {
+])('the destination %s', (bad, reason) => {
   const settings = Object.entries({
     url: { url: bad },
     expiredUrl: { url: good, expiredUrl: bad },
@@ -57,7 +57,7 @@ describe.each([
     rules: { url: good, rules: [{ devices: ['ios'], url: bad }] },
   });
 
-  test.each(settings)('is rejected as %s over HTTP', async (_, fields) => {
+  test.each(settings)('is rejected in the %s field over HTTP', async (_, fields) => {
     for (const [method, path, body] of [
       ['POST', 'links', fields],
       ['PATCH', 'links/kept', fields],
@@ -69,7 +69,7 @@ describe.each([
       expect(await responseText(method, path, body), path).toContain(reason);
   });
 
-  test.each(settings)('is rejected as %s over gRPC', async (_, fields) => {
+  test.each(settings)('is rejected in the %s field over gRPC', async (_, fields) => {
     const client = serviceClient(LinksService, grpc.client);
     await expect(
       client.updateLink(create(UpdateLinkRequestSchema, { code: 'kept', ...fields }), asApp),
@@ -81,7 +81,7 @@ describe.each([
     expect(received.replies[0]?.outcome.value).toMatchObject({ message: expect.stringContaining(reason) });
   });
 
-  test.each(settings)('is rejected as %s when a deleted link is restored', async (_, fields) => {
+  test.each(settings)('is rejected in the %s field when a deleted link is restored', async (_, fields) => {
     const { code } = await unrestricted.create(fields, options);
     await unrestricted.delete(code, options);
     expect(await responseText('POST', 'links:restore', { code })).toContain(reason);

@@ -21,7 +21,7 @@ test.each([
   ['gzip;q=0.05', 'gzip'],
   ['gzip; q=0.0, br', undefined],
   ['identity', undefined],
-])('Accept-Encoding "%s" selects %s', async (accepted, encoding) => {
+])('for Accept-Encoding "%s", the Content-Encoding header is %s', async (accepted, encoding) => {
   const { headers, bytes = '' } = (await get('/console/console.js', { 'accept-encoding': accepted })) ?? {};
   expect(headers?.['content-encoding']).toBe(encoding);
   expect(String(encoding === undefined ? bytes : gunzipSync(bytes))).toBe('run()');

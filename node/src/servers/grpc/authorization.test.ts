@@ -50,7 +50,7 @@ it.each([
   { held: 'the request', token: apiToken, lookups: 1, laterMs: 5000 },
   { held: 'the request', token: pageToken, lookups: 2, laterMs: 0 },
   { held: 'the end of the stream', token: pageToken, lookups: 3, laterMs: 5000 },
-])('a put writes nothing if $token is revoked while the request is incomplete (delayed: $held)', async (row) => {
+])('a put writes nothing if $token is revoked while the server is waiting for $held', async (row) => {
   const { state, grpc } = await startWithTokens();
   const key = utf8('colour/a');
   const request = Buffer.from(toBinary(PutRequestSchema, create(PutRequestSchema, { key, value: utf8('late') })));
@@ -91,7 +91,7 @@ it('a large message is rejected if its permission is revoked during the upload',
 });
 
 it.each([1, 2])(
-  'a watch is rejected if its token is revoked during authorization (token lookups before the revocation: %d)',
+  'a watch is rejected if its token is revoked during authorization, after token lookup %d',
   async (lookups) => {
     const { state, grpc } = await startWithTokens();
     const call = serviceClient(WatchService, grpc.client).watch(withToken(pageToken));

@@ -30,7 +30,7 @@ const append = (text: string, more: object = {}): RequestPart => ({
   value: { stream, messages: [{ value: utf8(text) }], ...more },
 });
 
-it('each operation of a transaction returns the same result as the standalone request would', async () => {
+it('each operation in a transaction returns the same result as the equivalent standalone request', async () => {
   const link = { code: 'team', url: 'https://example.org/' };
   const made = await change(
     { case: 'createLink', value: { link } },
@@ -67,7 +67,7 @@ it('each operation of a transaction returns the same result as the standalone re
   ]);
 });
 
-it('a transaction has no effect if an operation is rejected, and the error identifies that operation', async () => {
+it('if an operation is rejected, the transaction has no effect and the error identifies the operation', async () => {
   const put: RequestPart = { case: 'putKey', value: { key, value: utf8('half') } };
   await change(append('a', { create: {} }));
   const cases: readonly (readonly [RequestPart, number, string])[] = [

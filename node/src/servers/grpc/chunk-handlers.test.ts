@@ -36,7 +36,7 @@ async function createLinks(...codes: readonly string[]): Promise<void> {
 
 async function failureOf(promise: Promise<unknown>): Promise<GrpcError> {
   return promise.then(
-    () => expect.fail('the call succeeded'),
+    () => expect.fail('expected the call to fail'),
     (error: unknown) => error as GrpcError,
   );
 }
@@ -54,7 +54,7 @@ test('upload seals the active generation of one shard or of all shards, and repo
   expect(results[1]?.waitForGeneration).toBeUndefined();
 });
 
-test('upload fails without the admin scope, for an unknown shard, and on a node without an object store', async () => {
+test('upload fails if the caller is not an admin, the shard is unknown, or the node has no object store', async () => {
   const rejected = admin().upload(create(UploadRequestSchema), asApp);
   expect((await failureOf(rejected)).code).toBe(status.PERMISSION_DENIED);
   expect((await failureOf(upload(9))).code).toBe(status.NOT_FOUND);

@@ -15,7 +15,7 @@ import { testTokens } from '../testing/api-fixture.ts';
 import { asAdmin, asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
-describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certificates)', () => {
+describe.skipIf(!hasOpenssl())('TLS (requires openssl to generate certificates)', () => {
   let directory: string;
   let node: Pair;
   let operator: Pair;
@@ -68,7 +68,7 @@ describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certifica
     expect(await codeOf(admin.getStatus(statusRequest, asAdmin))).toBe(status.OK);
   });
 
-  test('a replaced certificate applies to new connections', async () => {
+  test('after the server certificate is replaced, new connections use the new certificate', async () => {
     const { kv } = await start(undefined);
     expect(await codeOf(kv.get(get, asApp))).toBe(status.OK);
     fixture?.server.useCertificate({ cert: foreign.cert, key: foreign.key, ca: operator.cert });
