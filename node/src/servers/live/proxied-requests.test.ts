@@ -10,8 +10,8 @@ const tokens = new URL('tokens', live.url);
 afterAll(async () => live.server.close());
 
 it('resumes a watch from the lastEventId parameter that EventSource polyfills send', async () => {
-  // If a watch cannot resume from an ID, it sends a reset event. A watch without an ID sends no reset. The reset
-  // therefore shows that the parameter was read.
+  // A watch sends a reset event only if it was given an ID and cannot resume from that ID. A reset therefore proves
+  // that the server read the parameter.
   const { body } = await live.request('key=a&lastEventId=none');
   let text = '';
   for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? [])
@@ -35,10 +35,13 @@ it('a URL that is too long is rejected with an error that states the limit', asy
 it.each([
   ['gzip', 415, false],
   ['identity', 400, true],
-])('sends 100 Continue only if it will read the body (Content-Encoding: %s)', async (encoding, status, isRead) => {
-  const headers = { expect: '100-continue', 'content-type': 'application/json', 'content-encoding': encoding };
-  const sent = request(tokens, { method: 'POST', headers, agent: false }).on('continue', () => sent.end('{'));
-  const [response] = (await once(sent, 'response')) as [IncomingMessage];
-  expect([response.statusCode, sent.writableEnded]).toEqual([status, isRead]);
-  sent.destroy();
-});
+])(
+  'the server sends 100 Continue only if it is going to read the body (Content-Encoding: %s)',
+  async (encoding, status, isRead) => {
+    const headers = { expect: '100-continue', 'content-type': 'application/json', 'content-encoding': encoding };
+    const sent = request(tokens, { method: 'POST', headers, agent: false }).on('continue', () => sent.end('{'));
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    expect([response.statusCode, sent.writableEnded]).toEqual([status, isRead]);
+    sent.destroy();
+  },
+);

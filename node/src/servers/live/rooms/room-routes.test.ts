@@ -85,7 +85,7 @@ it.each([
   ['messages?room=chat.a&room=chat.b', 'x', 422, 'exactly one room'],
   ['messages?room=chat.100%', 'x', 400, 'percent'],
   ['messages?room=chat.large', 'x'.repeat(roomLimits.messageMaxBytes + 1), 413, 'at most 1048576 bytes'],
-])('rejects %s', async (path, body, status, detail) => {
+])('rejects the request %s', async (path, body, status, detail) => {
   const { request } = await start();
   expect(await request(path, body)).toMatchObject({
     status,
@@ -93,7 +93,7 @@ it.each([
   });
 });
 
-it('rejects a subscriber over the limit with 503, or with a retry hint if the subscriber is an EventSource', async () => {
+it('at the subscriber limit, a new EventSource gets a retry hint, and any other new subscriber gets 503', async () => {
   const { request, open } = await start();
   using first = await open('room=chat.a');
   using second = await open('room=chat.a');
@@ -104,7 +104,7 @@ it('rejects a subscriber over the limit with 503, or with a retry hint if the su
   expect([browser.response.statusCode, browser.text]).toEqual([200, expect.stringContaining('retry: ')]);
 });
 
-it('removes a member from the room when its token loses the grant for that room', { tags: ['slow'] }, async () => {
+it("removes a member from a room when the member's token loses access to the room", { tags: ['slow'] }, async () => {
   const { rooms, setGrants, open } = await start();
   using reader = await open('room=chat.a&member=ann');
   await reader.next();

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { FakeTime } from '../../../services/watch/testing/fake-time.ts';
 import { serveStreams } from './testing/stream-server.ts';
 
-it('a writer that trickles bytes times out, however small the body is', async () => {
+it('a client that sends its request body too slowly times out, even if the body is small', async () => {
   const time = new FakeTime();
   await using fixture = await serveStreams({}, time);
   let result = '';

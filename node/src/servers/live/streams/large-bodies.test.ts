@@ -60,7 +60,7 @@ it('a stream may begin with a large message', async () => {
   expect((await fixture.request('PUT', 'a', { headers: binary, body })).status).toBe(409);
 });
 
-it('a request with an excessive Content-Length is rejected before its body is sent', async () => {
+it('if Content-Length exceeds the limit, the request is rejected before its body is sent', async () => {
   await fixture.request('PUT', 'a', { headers: binary });
   const { call, response } = open({ 'content-length': String(9 * mib) });
   expect((await response).statusCode).toBe(413);
@@ -115,7 +115,7 @@ it.each([
 });
 
 /**
- * Stores a large message, and runs `action` when the second page of the message's parts is read. Returns a function
+ * Stores a large message, which is read back in pages. Runs `action` when the second page is read. Returns a function
  * that reports how many pages have been read.
  */
 async function whileItIsRead(action: () => unknown): Promise<() => number> {

@@ -61,7 +61,7 @@ it('a browser that reconnects resumes after the last event', async () => {
 });
 
 it(
-  'live reads end when the stream is deleted, permission is revoked, or the node stops',
+  "a live read ends when the stream is deleted, the reader's access is revoked, or the node stops",
   { tags: ['slow'] },
   async () => {
     const deleted = await fixture.request('GET', 'a?offset=-1&live=sse');
@@ -79,7 +79,7 @@ it(
   },
 );
 
-it('a long-poll responds when a message arrives, or with 204 on timeout', async () => {
+it('a long-poll request returns when a message arrives, or returns 204 on timeout', async () => {
   const poll = fixture.request('GET', 'a?offset=now&live=long-poll');
   // The poll may not have reached the server yet, so keep appending until it sees a message.
   let isDone = false;
@@ -199,7 +199,7 @@ it('disables proxy buffering and sends heartbeats on an idle connection', async 
   due.length = 0;
   const response = await idle.request('GET', 'a?offset=now&live=sse');
   expect(response.headers.get('x-accel-buffering')).toBe('no');
-  // The request's first timer sends a heartbeat, and schedules the next heartbeat.
+  // The first timer that the request set is the heartbeat timer. It sends a heartbeat and schedules the next one.
   due[0]?.();
   due.at(-1)?.();
   expect(await readUntil(response, ':\n\n:\n\n')).toMatch(/\n\n:\n\n:\n\n$/);

@@ -32,7 +32,7 @@ it('splits only the top level of an array, and preserves the source text of numb
   expect(split('[]')).toEqual([]);
 });
 
-it('rejects a body that is not UTF-8 JSON', () => {
+it('rejects a body that is not valid UTF-8 or not valid JSON', () => {
   for (const body of [
     utf8('{ a }'),
     utf8('[1,]'),
