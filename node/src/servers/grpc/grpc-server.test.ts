@@ -69,17 +69,17 @@ const kv = () => serviceClient(kvProto.KvService, client);
 
 async function failureOf(promise: Promise<unknown>): Promise<GrpcError> {
   return promise.then(
-    () => expect.fail('the call succeeded'),
+    () => expect.fail('expected the call to fail'),
     (error: unknown) => error as GrpcError,
   );
 }
 
-describe('links', () => {
+describe('link calls', () => {
   const link = (init: MessageInitShape<typeof linksProto.NewLinkSchema>, idempotencyKey = '') => {
     return create(linksProto.CreateLinkRequestSchema, { link: init, idempotencyKey });
   };
 
-  test('can be created, read, updated, listed and deleted', async () => {
+  test('create, read, update, list and delete a link', async () => {
     const expireTime = timestampFromMs(services.shards.nowMs + 1500);
     const { link: created } = await links().createLink(link({ url, code: 'a/b', expireTime, creatorId: 'me' }), asApp);
     expect(created).toMatchObject({
@@ -113,7 +113,7 @@ describe('links', () => {
     expect(deleted.metadata.get(kindTrailer)).toEqual(['gone']);
   });
 
-  test('a batch returns one result per row, in order', async () => {
+  test('return one result per link of a batch, in order', async () => {
     const request = create(linksProto.BatchCreateLinksRequestSchema, {
       links: [{ url, code: 'x' }, { url: 'no' }, { url, code: 'x' }],
     });
@@ -125,7 +125,7 @@ describe('links', () => {
     ]);
   });
 
-  test('errors are returned as gRPC status codes, with the error kind and field in the trailers', async () => {
+  test('return errors as gRPC status codes, with the error kind and field in the trailers', async () => {
     const failure = await failureOf(links().createLink(link({ url: 'ftp://x' }), asApp));
     expect(failure.code).toBe(status.INVALID_ARGUMENT);
     expect(failure.metadata.get(kindTrailer)).toEqual(['invalid']);
@@ -143,7 +143,7 @@ describe('links', () => {
     expect(errors).toHaveLength(1);
   });
 
-  test("the client's deadline is passed to the shards, and a call whose deadline has expired is not executed", async () => {
+  test("pass the client's deadline to the shards, and are not executed after the deadline", async () => {
     const request = create(linksProto.GetLinkRequestSchema, { code: 'a' });
     await failureOf(links().getLink(request, { ...asApp, deadline: Date.now() + 2000 }));
     const [call] = services.shards.calls;
@@ -172,7 +172,7 @@ describe('streams', () => {
   }
 
   test(
-    'responses to 2,000 pipelined requests have matching IDs, and a failed request does not close the stream',
+    'each of 2,000 pipelined requests gets a response with its ID, even if one request fails',
     { tags: ['slow'] },
     async () => {
       const puts = Array.from({ length: 2000 }, (_, i) => {
@@ -226,7 +226,7 @@ describe('streams', () => {
     expect(order).toEqual([2n, 1n]);
   });
 
-  test('links can be written and read over pipelined streams, and an empty request affects no other request', async () => {
+  test('pipelined streams write and read links, and an empty request does not affect other requests', async () => {
     const mutations: MessageInitShape<typeof linksProto.MutateRequestSchema>['mutation'][] = [
       { case: 'create', value: { link: { url, code: 'a' } } },
       { case: 'batchCreate', value: { links: [{ url, code: 'b' }] } },
@@ -260,7 +260,7 @@ describe('streams', () => {
     expect(read.filter(({ outcome }) => outcome.case === 'get' && outcome.value.age !== undefined)).toHaveLength(1);
   });
 
-  test('a drain completes pending requests and closes the stream with UNAVAILABLE', async () => {
+  test('when the server drains, it completes pending requests and closes the stream with UNAVAILABLE', async () => {
     const gate = Promise.withResolvers<void>();
     services.shards.gate = gate.promise;
     const call = kv().mutate(asApp);
@@ -278,7 +278,7 @@ describe('streams', () => {
     expect(replies.map((reply) => [reply.requestId, reply.outcome.case])).toEqual([[9n, 'put']]);
   });
 
-  test('range reads return keys from several shards, both streamed and paginated', async () => {
+  test('both streamed and paginated range reads return keys from several shards', async () => {
     for (const key of 'abyz')
       await kv().put(create(kvProto.PutRequestSchema, { key: bytes(key), value: bytes(key) }), asApp);
     const keys: string[] = [];

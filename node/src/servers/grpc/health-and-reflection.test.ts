@@ -33,7 +33,7 @@ afterEach(async () => close());
 
 async function failureOf(promise: Promise<unknown>): Promise<GrpcError> {
   return promise.then(
-    () => expect.fail('the call succeeded'),
+    () => expect.fail('expected the call to fail'),
     (error: unknown) => error as GrpcError,
   );
 }
@@ -61,7 +61,7 @@ describe('health and reflection', () => {
     await ended;
   });
 
-  test('a health watch reports an unknown service, and the number of watches is limited', async () => {
+  test('a health watch reports an unknown service, and watches beyond the limit are rejected', async () => {
     const other = await startGrpc({ limits: { maxWatchers: 1 } });
     const watch = (service: string) => {
       return serviceClient(Health, other.client).watch(create(HealthCheckRequestSchema, { service }));

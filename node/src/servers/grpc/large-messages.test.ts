@@ -77,7 +77,7 @@ it('a message of any size is written and read in pieces', async () => {
   await expect(valueOf(3n)).rejects.toThrow('message not found');
 });
 
-it('rejects an oversized message, and rejects a piece that precedes the append request', async () => {
+it('rejects an oversized message, or a piece that arrives before the append request', async () => {
   await expect(appendAll(Buffer.alloc(9 * mib))).rejects.toThrow('message must be at most');
   const { call, response } = client.appendLarge(asApp);
   call.write(create(AppendLargeRequestSchema, { part: { case: 'piece', value: new Uint8Array(1) } }));
@@ -93,7 +93,7 @@ it('rejects an oversized expected_size before the first piece is sent', async ()
   expect(await response).toMatchObject({ firstNumber: 1n });
 });
 
-it.each([2 * mib, 10])('rejects an incomplete value of %s bytes', async (size) => {
+it.each([2 * mib, 10])('rejects an upload that ends prematurely after %s bytes', async (size) => {
   const sent = open(newStream);
   sent.send(Buffer.alloc(size));
   sent.end(size + 1);

@@ -14,7 +14,7 @@ it('converts the title, tags and notes of create and update requests', () => {
   expect(changed(attributes)).toEqual(attributes);
 });
 
-it('leaves attributes unchanged if an update comes from a client that does not support attributes', () => {
+it('leaves attributes unchanged if an update request omits them', () => {
   expect(changed({ disabled: true })).toEqual({ disabled: true });
 });
 
