@@ -16,7 +16,7 @@ async function request(init: {
   return fetch(`${live.url}?${init.query ?? 'key=k'}`, { headers: init.headers ?? {} });
 }
 
-/** Requests a cookie as a page would. */
+/** Requests a token cookie, as a web page from `origin` would. */
 async function requestCookie(origin: string): Promise<Response> {
   return fetch(new URL('/api/v1/tokens', live.url), {
     method: 'POST',
@@ -48,7 +48,7 @@ test('pages from unlisted origins can neither get nor use cookies', async () => 
   expect(await statusOf({ 'sec-fetch-site': 'same-origin' })).toBe(200);
 });
 
-test('if its query token has expired, an EventSource is authenticated by its cookie or is asked to retry', async () => {
+test('if the token in the query has expired, an EventSource falls back to its cookie or is asked to retry', async () => {
   live = await startLive({ origins: [app] });
   const accept = { accept: 'text/event-stream', origin: app };
   const query = `key=k&access_token=${live.issue(['watch key=k'], Date.now() - 1000)}`;
@@ -59,7 +59,7 @@ test('if its query token has expired, an EventSource is authenticated by its coo
   const response = await request({ query, headers: { ...accept, cookie } });
   expect(response.headers.get('content-type')).toBe('text/event-stream');
   const first = await response.body?.getReader().read();
-  // A rejected request would start with an SSE comment that gives the reason.
+  // If the request had been rejected, the response would start with an SSE comment that gives the reason.
   expect(Buffer.from(first?.value ?? []).toString()).toMatch(/^retry: \d+\n\n/);
 });
 

@@ -28,7 +28,7 @@ it("a stream's name is the whole path after /streams/", async () => {
   expect(await statusOf('PUT', '$reserved', { headers: text })).toBe(400);
 });
 
-it('content types match with or without the default charset', async () => {
+it('an explicit default charset is ignored when content types are compared', async () => {
   await fixture.request('PUT', 'a', { headers: { 'content-type': 'Text/Plain; charset=UTF-8' } });
   expect(await statusOf('POST', 'a', { headers: text, body: 'x' })).toBe(204);
   expect(await statusOf('POST', 'a', { headers: { 'content-type': 'text/html' }, body: 'x' })).toBe(409);
@@ -43,7 +43,7 @@ it('a repeated create succeeds only if the existing stream matches the request',
   expect(await statusOf('PUT', 'a', { headers: { ...text, 'stream-closed': 'true' } })).toBe(200);
 });
 
-it('an append to a closed stream reports the closure before any other error', async () => {
+it('an append to a closed stream is rejected as closed, even if its content type is also wrong', async () => {
   await fixture.request('PUT', 'a', { headers: { ...text, 'stream-closed': 'true' } });
   const rejected = await fixture.request('POST', 'a', { headers: { 'content-type': 'image/png' }, body: 'x' });
   expect(rejected.status).toBe(409);
@@ -81,7 +81,7 @@ it('an offset that was lost in a restore from backup returns 410', async () => {
   expect([response.status, await response.text()]).toEqual([410, expect.stringContaining('lost in a restore')]);
 });
 
-it("after a restore, the backup's last offset stays valid even if all earlier messages are trimmed", async () => {
+it("after a restore, a read can resume from the backup's last offset, even if older messages were trimmed", async () => {
   const made = await fixture.request('PUT', 'a', { headers: text, body: 'old' });
   fixture.shards.clusterId = 'rebuilt';
   await fixture.request('POST', 'a', { headers: text, body: 'new' });
@@ -132,7 +132,7 @@ it('the append permission is not enough to close a stream', async () => {
   expect(fixture.required.map(({ action }) => action)).toEqual(['append', 'append', 'write', 'write']);
 });
 
-it("a body is not written if it arrives after the request's token was revoked", async () => {
+it("if a request's token is revoked before its body arrives, the body is not written", async () => {
   await fixture.request('PUT', 'a', { headers: text });
   fixture.forbid();
   expect(await statusOf('POST', 'a', { headers: text, body: 'late' })).toBe(403);
@@ -140,7 +140,7 @@ it("a body is not written if it arrives after the request's token was revoked", 
   expect(await (await fixture.request('GET', 'a')).text()).toBe('');
 });
 
-it('a full last page gets a new ETag when more messages are appended', async () => {
+it('if the last page is full and another message is appended, the page gets a new ETag', async () => {
   const headers = { 'content-type': 'application/json' };
   await fixture.request('PUT', 'a', { headers, body: JSON.stringify(Array.from({ length: 25_000 }, () => 1)) });
   const before = await fixture.request('GET', 'a');

@@ -15,7 +15,7 @@ async function write(method: string, headers: Record<string, string>, body = 'x'
 }
 
 it.each([1, 1_100_000])(
-  'a retried append of %i bytes with the same Idempotency-Key is applied once',
+  'if an append of length %i is retried with the same Idempotency-Key, it is applied only once',
   async (length) => {
     const key = { 'idempotency-key': 'k' };
     for (let i = 0; i < 2; i++) expect((await write('POST', key, 'x'.repeat(length))).status).toBe(204);
@@ -34,7 +34,7 @@ it.each([
   ['DELETE', 'If-Unmodified-Since', 'Thu, 01 Jan 1970 00:00:00 GMT', 400],
   ['PUT', 'If-None-Match', '*', 412],
 ])(
-  '%s with the header %s is rejected if the header is unsupported, invalid or an unmet precondition',
+  '%s is rejected if its %s header is unsupported, is invalid, or states an unmet precondition',
   async (method, name, value, status) => {
     expect(await (await write(method, { [name]: value })).json()).toMatchObject({
       status,

@@ -10,7 +10,10 @@ export interface ReceivedEvent {
   readonly lastEventId: string;
 }
 
-/** Parses server-sent events like a browser (HTML standard, §9.2.6), reading only on demand. */
+/**
+ * Parses server-sent events as a browser does (HTML standard, §9.2.6). It reads from the response only when the caller
+ * asks for an event.
+ */
 export class EventReader implements Disposable {
   readonly response: IncomingMessage;
   /** The raw text that has been read so far. */

@@ -11,7 +11,10 @@ import { startLive } from '../testing/live-fixture.ts';
 
 const keys = Array.from({ length: 256 }, (_, i) => `k${i}`);
 const valueBytes = 16 * 1024;
-/** The sweeps write 12 MB in total, which exceeds the socket buffers. */
+/**
+ * Each sweep sets every key to a value that repeats one of these letters. The sweeps write 12 MB in total, which is
+ * more than the socket buffers hold.
+ */
 const sweeps = [...'abc'];
 const clients = 8;
 
@@ -53,8 +56,8 @@ class StuckClient {
   }
 
   /**
-   * Resumes reading, and waits for the first bookmark that follows a change to `key`. Returns the first letter of each
-   * key's latest value.
+   * Resumes reading, and waits for the first bookmark that follows a change to `key`. Returns a map from each key to
+   * the first letter of its latest value.
    */
   async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;

@@ -27,7 +27,7 @@ export interface StreamFixture extends AsyncDisposable {
   readonly request: (method: string, name: string, init?: RequestOptions) => Promise<Response>;
   /** The permissions that requests have required so far. */
   readonly required: Permission[];
-  /** The errors from appends that failed after they were sent with the acknowledgement level `none`. */
+  /** The errors of failed appends that used the acknowledgement level `none`. */
   readonly lostAppends: unknown[];
   /** Revokes all permissions. */
   readonly forbid: () => void;
