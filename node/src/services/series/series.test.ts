@@ -153,7 +153,7 @@ describe('the count buffer', () => {
     await expect(add('a')).rejects.toMatchObject({ kind: 'overloaded' });
   });
 
-  it("drops an unconfirmed batch before the shard's deduplication record for it can expire", async () => {
+  it('drops an unconfirmed batch before its deduplication record can expire on the shard', async () => {
     ({ series } = startNode());
     loseResponses();
     await add('a');
@@ -230,7 +230,7 @@ describe('a series reader', () => {
     expect((await series.read('a', {}, options)).partial).toBe('nodeUnreachable');
   });
 
-  it('repeats a read whose shard was split or merged, instead of marking it as partial', async () => {
+  it('retries a read after a shard split or merge, instead of marking the result as partial', async () => {
     await add('a', 5, { wait: true });
     const read = shards.read.bind(shards);
     const moved = new ServiceError('unavailable', 'the shard was split', { isMoved: true });
@@ -241,7 +241,7 @@ describe('a series reader', () => {
     await expect(series.setRetention('a', 86_400, options)).resolves.toBeUndefined();
   });
 
-  it('returns the buckets that overlap the range, committed or not', async () => {
+  it('returns the buckets that overlap the range, including uncommitted additions', async () => {
     await add('a', 1, { atMs: dayMs - 1, wait: true });
     await add('a', 2, { atMs: dayMs, wait: true });
     await add('a', 4, { atMs: dayMs + minuteMs });
@@ -269,7 +269,7 @@ describe('a series reader', () => {
   });
 });
 
-it('if an addition has an idempotency key, commits it only once, even if the retry arrives in a later minute', async () => {
+it('an addition with an idempotency key is committed only once, even if it is retried in a later minute', async () => {
   const keyed = async (amount: number) =>
     series.add('a', { sums: [['n', amount]] }, { ...options, idempotencyKey: 'k' });
   expect(await keyed(3)).toBe('committed');
@@ -290,7 +290,7 @@ it('applies a new retention to existing buckets, and keeps the totals', async ()
   expect(await days()).toEqual([4, 1]);
 });
 
-it('below feature level 4, fails with an error that names the required level', async () => {
+it('below feature level 4, series operations fail with an error that names the required level', async () => {
   shards.level = 3;
   for (const call of [add('a'), total('a'), series.setRetention('a', 1, options)].map(async (one) => one.catch(String)))
     expect(await call).toContain('feature level 4');

@@ -29,17 +29,17 @@ it('a new cluster returns a retryable error until it reaches the feature level t
   const soon = { kind: 'unavailable', retryAfterMs: 1000, message: expect.stringContaining('new') };
   expect(await rejected(2000, { behind: [{ nodeId: 'a', level: undefined }] })).toMatchObject(soon);
   expect(await rejected(2000, { possible: 3 })).toMatchObject(soon);
-  // The level was raised, and this node does not know it yet.
+  // The level has been raised, but this node still sees the old level.
   expect(await rejected(3_600_000, { current: 3, possible: 3 })).toMatchObject(soon);
 });
 
-it('the error explains how to raise the feature level if the level must be raised manually', async () => {
+it('if the feature level must be raised manually, the error explains how to raise it', async () => {
   const command = { kind: 'preconditionFailed', message: expect.stringContaining('level --raise 3') };
   expect(await rejected(3_600_000, { possible: 3 })).toMatchObject(command);
   expect(await rejected(2000, { behind: [{ nodeId: 'a', level: 2 }] })).toMatchObject(command);
 });
 
-it('returns "unavailable" if the level cannot be checked because the meta group has no leader', async () => {
+it('if the meta group has no leader, the feature level check fails with "unavailable"', async () => {
   shards.adminResponse = { type: 'unavailable', message: 'no leader' };
   const appended = newStreamService(fakeDependencies(shards)).append('news', append, { timeoutMs: 1000 });
   await expect(appended).rejects.toMatchObject({ kind: 'unavailable' });

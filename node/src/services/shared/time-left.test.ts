@@ -20,20 +20,20 @@ function slowShards() {
   };
 }
 
-it("deleting a stream message shares the request's timeout between the lookup and the write", async () => {
+it("when a stream message is deleted, the lookup and the write share the request's timeout", async () => {
   const { dependencies, timeouts } = slowShards();
   await newStreamService(dependencies).change('news', { action: 'erase', number: 1 }, options);
   expect(timeouts()).toEqual([1000, 700]);
 });
 
-it("the shard reads for a page of keys share the request's timeout", async () => {
+it("when a page of keys spans several shards, the reads share the request's timeout", async () => {
   const { dependencies, timeouts } = slowShards();
   const query = { start: utf8('a'), end: undefined, reverse: false, keysOnly: false, limit: 10, cursor: undefined };
   await rangePage(dependencies, query, options);
   expect(timeouts()).toEqual([1000, 700, 400]);
 });
 
-it("the read rounds for a page of links share the request's timeout", async () => {
+it("when a page of links needs several rounds of reads, the rounds share the request's timeout", async () => {
   const { shards, dependencies, timeouts } = slowShards();
   const read = shards.read.bind(shards);
   // Simulate pages whose links were all deleted.
