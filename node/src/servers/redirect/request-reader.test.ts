@@ -25,7 +25,7 @@ function read(text: string): string[] {
 
 const host = 'Host: a\r\n';
 
-describe('the request reader accepts', () => {
+describe('valid requests', () => {
   test.each([
     [`GET /abc HTTP/1.1\r\n${host}\r\n`, 'GET "abc"'],
     [`HEAD /abc HTTP/1.1\r\n${host}\r\n`, 'HEAD "abc"'],
@@ -59,7 +59,7 @@ describe('the request reader accepts', () => {
     [`GET /abc HTTP/1.1\r\n${host}X-Any: \t\u00e9 value\r\nEmpty:\r\n\r\n`, 'GET "abc"'],
     [`\r\n\r\nGET /abc HTTP/1.1\r\n${host}\r\n`, 'GET "abc"'],
     [`GET /abc HTTP/1.9\r\n${host}\r\n`, 'GET "abc"'],
-  ])('%j', (text, expected) => {
+  ])('accepts %j', (text, expected) => {
     expect(read(text)).toEqual([expected]);
   });
 });
@@ -72,7 +72,7 @@ test('waits for the whole body of a form, and then closes the connection', () =>
   expect(reader.next()).toMatchObject({ code: 'abc', form: 'a=b', keepAlive: false });
 });
 
-describe('the request reader rejects', () => {
+describe('invalid requests', () => {
   test.each([
     [`PUT /abc HTTP/1.1\r\n${host}Content-Length: 3\r\n\r\nabc`, 405],
     [`POST /abc HTTP/1.1\r\n${host}Content-Length: 1025\r\n\r\n`, 405],
@@ -109,11 +109,11 @@ describe('the request reader rejects', () => {
     [`\u0016\u0003\u0001\u0002\u0000`, 400],
     [`GET /${'a'.repeat(9000)}`, 414],
     [`GET /abc HTTP/1.1\r\n${host}X: ${'a'.repeat(9000)}`, 431],
-  ])('%j', (text, status) => {
+  ])('rejects %j', (text, status) => {
     expect(read(text)).toEqual([`refused ${status}`]);
   });
 
-  test('a line longer than 8 KiB, but not one of exactly 8 KiB', () => {
+  test('rejects a line longer than 8 KiB, but accepts a line of exactly 8 KiB', () => {
     const field = (bytes: number) => `GET /abc HTTP/1.1\r\n${host}X: ${'a'.repeat(bytes - 5)}\r\n\r\n`;
     expect(read(field(8192))).toEqual(['GET "abc"']);
     expect(read(field(8193))).toEqual(['refused 431']);
@@ -122,7 +122,7 @@ describe('the request reader rejects', () => {
     expect(read(query(8193))).toEqual(['refused 414']);
   });
 
-  test('a head longer than 16 KiB, but not one of exactly 16 KiB', () => {
+  test('rejects a request head longer than 16 KiB, but accepts a head of exactly 16 KiB', () => {
     const start = `GET /abc HTTP/1.1\r\n${host}Cookie: ${'a'.repeat(8180)}\r\nX: `;
     const padding = 16_384 - start.length - 4;
     expect(read(`${start}${'a'.repeat(padding)}\r\n\r\n`)).toEqual(['GET "abc"']);
@@ -161,19 +161,19 @@ const request = fc
       `${[`${method} ${target} ${version}`, ...fields].join(newline)}${newline}${newline}`,
   );
 
-describe('the result of parsing', () => {
-  test('is the same wherever pipelined requests are split into packets', () => {
+describe('requests that are split into packets', () => {
+  test('the split positions do not affect how pipelined requests are parsed', () => {
     const text = `GET /a%2Fb?c HTTP/1.1\r\n${host}\r\n\r\nHEAD /x HTTP/1.1\r\nHost: b\r\nConnection: close\r\n\r\nGET`;
     const bytes = Buffer.from(text, 'latin1');
     const whole = readAll([bytes]);
     expect(whole).toEqual(['GET "a/b"', 'HEAD "x" close', 'partial']);
     for (let at = 1; at < bytes.length; at++) {
-      expect(readAll([bytes.subarray(0, at), bytes.subarray(at)]), `cut at ${at}`).toEqual(whole);
+      expect(readAll([bytes.subarray(0, at), bytes.subarray(at)]), `split at byte ${at}`).toEqual(whole);
     }
     expect(readAll(Array.from(bytes, (byte) => Buffer.of(byte)))).toEqual(whole);
   });
 
-  test('is the same wherever valid, invalid or mutated requests are split into packets', () => {
+  test('the split positions do not affect how valid, invalid or mutated requests are parsed', () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 3 });
     fc.assert(
       fc.property(

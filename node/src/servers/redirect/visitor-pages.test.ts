@@ -29,7 +29,7 @@ it('shows browsers why a link does not redirect, and sends a minimal error page 
   expect(await both('/none')).toEqual(['503 Temporarily unavailable', '503 503 Service Unavailable']);
 });
 
-it('keeps Retry-After on the rate limit page', async () => {
+it('sends the Retry-After header with the rate limit page', async () => {
   const { get } = await startRedirects({ missesPerMinute: 1 });
   await get('/a');
   expect(await get('/a', ...browser)).toMatch(/^HTTP\/1.1 429 .*Retry-After: 60\r\n.*<h1>Too many requests/s);
@@ -52,7 +52,7 @@ it('HTML-escapes the organization and the contact URL, and sends the correct Con
   expect(await (await startRedirects()).get('/a', ...browser)).not.toMatch(/<header|<footer/);
 });
 
-it('if a blocked code ends in punctuation, shows the blocked page even though the code without punctuation exists', async () => {
+it('if "scam." is blocked, shows the blocked-link page instead of falling back to the code "scam"', async () => {
   const { create, get, links } = await startRedirects();
   for (const code of ['scam', 'scam.']) await create(code);
   await links.setBlocked('scam.', true, callOptions);

@@ -37,7 +37,7 @@ async function start(outputMaxBytes?: number) {
   return { rooms, setPageGrants, server, connect };
 }
 
-it('acknowledges each subscribed channel in order, and delivers binary data once per matching subscription', async () => {
+it('acknowledges subscriptions in order, and delivers a binary message once per matching subscription', async () => {
   const { connect } = await start();
   using subscriber = await connect();
   using publisher = await connect();
