@@ -54,7 +54,7 @@ it('link options can be set, read and cleared over gRPC', async () => {
   expect(cleared?.validFrom).toBeUndefined();
 });
 
-it('purges a link for administrators only', async () => {
+it('only administrators can purge a link', async () => {
   await grpc.links.create({ url, code: 'a' }, options);
   const client = serviceClient(LinkAdminService, grpc.client);
   const request = create(PurgeLinkRequestSchema, { code: 'a' });

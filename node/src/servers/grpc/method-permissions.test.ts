@@ -85,7 +85,7 @@ test('a stream of requests is closed at the first request that the token does no
   expect(received.replies).toHaveLength(1);
 });
 
-test('a watch is closed when it loses its permission, and other watches continue', async () => {
+test('when the token loses the permission for one watch, that watch closes and the others continue', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const call = serviceClient(WatchService, grpc.client).watch(asPage);
   const received = collectResponses(call);

@@ -49,7 +49,7 @@ function writesOf({ shards }: GrpcFixture): number {
   return shards.calls.reduce((sum, { type, count }) => sum + (type === 'write' ? count : 0), 0);
 }
 
-/** Blocks only writes, so that other calls still get their responses. */
+/** Blocks writes until the returned gate is resolved. Other calls still get their responses. */
 function holdWrites({ shards }: GrpcFixture) {
   const gate = Promise.withResolvers<void>();
   const write = shards.write.bind(shards);
@@ -135,7 +135,7 @@ function framed(message: Uint8Array): Buffer {
   return Buffer.concat([head, message]);
 }
 
-describe('the outcome of a message', () => {
+describe('request outcomes', () => {
   test('concurrent creates share proposals, but each create keeps its own idempotency key and response', async () => {
     const server = await start();
     const call = server.linkCalls.mutate(asApp);
@@ -157,7 +157,7 @@ describe('the outcome of a message', () => {
     expect(Math.max(...server.shards.calls.map(({ count }) => count))).toBeGreaterThan(1);
   });
 
-  test("if a write's outcome is unknown, it fails with a retryable timeout; other failures keep their error kind", async () => {
+  test('a write with an unknown outcome fails as a retryable timeout, and an unavailable shard as "unavailable"', async () => {
     const server = await start();
     server.shards.failures.set(1, new ServiceError('timeout', 'no quorum'));
     server.shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
@@ -193,7 +193,7 @@ describe('the outcome of a message', () => {
     expect(server.errors).toHaveLength(2);
   });
 
-  test('a message that never completes times out, and the stream continues', async () => {
+  test('a request that never completes times out, and the stream stays open', async () => {
     const server = await start();
     const gate = holdWrites(server);
     const call = server.kvCalls.mutate(asApp);
@@ -211,7 +211,7 @@ describe('the outcome of a message', () => {
   });
 });
 
-describe('the end of a stream', () => {
+describe('stream termination', () => {
   test('if the client cancels the stream, the server never executes the unread messages', async () => {
     const server = await start({ limits: { streamMaxMessages: 1 } });
     const gate = holdWrites(server);
@@ -228,7 +228,7 @@ describe('the end of a stream', () => {
   });
 
   test(
-    "the stream's deadline limits the timeout of each message, and the stream closes at that deadline",
+    "the stream's deadline caps the timeout of each request, and closes the stream when it expires",
     { tags: ['slow'] },
     async () => {
       const server = await start();

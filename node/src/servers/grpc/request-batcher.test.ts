@@ -53,7 +53,7 @@ function start(createMany: CreateMany) {
   return { calls, batcher };
 }
 
-test('creates from one event loop turn are submitted as one batch, with the longest of their timeouts', async () => {
+test('create requests from one event loop turn form one batch, which uses the longest of their timeouts', async () => {
   const failure = new ServiceError('conflict', 'taken');
   const { calls, batcher } = start(async (_rows, _options, settle) => {
     settle(1, { ok: false, error: failure });
@@ -67,7 +67,7 @@ test('creates from one event loop turn are submitted as one batch, with the long
   expect(exchanges.map(({ ends }) => ends)).toEqual([['abc'], [failure]]);
 });
 
-test('creates in a batch are grouped by actor, and keep their order within each group', async () => {
+test('create requests in a batch are grouped by actor, and keep their order within each group', async () => {
   const { calls, batcher } = start(async (rows, _options, settle) => {
     for (const index of rows.keys()) settle(index, { ok: true, link });
   });
@@ -77,7 +77,7 @@ test('creates in a batch are grouped by actor, and keep their order within each 
   expect(calls.map(([rows]) => rows.map(({ idempotencyKey }) => idempotencyKey))).toEqual([['1', '3', '0', '2']]);
 });
 
-test('a cancelled create is not started', async () => {
+test('a cancelled create request is not executed', async () => {
   const { calls, batcher } = start(async (rows, _options, settle) => {
     for (const index of rows.keys()) settle(index, { ok: true, link });
   });
@@ -95,7 +95,7 @@ test('a cancelled create is not started', async () => {
   expect(calls).toHaveLength(1);
 });
 
-test('an unexpected exception fails the creates of one batch, but not those of the next batch', async () => {
+test('an unexpected exception fails the current batch, but does not affect the next batch', async () => {
   const defect = new TypeError('oops');
   let isBroken = true;
   const { batcher } = start(async (_rows, _options, settle) => {

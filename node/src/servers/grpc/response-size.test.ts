@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(async () => grpc.close());
 
-test('a client can read the largest pages of links', async () => {
+test('a client with default gRPC limits can read maximum-size pages of links', async () => {
   const url = `https://example.org/${'a'.repeat(8000)}`;
   const codes = Array.from({ length: 1000 }, (_, i) => `c${i}`);
   const rows = codes.map((code) => ({ url, code, creatorId: 'me' }));
@@ -33,7 +33,7 @@ test('a client can read the largest pages of links', async () => {
   expect(listed).toEqual(codes);
 });
 
-test('a client can read the largest pages of keys', async () => {
+test('a client with default gRPC limits can read maximum-size pages of keys', async () => {
   const kv = serviceClient(kvProto.KvService, grpc.client);
   for (const [key, length] of Object.entries({ a: 1, b: 1024 * 1024, c: 1024 * 1024 }))
     await grpc.kv.put({ key: Buffer.from(key), value: new Uint8Array(length) }, { timeoutMs: 5000 });
@@ -43,7 +43,7 @@ test('a client can read the largest pages of keys', async () => {
 });
 
 test(
-  'if a batch response is too large for the client, a retry with a higher limit gets the response',
+  "if a batch response exceeds the client's message size limit, a retry with a higher limit succeeds",
   { tags: ['slow'] },
   async () => {
     // Percent-encoding makes the stored URL three times as long.
