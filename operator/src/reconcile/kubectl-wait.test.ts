@@ -27,8 +27,8 @@ beforeEach(async () => {
 });
 
 /**
- * Runs rounds until `kubectl wait` would return for every condition. Returns one state per condition: the state at the
- * moment when the wait for that condition would have returned.
+ * Runs rounds until `kubectl wait` would have returned for every condition. For each condition, returns the result of
+ * `poll` at the moment when its wait would have returned.
  */
 async function waitFor<T>(types: readonly string[], poll: () => Promise<T>): Promise<Record<string, T>> {
   const found: Record<string, T> = {};
@@ -38,7 +38,9 @@ async function waitFor<T>(types: readonly string[], poll: () => Promise<T>): Pro
     if (types.every((type) => type in found)) return found;
     await scene.round();
   }
-  throw new Error(`no end: ${JSON.stringify((await scene.cluster()).status)}`);
+  throw new Error(
+    `kubectl wait did not return within 300 rounds; status: ${JSON.stringify((await scene.cluster()).status)}`,
+  );
 }
 
 async function podsNow(): Promise<{ readonly ready: number; readonly total: number; readonly templates: string[] }> {
@@ -92,28 +94,24 @@ describe('kubectl wait', () => {
       expect(found[type], type).toMatchObject({ ready: 3, total: 3, old: [] });
   });
 
-  it(
-    'does not return early if a restart and a scale-down start together, and departing pods are not restarted',
-    { tags: ['slow'] },
-    async () => {
-      await scene.want({ replicas: 5 });
-      await scene.settle();
-      const uidsOf = async () => {
-        const { items } = await scene.kubectl.list(pods, {}, never);
-        return items.filter(({ metadata }) => /-[34]$/.test(metadata.name)).map(({ metadata }) => metadata.uid);
-      };
-      const before = await uidsOf();
-      await scene.want({ replicas: 3 });
-      await restart('now');
-      const seen = new Set<string | undefined>();
-      for (let i = 0; i < 200 && !endsWait(await scene.cluster(), 'Progressing'); i++) {
-        for (const uid of await uidsOf()) seen.add(uid);
-        await scene.round();
-      }
-      expect([...seen].toSorted()).toEqual(before.toSorted());
-      expect(await podsNow()).toMatchObject({ ready: 3, total: 3 });
-    },
-  );
+  it('does not return early if a restart and a scale-down start together', { tags: ['slow'] }, async () => {
+    await scene.want({ replicas: 5 });
+    await scene.settle();
+    const uidsOf = async () => {
+      const { items } = await scene.kubectl.list(pods, {}, never);
+      return items.filter(({ metadata }) => /-[34]$/.test(metadata.name)).map(({ metadata }) => metadata.uid);
+    };
+    const before = await uidsOf();
+    await scene.want({ replicas: 3 });
+    await restart('now');
+    const seen = new Set<string | undefined>();
+    for (let i = 0; i < 200 && !endsWait(await scene.cluster(), 'Progressing'); i++) {
+      for (const uid of await uidsOf()) seen.add(uid);
+      await scene.round();
+    }
+    expect([...seen].toSorted()).toEqual(before.toSorted());
+    expect(await podsNow()).toMatchObject({ ready: 3, total: 3 });
+  });
 
   it('does not return early during a volume expansion', async () => {
     await scene.want({ storage: { size: '2Gi' } });
@@ -126,7 +124,7 @@ describe('kubectl wait', () => {
   });
 
   it(
-    'does not return early from a restart or a scale-up while a volume expansion is stuck',
+    'still waits for a restart or a scale-up to finish while a volume expansion is stuck',
     { tags: ['slow'] },
     async () => {
       const { items } = await scene.kubectl.list(storageClasses, {}, never);

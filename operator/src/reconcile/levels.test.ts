@@ -17,7 +17,7 @@ async function released(): Promise<Scene> {
   return scene;
 }
 
-describe('the feature level of a cluster that is upgraded', () => {
+describe('the feature level after an upgrade', () => {
   it(
     'is raised after a day, and the cluster does not report Progressing during that day',
     { tags: ['slow'] },
@@ -51,7 +51,7 @@ describe('the feature level of a cluster that is upgraded', () => {
 });
 
 it(
-  'if the image tag has no version, pods get TLS ports once the feature level rules out release 0.1',
+  'if the image tag has no version, pods get TLS ports once the feature level is too high for release 0.1',
   { tags: ['slow'] },
   async () => {
     const scene = await released();

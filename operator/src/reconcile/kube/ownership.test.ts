@@ -23,7 +23,7 @@ beforeEach(() => {
   scene = new Scene();
 });
 
-/** Creates a foreign object with a name that the cluster needs. */
+/** Creates an object that the operator did not create, using a name that the cluster needs. */
 async function make(resource: Resource, metadata: Pick<ObjectMeta, 'name'> & Partial<ObjectMeta>, content = {}) {
   const { apiVersion, kind } = resource;
   const object = { apiVersion, kind, metadata: { namespace, ...metadata }, ...content };

@@ -84,7 +84,7 @@ describe('a ShortLink', () => {
     expect((await stored()).title).toBeUndefined();
   });
 
-  it('never redirects if it is created as disabled, even if the operator fails to disable the new link', async () => {
+  it('never redirects if its spec says disabled, even if the update that disables the new link fails', async () => {
     rig.faults.wrap = (links) => ({ ...links, update: fail });
     expect(await apply('docs', { disabled: true })).toMatchObject({ reason: 'ClusterUnavailable' });
     expect((await stored()).validFromMs).toBeGreaterThan(Date.UTC(9999, 0));
@@ -100,7 +100,7 @@ describe('a ShortLink', () => {
     [{ domain: 'links.example.org' }, 'links.example.org'],
     [{ urlTemplate: 'https://{1}.example.com/' }, 'only after the host'],
     [{ rules: [{ url }] }, 'rule 1 must name'],
-  ])('reports the invalid spec %j', async (spec, cause) => {
+  ])('reports that the spec %j is invalid', async (spec, cause) => {
     const ready = await apply('docs', spec);
     expect(ready).toMatchObject({ status: 'False', reason: 'Invalid' });
     expect(ready?.message).toContain(cause);
@@ -198,7 +198,7 @@ describe('ownership of a link', () => {
     expect(await stored()).toMatchObject({ url });
   });
 
-  it('does not let a ShortLink change a blocked link until the link is unblocked', async () => {
+  it('does not allow a ShortLink to change its link while the link is blocked', async () => {
     await apply('docs');
     await rig.node.links.setBlocked('docs', true, call);
     rig.faults.wrap = (links) => ({ ...links, update: fail, delete: fail });
@@ -222,14 +222,14 @@ describe('ownership of a link', () => {
     expect(await stored()).toMatchObject({ disabled: false });
   });
 
-  it("is denied for a code beneath another owner's go link", async () => {
+  it("is denied if the code is beneath another owner's go link", async () => {
     await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
     expect((await apply('ticket', { code: 'jira/ABC-1' }))?.message).toContain('beneath jira');
     expect(await apply('ticket', { code: 'jira/ABC-1' }, 'platform')).toMatchObject({ reason: 'Synced' });
   });
 
   it.each(['Jira', 'Jira/ABC-1'])(
-    'is denied for %s on a go-link domain if another owner has the go link jira',
+    'is denied for the code %s on a go-link domain if the go link "jira" has another owner',
     async (code) => {
       await rig.kubectl.applyCluster({ redirect: { goLinkDomains: ['Default'] } });
       await apply('jira', { code: 'jira', forwardPath: true }, 'platform');
@@ -240,7 +240,7 @@ describe('ownership of a link', () => {
     },
   );
 
-  it('does not let the resource recreate a link that was deleted through the API', async () => {
+  it('does not allow a ShortLink to recreate a link that was deleted through the API', async () => {
     await apply('docs');
     await rig.node.links.delete('docs', call);
     await rig.settle(resyncMs);
@@ -264,7 +264,7 @@ describe('deleting a ShortLink', () => {
     await expect(stored()).rejects.toThrow('was deleted');
   });
 
-  it('waits for an unavailable cluster, unless the policy is changed to Retain', async () => {
+  it('is blocked while the cluster is unavailable, unless the policy is changed to Retain', async () => {
     await apply('docs');
     rig.faults.down = new Set(allPods);
     await remove('docs');
