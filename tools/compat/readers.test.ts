@@ -29,7 +29,8 @@ import { resourceEntry } from './testing/resource.ts';
 import type { Definition } from './testing/resource.ts';
 
 /**
- * Returns a copy of `value`, after replacing each `from` with `to` in the JSON text. Fails if a `from` is not found.
+ * Returns a copy of `value` with the given replacements applied to its JSON text. Fails if the text does not contain a
+ * `from` string.
  */
 function altered<T>(value: T, ...changes: readonly (readonly [from: string, to: string])[]): T {
   let text = JSON.stringify(value);

@@ -7,7 +7,7 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 export interface Dialect {
   /** Whether objects accept undeclared fields when the schema omits `additionalProperties`. */
   readonly isOpen: boolean;
-  /** Returns the entry of a referenced schema. */
+  /** Returns the entry for the schema that a `$ref` points to. */
   readonly resolve: (reference: string) => Entry;
 }
 
@@ -43,7 +43,7 @@ export function schemaEntry(schema: JsonSchema, dialect: Dialect): Entry {
   const isTrivial = (keyword: string): boolean =>
     keyword === 'propertyNames' && JSON.stringify(schema[keyword]) === '{"type":"string"}';
   const unknownKeywords = Object.keys(schema).filter((keyword) => !known.has(keyword) && !isTrivial(keyword));
-  if (unknownKeywords.length > 0) throw new Error(`unknown keywords of a schema: ${unknownKeywords.join(', ')}`);
+  if (unknownKeywords.length > 0) throw new Error(`the schema has unknown keywords: ${unknownKeywords.join(', ')}`);
   if (typeof schema['$ref'] === 'string') return dialect.resolve(schema['$ref']);
   const choices = schema['oneOf'] ?? schema['anyOf'];
   // The schema of an int-or-string field repeats its two types in `anyOf`.
@@ -96,8 +96,8 @@ function takesAnyField(schema: JsonSchema, { isOpen }: Dialect): boolean {
 }
 
 /**
- * Describes a `oneOf` or `anyOf` as the union of its types. Each alternative that has fields or items becomes a
- * numbered nested entry.
+ * Describes a `oneOf` or `anyOf` as the union of the alternatives' types. An alternative with fields or items also gets
+ * its own nested entry, named `alternative N`.
  */
 function choiceEntry(alternatives: readonly JsonSchema[], dialect: Dialect): Entry {
   const entries = alternatives.map((one) => schemaEntry(one, dialect));

@@ -10,9 +10,9 @@ interface Accepted {
 }
 
 /**
- * Returns the ShortLinkClusters that a release accepted but `schema` rejects, with the reasons. `directory` contains
- * the release's `crds/fixtures`. Unlike field names and limits, CEL rules cannot be compared between two schemas, so
- * the current rules are run on these objects instead.
+ * Validates a release's accepted ShortLinkClusters against `schema`, and returns the rejections. `directory` must
+ * contain the release's `crds/fixtures`. CEL rules cannot be compared between two schemas the way field names and
+ * limits can. Running the current rules on these objects takes the place of that comparison.
  */
 export async function rejectedResources(schema: DescribedSchema, directory: string): Promise<string[]> {
   const judge = celValidator(schema);

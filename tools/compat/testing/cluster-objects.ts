@@ -15,10 +15,7 @@ import { namesOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 import { objectsEntry } from './objects.ts';
 
-/**
- * Describes the objects that the operator creates for a cluster. Also describes the labels and annotations by which the
- * operator finds those objects.
- */
+/** Describes the objects that the operator creates for a cluster, and the labels and annotations used to find them. */
 export function clusterObjects(): Entry {
   const cluster = withPod({ tlsSecret: 'links-nodes-tls' }, { podMonitor: { interval: '30s' } });
   const { present } = desiredObjects(cluster, { ...formedFacts, servesPodMonitors: true });

@@ -8,7 +8,7 @@ import { entry, listOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 import { optionEntry } from '../option-entry.ts';
 
-/** Describes a program's commands, arguments and flags. Flags that are also in `options` are recorded by name only. */
+/** Describes a program's commands, arguments and flags. If a flag is also in `options`, only its name is recorded. */
 export function programEntry({ commands }: Program, options: OptionTable = {}): Entry {
   const entries = commands.map((command) => [command.path.join(' '), commandEntry(command, options)]);
   return { use: 'sent', parts: Object.fromEntries(entries) };
