@@ -55,7 +55,7 @@ test('a node that is not ready reports what it is waiting for', async () => {
   });
 });
 
-test('/startupz returns 503 while the node opens its database, and then 200 regardless of liveness', async () => {
+test('/startupz returns 503 while the node opens its database, and 200 afterwards, even if the node is not live', async () => {
   started = false;
   live = false;
   expect(await get('/startupz')).toMatchObject({ status: 503, text: 'starting\n' });
@@ -63,7 +63,7 @@ test('/startupz returns 503 while the node opens its database, and then 200 rega
   expect(await get('/startupz')).toMatchObject({ status: 200, text: 'ok\n' });
 });
 
-test('a node whose listeners are not open yet is not ready', async () => {
+test('a node is not ready until its listeners are open', async () => {
   const early = new OpsServer({
     maxConnections: 10,
     readiness: () => readiness,
@@ -88,7 +88,7 @@ test('a draining node reports that it is not ready, and keeps serving the probe 
   expect((await get('/livez')).status).toBe(200);
 });
 
-test('the gauges match /readyz', async () => {
+test('the "ready" and "writable" gauges agree with /readyz', async () => {
   const gauges = async () => (await get('/metrics')).text.match(/^shortlink_node_(?:ready|writable) .*/gm);
   expect(await gauges()).toEqual(['shortlink_node_ready 1', 'shortlink_node_writable 1']);
   await server.drain();
@@ -109,7 +109,7 @@ test('metrics are served in the Prometheus format', async () => {
   expect(text).toContain('shortlink_node_redirects_total{result="found"} 3\n');
 });
 
-test('other paths and write methods are rejected', async () => {
+test('unknown paths and POST requests are rejected, but HEAD requests are accepted', async () => {
   expect((await get('/')).status).toBe(404);
   expect((await fetch(`${origin}/readyz`, { method: 'POST', body: 'x' })).status).toBe(405);
   expect((await fetch(`${origin}/readyz`, { method: 'HEAD' })).status).toBe(200);

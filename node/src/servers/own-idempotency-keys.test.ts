@@ -10,7 +10,7 @@ import { adminToken, apiToken, forApp, pageToken, startApi } from './testing/api
 
 const url = 'https://example.com/';
 const headers = { 'idempotency-key': 'order-1' };
-/** One key-value pair in each of the two shards. */
+/** These keys are stored in different shards, so together they cover both shards. */
 const keysOfApp = ['billing', 'shop'];
 
 async function start() {
@@ -32,7 +32,7 @@ test.each([
   [204, 'DELETE', 'links/hello'],
   [200, 'POST', 'changes', [{ deleteKey: { key: 'colour/red' } }]],
 ])(
-  'a token with limited grants does not share idempotency keys with api or admin tokens (status %d for %s %s)',
+  'a token with grants does not share idempotency keys with api or admin tokens (%d for %s %s)',
   async (status, method, path, body?: unknown) => {
     const { request, put } = await start();
     await request('POST', '/api/v1/links', { body: { url, code: 'hello' } });
@@ -42,12 +42,12 @@ test.each([
     expect(first.status).toBe(status);
     expect(JSON.stringify(first.body ?? '')).not.toContain('idempotency');
     expect((await send(pageToken)).body).toEqual(first.body);
-    // Tokens with the same scope share idempotency keys, as in release 0.1.
+    // The api and admin tokens share idempotency keys with each other, as in release 0.1.
     expect(JSON.stringify((await send(adminToken)).body)).toContain('idempotency');
   },
 );
 
-test('tokens with grants do not share idempotency keys, but a renewed token keeps the keys of its predecessor', async () => {
+test('each token with grants has its own idempotency keys, which carry over when the token is renewed', async () => {
   const { put, sign } = await start();
   const grants = ['write prefix=colour/'];
   const statuses = [
@@ -59,7 +59,7 @@ test('tokens with grants do not share idempotency keys, but a renewed token keep
   expect(statuses).toEqual([200, 200, 200, 422]);
 });
 
-test('a token with grants also has its own idempotency keys over gRPC, in unary and streaming calls', async () => {
+test('in unary and streaming gRPC calls, a token with grants has its own idempotency keys', async () => {
   const grpc = await startGrpc();
   onTestFinished(async () => grpc.close());
   const [kv, streams] = [serviceClient(KvService, grpc.client), serviceClient(StreamService, grpc.client)];

@@ -184,6 +184,6 @@ test('the operations table covers every unary method of the data services', () =
   const missing = services.flatMap(({ methods }) =>
     methods.filter((one) => one.methodKind === 'unary' && !covered.has(one)),
   );
-  // A routing hint requires no permission.
+  // GetRoutingHint is not in the table because it requires no permission.
   expect(missing.map(({ name }) => name)).toEqual(['GetRoutingHint']);
 });

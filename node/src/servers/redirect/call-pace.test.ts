@@ -4,7 +4,10 @@ import { CallPace } from './call-pace.ts';
 
 const options = { minGapMs: 5, maxGapMs: 9, fullCodes: 20, busyCodesPerSecond: 1000 };
 
-/** Returns a CallPace that has recorded one call every 10 ms for 1000 ms. Each call had `codes` codes. */
+/**
+ * Returns a CallPace that has recorded one call every 10 ms for 1000 ms. `codes` is the number of link codes in each
+ * call.
+ */
 function paceAt(codes: number): CallPace {
   const pace = new CallPace(options);
   for (let ms = 0; ms <= 1000; ms += 10) {

@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await live.server.close();
-  assert(live.errors.length === 0, `a defect: ${String(live.errors[0])}`);
+  assert(live.errors.length === 0, `the server reported an unexpected error: ${String(live.errors[0])}`);
 });
 
 async function restart(options: Parameters<typeof startLive>[0]): Promise<void> {
@@ -89,8 +89,8 @@ it('a watch can select links by creator and streams by name pattern', async () =
   expect(received).toContainEqual({ kind: 'stream', id: 'news.x', value, revision: expect.any(Number) });
 });
 
-describe('the ID of an event', () => {
-  it("equals the previous bookmark's ID if the event is a change, so that a client misses no change when it resumes", async () => {
+describe("an event's ID", () => {
+  it('advances only at the next bookmark, so a client that resumes from a change event misses nothing', async () => {
     using reader = await live.watch('prefix=');
     const first = (await reader.untilMark()).at(-1);
     await put('k1', 'one');
@@ -108,8 +108,8 @@ describe('the ID of an event', () => {
     expect([a, b]).toMatchObject([{ data: { id: 'a' } }, { data: { id: 'b' } }]);
     using second = await live.watch('prefix=', { 'last-event-id': b?.lastEventId ?? '' });
     expect((await second.untilMark()).map(({ data }) => data)).toMatchObject([{ id: 'j' }, { id: 'k' }, {}]);
-    // A key may be deleted while the client is disconnected. A new listing would not report the deletion, so the watch
-    // must send a reset.
+    // A key may be deleted while the client is disconnected. If the listing had to start again, it would not report the
+    // deletion, so the watch must send a reset.
     await live.kv.delete(utf8('a'), now);
     using third = await live.watch('prefix=', { 'last-event-id': a?.lastEventId ?? '' });
     const [reset, ...received] = await third.untilMark();
@@ -121,7 +121,7 @@ describe('the ID of an event', () => {
     );
   });
 
-  it('overrides the from parameter when it is sent as Last-Event-ID, and causes a reset if it is unusable', async () => {
+  it('in the Last-Event-ID header overrides the "from" parameter; an unusable ID causes a reset', async () => {
     using first = await live.watch('key=k');
     const token = (await first.untilMark()).at(-1)?.lastEventId ?? '';
     const types = async (query: string, headers = {}): Promise<unknown> => {
@@ -181,7 +181,7 @@ describe('the event stream of a watch', () => {
     await live.server.drain(0);
   });
 
-  it('ends with a retry hint after an unexpected exception, which is also reported to onError', async () => {
+  it('ends with a retry hint after an unexpected exception, and onError receives the exception', async () => {
     vi.spyOn(live.shards, 'read').mockRejectedValue(new TypeError('defect'));
     using reader = await live.watch('key=k');
     expect(await reader.next()).toBeUndefined();
