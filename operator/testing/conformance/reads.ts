@@ -52,12 +52,12 @@ export const reads: readonly Scenario[] = [
       t.equal(await found('part=test,tier!=front'), 'b,c', 'not equal');
       t.equal(await found('part=test,tier in (front,back)'), 'a,b', 'in');
       t.equal(await found('part=test,tier notin (front)'), 'b,c', 'not in');
-      t.equal(await found('part=test,tier'), 'a,b', 'there');
-      t.equal(await found('part=test,!tier'), 'c', 'not there');
+      t.equal(await found('part=test,tier'), 'a,b', 'exists');
+      t.equal(await found('part=test,!tier'), 'c', 'does not exist');
     },
   },
   {
-    title: 'a watch from the resource version of a list reports all later changes in order',
+    title: 'if a watch starts at the resource version of a list, it reports all later changes in order',
     source: `${sources.apiConcepts}#efficient-detection-of-changes`,
     async run(t: ScenarioTools) {
       await make(t, ['old']);
@@ -75,7 +75,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    title: 'if a list is filtered by name, it returns only an object with exactly that name',
+    title: 'a list that is filtered by name returns only the exact match',
     source: `${sources.fieldSelectors}#list-of-supported-fields`,
     async run(t: ScenarioTools) {
       await make(t, ['a', 'ab']);

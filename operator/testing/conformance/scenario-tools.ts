@@ -140,7 +140,7 @@ export class ScenarioTools {
     }
   }
 
-  /** Sets the condition of a pod's readiness gate to True or False. */
+  /** Sets a pod's readiness gate condition to True or False. */
   async setGate(name: string, isOpen: boolean): Promise<void> {
     const conditions = [{ type: gate, status: isOpen ? 'True' : 'False' }];
     const pod: object = { apiVersion: 'v1', kind: 'Pod', metadata: { name }, status: { conditions } };

@@ -36,10 +36,10 @@ export const statefulSetClaims: readonly Scenario[] = [
       const { uid } = (await t.must(claims, 'data-web-1')).metadata;
       await t.apply(statefulSets, statefulSet(t, { ...base, replicas: 1 }));
       await t.eventually('web-1 is gone', async () => (await t.podNames()).join() === 'web-0');
-      await t.stays('its claim is kept', async () => (await claimNames(t)) === 'data-web-0,data-web-1');
+      await t.stays('the claim of web-1 is kept', async () => (await claimNames(t)) === 'data-web-0,data-web-1');
       await t.apply(statefulSets, statefulSet(t, base));
       await t.becomesReady('web-1');
-      t.equal((await t.must(claims, 'data-web-1')).metadata.uid, uid, 'the claim of the second web-1');
+      t.equal((await t.must(claims, 'data-web-1')).metadata.uid, uid, 'the claim of the recreated pod web-1');
     },
   },
   {
@@ -67,7 +67,7 @@ export const statefulSetClaims: readonly Scenario[] = [
     },
   },
   {
-    title: 'whenDeleted: Delete removes the claims with the set',
+    title: 'if whenDeleted is Delete, the claims are deleted with the StatefulSet',
     source: `${sources.statefulSet}#persistentvolumeclaim-retention`,
     async run(t: ScenarioTools) {
       await upAndBound(t, retaining('Delete', 'Retain'));
@@ -93,7 +93,7 @@ export const statefulSetClaims: readonly Scenario[] = [
         return claim.metadata.uid === uid && claim.metadata.deletionTimestamp !== undefined;
       });
       await t.delete(pods, 'web-1');
-      await t.eventually('there is another claim', async () => {
+      await t.eventually('a new claim has the same name', async () => {
         const claim = await t.get(claims, 'data-web-1');
         return claim !== undefined && claim.metadata.uid !== uid;
       });

@@ -22,7 +22,7 @@ export const statefulSetScale: readonly Scenario[] = [
       await t.stays('the third pod waits', async () => (await t.podNames()).join() === 'web-0,web-1');
       await upTo(t, 3);
       await t.eventually(
-        'all are counted',
+        'the status reports three ready replicas',
         async () => (await t.must(statefulSets, 'web')).status?.readyReplicas === 3,
       );
     },
@@ -44,7 +44,7 @@ export const statefulSetScale: readonly Scenario[] = [
       );
       const deleted = events.flatMap((one) => (one.type === 'DELETED' ? one.object.metadata.name : []));
       t.equal(deleted, ['web-2', 'web-1'], 'the deletion order');
-      t.equal((await t.must(pods, 'web-0')).metadata.uid, first.metadata.uid, 'the pod that stayed');
+      t.equal((await t.must(pods, 'web-0')).metadata.uid, first.metadata.uid, 'the UID of the remaining pod');
     },
   },
   {
@@ -78,7 +78,7 @@ export const statefulSetScale: readonly Scenario[] = [
         const pod = await t.get(pods, 'web-0');
         return pod !== undefined && pod.metadata.uid !== first.metadata.uid && pod;
       });
-      t.equal(second.metadata.deletionTimestamp, undefined, 'its deletion');
+      t.equal(second.metadata.deletionTimestamp, undefined, 'the deletion timestamp of the new pod');
     },
   },
   {
@@ -110,7 +110,7 @@ export const statefulSetScale: readonly Scenario[] = [
       await t.stays('the pods keep running', async () => (await t.podNames()).length === 2);
       await t.apply(statefulSets, statefulSet(t, { replicas: 2, podManagementPolicy: 'Parallel' }));
       const uid = (await t.must(statefulSets, 'web')).metadata.uid;
-      await t.eventually('the pods are owned again', async () =>
+      await t.eventually('the new StatefulSet owns the pods', async () =>
         (await t.list(pods)).every((pod) => pod.metadata.ownerReferences?.[0]?.uid === uid),
       );
       t.equal(
