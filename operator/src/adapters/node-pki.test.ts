@@ -64,17 +64,20 @@ describe('certificates', () => {
   const ours = nodePki.newAuthority('links CA', validFor(3650));
   const theirs = nodePki.newAuthority('links CA', validFor(3650));
 
-  it('contain the requested validity, names and CA flag', () => {
+  it('a certificate contains the requested validity period, DNS names and CA flag', () => {
     const validity = { notBeforeMs: Date.UTC(2030, 0, 1), notAfterMs: Date.UTC(2060, 0, 1) };
     const leaf = nodePki.issue(ours, 'links nodes', names, validity);
-    const [facts] = defined(nodePki.read(leaf.certificate), 'facts');
+    const [facts] = defined(nodePki.read(leaf.certificate), 'the parsed certificates');
     expect(facts).toMatchObject({ ...validity, dnsNames: names, isAuthority: false, pem: leaf.certificate });
-    const [ca, other] = defined(nodePki.read(`text\n${ours.certificate}${theirs.certificate}`), 'facts');
+    const [ca, other] = defined(
+      nodePki.read(`text\n${ours.certificate}${theirs.certificate}`),
+      'the parsed certificates',
+    );
     expect(ca).toMatchObject({ isAuthority: true, dnsNames: [] });
     expect(other?.fingerprint).not.toBe(ca?.fingerprint);
   });
 
-  it('match only their own key and CA', () => {
+  it('a certificate matches only its own key and CA', () => {
     const leaf = side(ours);
     expect(nodePki.keyMatches(leaf)).toBe(true);
     expect(nodePki.keyMatches({ ...leaf, key: ours.key })).toBe(false);
@@ -84,7 +87,7 @@ describe('certificates', () => {
   });
 
   it.each(['', 'no certificate', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'])(
-    'cannot be read from the invalid PEM text %j',
+    'no certificate is read from the invalid PEM text %j',
     (text) => {
       expect(nodePki.read(text)).toBeUndefined();
       expect(nodePki.keyMatches({ certificate: text, key: text })).toBe(false);
@@ -118,6 +121,8 @@ describe('mutual TLS', () => {
       for (const server of [step, next])
         for (const client of [step, next]) expect(await handshake(server, client)).toBe('welcome');
     }
-    expect(await handshake(defined(steps[3], 'last'), defined(steps[0], 'first'))).not.toBe('welcome');
+    expect(
+      await handshake(defined(steps[3], 'the last rotation step'), defined(steps[0], 'the first rotation step')),
+    ).not.toBe('welcome');
   });
 });

@@ -20,7 +20,7 @@ test('renders several metric tables on one page', async () => {
   expect(page).toContain('process_cpu_seconds_total');
 });
 
-test('names, labels and types are those of controller-runtime and client-go', () => {
+test('metric names, labels and types match those of controller-runtime and client-go', () => {
   const wanted = {
     controller_runtime_reconcile_total: ['counter', 'controller', 'result'],
     controller_runtime_reconcile_errors_total: ['counter', 'controller'],

@@ -20,7 +20,7 @@ test('a timer fires once after its delay, unless cancelled', async () => {
   expect(systemClock.monotonicMs()).toBeGreaterThan(beforeMs);
 });
 
-test('a timer beyond the setTimeout limit does not fire immediately', async () => {
+test('if a delay exceeds the setTimeout limit, the timer does not fire immediately', async () => {
   const called: string[] = [];
   const cancel = systemClock.after(2 ** 40, () => called.push('too early'));
   await new Promise<void>((resolve) => void systemClock.after(10, resolve));
@@ -28,7 +28,7 @@ test('a timer beyond the setTimeout limit does not fire immediately', async () =
   expect(called).toEqual([]);
 });
 
-test('random bytes differ, and random integers are below their bound', () => {
+test('each call returns different random bytes, and a random integer is below its bound', () => {
   expect(systemRandom.bytes(16)).toHaveLength(16);
   expect(systemRandom.bytes(16)).not.toEqual(systemRandom.bytes(16));
   expect(systemRandom.int(1)).toBe(0);

@@ -17,7 +17,7 @@ const maps = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', namesp
 const key = { namespace: 'ns', name: 'a' };
 const never = new AbortController().signal;
 
-describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certificates)', () => {
+describe.skipIf(!hasOpenssl())('TLS (needs openssl to create certificates)', () => {
   let directory: string;
   let server: Server | undefined;
   let kube: Kube | undefined;
@@ -81,7 +81,7 @@ describe.skipIf(!hasOpenssl())('TLS (needs the openssl program for its certifica
     expect((await api.get(maps, key, never))?.metadata.annotations).toEqual({ user: 'user', authorization: '' });
   });
 
-  test('the token of a pod is read from its file', async () => {
+  test("a pod's service account token is read from the token file", async () => {
     writeFileSync(file('ca.pem'), readFileSync(file('server.pem')));
     writeFileSync(file('token'), 'from-file\n');
     const authProvider = { name: 'tokenFile', config: { tokenFile: file('token') } };

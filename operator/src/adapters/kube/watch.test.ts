@@ -88,7 +88,7 @@ test('if the server rejects a watch request, the watch throws an error with the 
   expect(error).toMatchObject({ name: 'KubeError', status: 410, reason: 'Expired' });
 });
 
-test('an ERROR event throws the Status that it carries', async () => {
+test("on an ERROR event, the watch throws an error with the event's Status", async () => {
   const status = { kind: 'Status', code: 410, reason: 'Expired', message: 'too old resource version: 5 (100)' };
   const { seen, error } = await watch({
     begin: (response) => {
@@ -101,7 +101,7 @@ test('an ERROR event throws the Status that it carries', async () => {
 });
 
 describe('watch failures', () => {
-  test('a watch fails on invalid JSON (client-node 0.1(h))', async () => {
+  test('a watch fails on invalid JSON', async () => {
     const { seen, error } = await watch({
       begin: (response) => {
         response.write(line('ADDED', item('a', '6')));
@@ -116,8 +116,8 @@ describe('watch failures', () => {
   test.each([
     ['an event of an unknown type', line('RENAMED', item('a', '6'))],
     ['an object without a name', line('ADDED', { metadata: {} })],
-    ['a bookmark without a version', line('BOOKMARK', { metadata: {} })],
-    ['a list', '[]\n'],
+    ['a bookmark without a resource version', line('BOOKMARK', { metadata: {} })],
+    ['a JSON array', '[]\n'],
   ])('a watch fails if it receives %s', async (_title, text) => {
     const { error } = await watch({ begin: (response) => response.end(text) });
     expect(error).toMatchObject({ name: 'KubeError', status: 0, reason: 'Malformed' });
