@@ -37,7 +37,7 @@ it('message numbers jump by 2^40 for each restore since the stream was last writ
   expect((await append()).first).toBe(4 + 5 * jump);
 });
 
-it('if message numbers were assigned between two restores, they count as lost and do not affect retention', async () => {
+it('message numbers assigned between two restores are treated as lost and do not affect retention', async () => {
   const { streams, append } = await afterRebuilds(2);
   await append();
   expect((await readUpdate(streams, 'a', 3 + jump, options)).gone?.rewoundTo).toBe(2);
@@ -47,7 +47,7 @@ it('if message numbers were assigned between two restores, they count as lost an
   expect((await readUpdate(streams, 'a', 2, options)).gone?.areSomeMissed).toBe(false);
 });
 
-it('a stream stays readable but rejects appends if its message numbers would exceed the largest safe integer', async () => {
+it('if its message numbers would exceed the largest safe integer, a stream rejects appends but stays readable', async () => {
   const { streams, append, rebuild } = await afterRebuilds(8191);
   expect((await append()).first).toBe(2 + 8191 * jump);
   rebuild(8192);
@@ -64,7 +64,7 @@ it('after a restore, a conditional close succeeds with the new message number an
   expect([await close(3), await close(2 + jump), await close(2 + jump)]).toEqual(['expected', 'done', 'done']);
 });
 
-it('after a restore, a consumer is not rewound if it starts at the next message number', async () => {
+it('after a restore, a consumer that starts at the next message number is not rewound', async () => {
   const { streams, append } = await afterRebuilds(2);
   const read = async (from: number) => streams.read('a', from, options);
   const followed = {

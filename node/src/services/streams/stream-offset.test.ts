@@ -23,7 +23,7 @@ it('offsets round-trip and sort by message number', () => {
     expect(parseOffset(text)).toBeUndefined();
 });
 
-it('detects an offset whose messages were lost in a restore', () => {
+it('detects an offset that points past messages lost in a restore', () => {
   const head = { lineage: 2, next: 2 ** 40 + 12, rewinds: [{ lineage: 1, next: 10 }] };
   expect(isRewound({ lineage: 1, number: 10 }, head)).toBe(false);
   expect(isRewound({ lineage: 1, number: 11 }, head)).toBe(true);

@@ -24,7 +24,7 @@ const longWait = { timeout: 20_000 };
 const day = 86_400_000;
 const maxMessageBytes = 4 * mib;
 const create = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
-/** The maximum number of bytes that stream heads and idempotency results may occupy when no parts are stored. */
+/** An upper bound on the stored bytes when only stream heads and idempotency results remain, without any parts. */
 const smallBytes = 20_000;
 
 let shards: FakeShards;
@@ -88,7 +88,7 @@ it('a large message is always the last message of its page', async () => {
   expect(await streams.read('a', 2, query)).toMatchObject({ next: 3, isAtEnd: true });
 });
 
-it('a large message is invisible until its upload completes, and its internal parts stream is hidden', async () => {
+it('a large message is invisible until its upload completes, and the stream that stores its parts is hidden', async () => {
   const { promise: rest, resolve: send } = Promise.withResolvers<undefined>();
   async function* slow(): Pieces {
     yield* pieces(2 * mib);
@@ -151,7 +151,7 @@ it('rejects an oversized message and frees its parts', async () => {
   expect(await appendTo('a', pieces(maxMessageBytes))).toMatchObject({ verdict: 'done' });
 });
 
-it('JSON streams reject large messages, which cannot be validated incrementally', async () => {
+it('a JSON stream rejects large messages because they cannot be validated incrementally', async () => {
   await streams.append('json', { create: { ...create, contentType: 'application/json' }, messages: [] }, options);
   await expect(appendTo('json', pieces(2 * mib))).rejects.toMatchObject({
     kind: 'tooLarge',
@@ -175,8 +175,8 @@ it('deduplicates a large message by producer and by idempotency key', async () =
 it.each([
   ['created the stream', 'new', { create }, false],
   ['closed the stream', 'a', { closes: true }, false],
-  ['went to a stream that has since been deleted', 'a', {}, true],
-])('a retry returns the original response if the append %s', async (_, name, request, isDeleted) => {
+  ['succeeded and the stream was then deleted', 'a', {}, true],
+])('if an append %s, a retry returns the original response', async (_, name, request, isDeleted) => {
   const keyed = { ...options, idempotencyKey: 'k' };
   const send = async () => large.append(name, request, { headers: [], pieces: pieces(mib) }, keyed);
   const first = await send();
@@ -189,7 +189,7 @@ it.each([
   ['with', { create }, options],
   ['without', {}, { ...options, idempotencyKey: 'k' }],
 ])(
-  'rejects a large message (%s the create option) if the stream is created as a JSON stream during the upload',
+  'if the stream is created as JSON during an upload, the large append fails (%s the create option)',
   async (_, request, how) => {
     async function* overtaken(): Pieces {
       yield* pieces(mib);
@@ -210,18 +210,18 @@ it('append conditions also apply to large messages', async () => {
 });
 
 it.each([
-  ['it is deleted', async () => streams.change('a', { action: 'erase', number: 1 }, options)],
-  ['it is trimmed', async () => streams.change('a', { action: 'trim', number: 2 }, options)],
-  ['its stream is deleted', async () => streams.change('a', { action: 'delete' }, options)],
+  ['a large message is deleted', async () => streams.change('a', { action: 'erase', number: 1 }, options)],
+  ['a large message is trimmed', async () => streams.change('a', { action: 'trim', number: 2 }, options)],
+  ['the stream of a large message is deleted', async () => streams.change('a', { action: 'delete' }, options)],
   [
-    'count-based retention drops it',
+    'count-based retention drops a large message',
     async () => {
       const retention = { messages: 1, seconds: undefined, bytes: undefined };
       await streams.change('a', { action: 'keep', retention }, options);
       await streams.append('a', { messages: [{ headers: [], value: new Uint8Array(1) }] }, options);
     },
   ],
-])('the parts of a large message are freed when %s', async (_, remove) => {
+])("when %s, the message's parts are freed", async (_, remove) => {
   await appendTo('a', pieces(2 * mib));
   await janitor.round();
   expect((await valuesOf('a')).map(({ length }) => length)).toEqual([2 * mib]);
@@ -231,8 +231,8 @@ it.each([
 });
 
 it.each([
-  ['its stream expires', { ...create, expiresAtMs: Date.UTC(2030, 0, 2) }, undefined],
-  ['its retention period ends', create, 86_400],
+  ['the stream expires', { ...create, expiresAtMs: Date.UTC(2030, 0, 2) }, undefined],
+  ['the retention period ends', create, 86_400],
 ])("a node whose clock is ahead does not free a message's parts before %s", async (_, settings, seconds) => {
   await streams.append('timed', { create: settings, messages: [] }, options);
   const retention = { messages: undefined, seconds, bytes: undefined };
@@ -280,7 +280,7 @@ it("only the leader's janitor scans a shard", async () => {
   expect(shards.calls).not.toEqual([]);
 });
 
-it('a byte retention limit counts the full size of a large message', async () => {
+it('size-based retention counts the full size of a large message', async () => {
   const retention = { messages: undefined, seconds: undefined, bytes: mib };
   await streams.change('a', { action: 'keep', retention }, options);
   for (const byte of [1, 2]) await appendTo('a', pieces(mib, byte));

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { withMinimumRate } from './minimum-rate.ts';
 import type { Pieces } from './split-parts.ts';
 
-/** A fake clock that advances only when the test tells it to. */
+/** A fake clock that the test advances manually. */
 class Time {
   nowMs = 0;
   #due: { readonly atMs: number; readonly run: () => void }[] = [];

@@ -17,7 +17,7 @@ async function listOf(iterable: Pieces): Promise<Uint8Array[]> {
   return found;
 }
 
-it('splits the input into fixed-size parts without changing it', async () => {
+it('splits the input into fixed-size parts and preserves its content', async () => {
   await fc.assert(
     fc.asyncProperty(pieces, fc.integer({ min: 1, max: 30 }), async (arrived, size) => {
       const parts = await listOf(splitIntoParts(arriving(arrived), size));
@@ -53,7 +53,7 @@ it('closes the source when the consumer stops early', async () => {
   expect(isReleased).toBe(true);
 });
 
-it('accepts any number of pieces, including empty ones, without retaining them', async () => {
+it('accepts any number of pieces, even empty ones, and keeps no references to them', async () => {
   async function* tiny(): Pieces {
     const piece = new Uint8Array(1);
     for (let i = 0; i < 200_000; i++) {

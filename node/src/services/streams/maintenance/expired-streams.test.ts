@@ -36,7 +36,7 @@ function newWorld() {
   };
 }
 
-it('an expired stream is no longer listed, and is removed from watches when the janitor collects it', async () => {
+it('an expired stream is omitted from listings, and disappears from watches once the janitor collects it', async () => {
   const { shards, append, list, watchedAfterRound } = newWorld();
   await append('a', { ttlSeconds: 5 });
   await append('b', { expiresAtMs: shards.nowMs + 5000 });
@@ -49,7 +49,7 @@ it('an expired stream is no longer listed, and is removed from watches when the 
   expect(await append('a')).toMatchObject({ first: 2 });
 });
 
-it('a stream is kept past its original expiry if it was recreated or an append extended its TTL', async () => {
+it('if a stream is recreated or an append extends its TTL, the stream outlives its original expiry time', async () => {
   const { shards, append, list, watchedAfterRound } = newWorld();
   await append('recreated', { ttlSeconds: 1 });
   await append('used', { ttlSeconds: 5 });
