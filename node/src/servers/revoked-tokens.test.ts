@@ -62,20 +62,23 @@ function follow({ client }: GrpcFixture, token: string) {
 }
 
 it.each([
-  ['watch', watch],
-  ['follower', follow],
-] as const)('revoking a token closes its gRPC %s, and does not affect other tokens', async (_, open) => {
-  const { grpc, append, deny, denied, other } = await start();
-  const [ending, staying] = [open(grpc, denied), open(grpc, other)];
-  await Promise.all([once(ending, 'data'), once(staying, 'data')]);
-  deny();
-  expect(await once(ending, 'error')).toMatchObject([{ code: status.UNAUTHENTICATED }]);
-  await Promise.all([once(staying, 'data'), append('two')]);
-  staying.cancel();
-  expect(await once(staying, 'error')).toMatchObject([{ code: status.CANCELLED }]);
-});
+  ['watcher', watch],
+  ['consumer', follow],
+] as const)(
+  'revoking a token disconnects the gRPC %s that uses it, and does not affect other tokens',
+  async (_, open) => {
+    const { grpc, append, deny, denied, other } = await start();
+    const [ending, staying] = [open(grpc, denied), open(grpc, other)];
+    await Promise.all([once(ending, 'data'), once(staying, 'data')]);
+    deny();
+    expect(await once(ending, 'error')).toMatchObject([{ code: status.UNAUTHENTICATED }]);
+    await Promise.all([once(staying, 'data'), append('two')]);
+    staying.cancel();
+    expect(await once(staying, 'error')).toMatchObject([{ code: status.CANCELLED }]);
+  },
+);
 
-it('revoking a token disconnects its idle HTTP consumer, and does not affect other tokens', async () => {
+it('revoking a token disconnects the idle HTTP consumer that uses it, and does not affect other tokens', async () => {
   const { grpc, authenticator, append, deny, denied, other } = await start();
   const tools = { clock: grpc.signed.clock, timers: systemTimers, random: new SystemRandom(), timeoutMs: 5000 };
   const server = new LiveServer({

@@ -72,7 +72,7 @@ async function start(role: Role) {
   return { api, services, links, caller, newTarget };
 }
 
-describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
+describe.each(roles)('a caller with the %s role', { tags: ['slow'] }, (role) => {
   test('can access exactly the permitted links, and a denied operation changes nothing', async () => {
     const { links, caller, newTarget } = await start(role);
     for (const { name, needs, run } of linkOperations) {
@@ -147,8 +147,8 @@ describe.each(roles)('the role %s', { tags: ['slow'] }, (role) => {
 const forEveryone = new Set(['getDestinationPolicy', 'LinksService.GetRoutingHint']);
 
 /**
- * Valid request bodies for some operations. These operations check permissions only if the request is valid and names a
- * resource.
+ * Valid request bodies for the operations that validate the request and identify its resource before they check
+ * permissions.
  */
 const bodies: Record<string, unknown> = {
   addToSeries: { sums: { views: 1 } },

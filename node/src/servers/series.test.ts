@@ -76,7 +76,7 @@ it('series grants match name patterns, and an append grant does not allow readin
   ]).toEqual([403, 403, 403]);
 });
 
-it('after a lost response, the client and the CLI retry an addition only if it has an idempotency key', async () => {
+it('after a lost response, the client and the CLI retry an add request only if it has an idempotency key', async () => {
   const realFetch = fetch;
   let losses = 0;
   vi.stubGlobal('fetch', async (...call: Parameters<typeof fetch>) => {

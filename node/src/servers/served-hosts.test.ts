@@ -9,7 +9,7 @@ test('configured hosts match regardless of case, trailing dot, Punycode, port an
   expect([...known, ...unknown].filter((host) => hosts.has(host))).toEqual(known);
 });
 
-test('domains and aliases count as served hosts until they are removed, except for the domain name "default"', () => {
+test('domains and aliases count as served hosts until they are removed, but the name "default" never does', () => {
   const hosts = new ServedHosts({ publicUrl: '', ownHosts: [] });
   const matching = (): string[] => ['', 'default', 'a.example', 'www.a.example'].filter((host) => hosts.has(host));
   hosts.update([

@@ -70,8 +70,8 @@ const error = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 afterEach(() => void vi.useRealTimers());
 
 describe.each([
-  ['at the owner', true],
-  ['through another node', false],
+  ['to the cache owner', true],
+  ['to a node that does not own the cache', false],
 ])('a RESP client connected %s', (_, isOwner) => {
   it('executes a pipeline in order across errors and SELECT', async () => {
     const { client } = await start({ isOwner });
@@ -107,7 +107,7 @@ describe.each([
     expect(replies).toEqual([1, 2, 3, 4, 5].flatMap((n) => [value, `:${n}`]));
   });
 
-  it('executes all commands of a transaction, or none of them if any command could not be queued', async () => {
+  it('executes a transaction as a whole, and aborts it if any command cannot be queued', async () => {
     const { client } = await start({ isOwner });
     const committed = await client.pipeline(['MULTI', 'SET a x', 'PING', 'INCR a', 'GET a', 'EXEC']);
     expect(committed.at(-1)).toEqual(['+OK', '+PONG', error(/^-ERR value is not an integer/), 'x']);
@@ -167,7 +167,7 @@ describe('a RESP connection', () => {
     await expect(client.read()).rejects.toThrow('connection closed');
   });
 
-  it('FLUSHALL clears only the caches that have a database number', async () => {
+  it('clears only the caches that have a database number when it receives FLUSHALL', async () => {
     const { client } = await start();
     const fill = ['SET a 1', 'SELECT 1', 'SET a 1', 'SELECT private', 'SET a 1'];
     const replies = await client.pipeline([...fill, 'FLUSHALL', 'DBSIZE', 'SELECT 1', 'DBSIZE', 'SELECT 0', 'DBSIZE']);
@@ -227,7 +227,7 @@ it('rejects KEYS and returns shorter SCAN pages if a pattern is expensive to mat
   expect(pages.flat()).toHaveLength(1);
 });
 
-it("counts requests with INCR and EXPIRE NX without extending the window (the manual's rate limiter)", async () => {
+it('supports the documented rate limiter: INCR counts requests, and EXPIRE NX does not extend the window', async () => {
   const { client } = await start();
   const count = async (seconds: number) =>
     (await client.pipeline(['MULTI', 'INCR n', `EXPIRE n ${seconds} NX`, 'EXEC'])).at(-1);
@@ -238,7 +238,7 @@ it("counts requests with INCR and EXPIRE NX without extending the window (the ma
 });
 
 describe('RESP authentication', () => {
-  it('requires a valid token, and stays authenticated after a later attempt fails', async () => {
+  it('requires a valid token, and keeps the connection authenticated if a later attempt fails', async () => {
     const { client } = await start({ tokens: () => testTokens });
     const commands = [
       'GET a',
