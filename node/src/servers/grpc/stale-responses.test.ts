@@ -21,12 +21,12 @@ beforeEach(async () => {
 });
 afterEach(async () => grpc.close());
 
-test('a stale notFound response includes its age', async () => {
+test('a notFound error from a stale read includes the age of the data', async () => {
   const links = serviceClient(LinksService, grpc.client);
   const failureOf = async (consistency: Consistency): Promise<GrpcError> =>
     links.getLink(create(GetLinkRequestSchema, { code: 'none', consistency }), asApp).then(
       () => {
-        throw new Error('the call succeeded');
+        throw new Error('expected the call to fail');
       },
       (error: unknown) => error as GrpcError,
     );
@@ -36,7 +36,7 @@ test('a stale notFound response includes its age', async () => {
   expect((await failureOf(LINEARIZABLE)).metadata.get(ageTrailer)).toEqual([]);
 });
 
-test('a stale notFound error on a read stream includes its age', async () => {
+test('on a pipelined stream, a notFound error from a stale read includes the age of the data', async () => {
   const stream = serviceClient(LinksService, grpc.client).read(asApp);
   const response = new Promise<ReadResponse>((resolve) => stream.on('data', resolve));
   const ended = new Promise((resolve) => stream.on('end', resolve));
@@ -49,7 +49,7 @@ test('a stale notFound error on a read stream includes its age', async () => {
   expect(age && durationMs(age)).toBe(grpc.shards.staleAgeMs);
 });
 
-test('each response of a stale streamRange call includes its age, even if the range is empty', async () => {
+test('each response to a stale streamRange call includes the age of the data, even if the range is empty', async () => {
   const kv = serviceClient(KvService, grpc.client);
   await kv.put(create(PutRequestSchema, { key: bytes('a'), value: bytes('a') }), asApp);
   const agesOf = async (gte: string, consistency: Consistency): Promise<(number | undefined)[]> => {

@@ -95,7 +95,7 @@ describe('a stream that several clients follow', () => {
     await expect(read()).rejects.toMatchObject({ details: 'stream not found' });
   });
 
-  it('reports a trim if a client starts to follow at a message that has been trimmed', async () => {
+  it('reports a trim if a Follow call starts at a message that has been trimmed', async () => {
     const { client, append, follow } = await start();
     for (const text of ['a', 'b', 'c']) await append(text);
     await client.trim(create(TrimRequestSchema, { stream, firstNumber: 3n }), asApp);
@@ -116,7 +116,7 @@ describe('a stream that several clients follow', () => {
 describe('a client that resumes from its position', () => {
   const all = create(ReadRequestSchema, { stream });
 
-  it('is notified if messages that it has read were deleted, or if the stream was closed', async () => {
+  it('is notified when messages that it has already read are deleted, and when the stream is closed', async () => {
     const { client, append, follow } = await start();
     for (const text of ['a', 'b', 'c']) await append(text);
     const { position } = await client.read(all, asApp);
@@ -138,7 +138,7 @@ describe('a client that resumes from its position', () => {
     expect(await follow({ position: 'there' }).ended).toBe('invalid position; use one from an earlier response');
   });
 
-  it('is rewound if a cluster restore lost the stream and the stream was recreated', async () => {
+  it('is rewound if the stream was lost in a cluster restore and then recreated', async () => {
     const lost = await start();
     await lost.append('lost');
     const { position } = await lost.client.read(all, asApp);
@@ -190,7 +190,7 @@ it('pipelined appends are applied exactly once, and an append with an outdated f
   expect(await read()).toEqual(['1 first', '2 m0', '3 m1']);
 });
 
-it('a retried append is reported as repeated, and returns 0 if its message numbers are no longer stored', async () => {
+it('a retried append is reported as repeated, with message numbers of 0 if the originals are no longer stored', async () => {
   const { append } = await start();
   const send = async (sequence: bigint) => append('a', { producer: { id: 'p', sequence } });
   for (let sequence = 0n; sequence < 9n; sequence++) await send(sequence);

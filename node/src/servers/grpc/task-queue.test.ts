@@ -17,7 +17,7 @@ async function settled(): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
 }
 
-it('runs tasks sequentially while results are large, and concurrently when they are small', async () => {
+it('runs tasks sequentially while their results are large, and concurrently once the results are small', async () => {
   const turns = new TaskQueue(10_000);
   const large = [newWork(), newWork(), newWork()];
   for (const { run } of large) void turns.run(run);
@@ -36,7 +36,7 @@ it('runs tasks sequentially while results are large, and concurrently when they 
   expect(begun).toBeLessThan(20);
 });
 
-it('continues after a failure, which affects only the failed task', async () => {
+it('if a task fails, the next task still runs', async () => {
   const turns = new TaskQueue(1);
   const [bad, good] = [newWork(), newWork()];
   const failed = turns.run(bad.run);

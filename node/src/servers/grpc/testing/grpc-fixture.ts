@@ -7,8 +7,8 @@ import { GrpcServer } from '../grpc-server.ts';
 import type { GrpcServerOptions } from '../grpc-server.ts';
 
 /**
- * A server on a free loopback port, together with a client. The server is backed by a fake cluster of two shards that
- * are split at "i".
+ * A server on a free loopback port, together with a client. The server is backed by a fake cluster of two shards, whose
+ * boundary is the key "i".
  */
 export interface GrpcFixture extends ReturnType<typeof fakeServices> {
   readonly server: GrpcServer;
