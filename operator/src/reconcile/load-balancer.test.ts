@@ -32,7 +32,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
       await scene.kubectl.apply(pods, object, options, never);
     }
   };
-  /** Runs until all pods have restarted, and returns the lowest number of load balancer targets seen. */
+  /** Runs rounds until all pods have restarted, and returns the lowest number of load balancer targets in any round. */
   const restart = async (at: string): Promise<number> => {
     const metadata = { annotations: { 'shortlink.dev/restarted-at': at } };
     await scene.want({ podTemplate: { metadata, spec: { readinessGates: [{ conditionType: gate }] } } });
@@ -53,7 +53,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
   expect(await restart('second')).toBe(2);
 });
 
-it('publishLivePort adds the plaintext live port to an existing LoadBalancer Service, which then keeps the port', async () => {
+it('publishLivePort adds the live port to an existing LoadBalancer, and unsetting the field does not remove the port', async () => {
   const scene = new Scene();
   const hasLivePort = async (services: object) => {
     await scene.want({ services: { api: { type: 'LoadBalancer' }, ...services } });
@@ -65,7 +65,7 @@ it('publishLivePort adds the plaintext live port to an existing LoadBalancer Ser
     );
     return api?.spec?.ports?.some(({ name }) => name === 'live');
   };
-  // The Service as release 0.1 created it.
+  // With publishLivePort set to false, the Service is the same as in release 0.1.
   expect(await hasLivePort({ publishLivePort: false })).toBe(false);
   expect(await hasLivePort({})).toBe(false);
   expect(await hasLivePort({ publishLivePort: true })).toBe(true);

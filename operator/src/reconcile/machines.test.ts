@@ -8,10 +8,10 @@ import { Scene } from './testing/scene.ts';
 const unlabelled = { 'node-1': undefined, 'node-2': undefined, 'node-3': undefined };
 
 test.each([
-  ['without zone labels', unlabelled],
-  ['when only one has a zone label', { ...unlabelled, 'node-2': 'a' }],
-  ['when one lacks a zone label', { 'node-1': 'a', 'node-2': undefined, 'node-3': 'a' }],
-  ['in one zone', { 'node-1': 'a', 'node-2': 'a', 'node-3': 'a' }],
+  ['if no machine has a zone label', unlabelled],
+  ['if only one machine has a zone label', { ...unlabelled, 'node-2': 'a' }],
+  ['if one machine has no zone label', { 'node-1': 'a', 'node-2': undefined, 'node-3': 'a' }],
+  ['if all machines are in the same zone', { 'node-1': 'a', 'node-2': 'a', 'node-3': 'a' }],
 ])('three pods are spread over three machines %s', async (_title, zones) => {
   const scene = new Scene(1, { nodes: zones });
   await scene.want({});
@@ -30,7 +30,7 @@ test('the PodsSpread condition names the pods that share a machine', async () =>
   expect(condition?.message).toMatch(/^links-\d and links-\d run on machine node-\d/);
 });
 
-test('if a machine has no zone label, its pod is annotated with "-" until the machine is labelled', async () => {
+test('a pod\'s zone annotation is "-" until its machine has a zone label', async () => {
   const scene = new Scene(1, { nodes: unlabelled });
   await scene.want({});
   await scene.settle();

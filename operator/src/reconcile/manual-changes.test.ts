@@ -5,7 +5,7 @@ import { Scene } from './testing/scene.ts';
 
 const never = new AbortController().signal;
 
-test('a manually scaled StatefulSet is restored to the desired replicas', async () => {
+test('a manually scaled StatefulSet is restored to the desired number of replicas', async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();

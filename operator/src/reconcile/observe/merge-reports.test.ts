@@ -58,7 +58,7 @@ describe('mergeReports', () => {
     ]);
   });
 
-  it('includes the versions of nodes that report one', () => {
+  it("includes a node's version only if the node reports it", () => {
     const versions = mergeReports([report('a', { version: '' }), report('b')], seen(7))?.nodes.map(
       ({ version }) => version,
     );
@@ -91,7 +91,7 @@ describe('mergeReports', () => {
     expect(mergeReports(none)?.shards[0]?.leaderNodeId).toBeUndefined();
   });
 
-  it('ignores the leader that a node reports for a shard if the node has no replica of that shard', () => {
+  it("if a node has no replica of a shard, ignores the node's report of that shard's leader", () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
     const on = (id: number, of: readonly string[]) => ({
       id,

@@ -60,7 +60,7 @@ describe('the observed state', () => {
     expect(pods.map(({ isInMesh }) => isInMesh)).toEqual([true, true, false]);
   });
 
-  it("includes each pod's readiness, template hash and zone, and the reason why it is not running", () => {
+  it("includes each pod's readiness, template hash and zone, and why the pod is not running", () => {
     const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
     const annotations = { 'shortlink.dev/pod-hash': 'h', 'shortlink.dev/zone': 'z1' };
     const waiting = { name: 'node', state: { waiting: { reason: 'ImagePullBackOff', message: 'no such image' } } };
@@ -98,7 +98,7 @@ describe('the observed state', () => {
     expect(pods[0]).toMatchObject({ templateHash: 'h', zone: 'z1', kubeNode: 'm1', uid: 'uid-links-0' });
   });
 
-  it('distinguishes a node container that has failed from a container that is still starting', () => {
+  it('distinguishes a failed node container from a container that is still starting', () => {
     const waitingFor = (reason: string) => ({ containerStatuses: [{ name: 'node', state: { waiting: { reason } } }] });
     const { pods } = seen({
       pods: [
