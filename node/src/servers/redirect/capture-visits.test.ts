@@ -21,8 +21,8 @@ import { newVisitMemory, VisitQueue } from './visit-queue.ts';
 const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
 
 /**
- * Connects a redirect server to a small count buffer. The shard rejects writes during a disk shortage, as the engine
- * does.
+ * Connects a redirect server to a small buffer for click counts. While `disk.shortage` is set, the fake shard rejects
+ * writes, as the real engine does.
  */
 async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
   const [shards, time] = [new FakeShards(), new FakeTime()];
@@ -72,7 +72,7 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
 }
 
 test.each(['streams', 'rows'] as const)(
-  'if there is no disk space for %s, redirects succeed and a metric reports the dropped click counts',
+  'if disk space is too low to write %s, redirects still succeed and a metric counts the dropped clicks',
   async (shortage) => {
     const disk: Parameters<typeof startNode>[0] = { shortage };
     const node = await startNode(disk);

@@ -101,7 +101,7 @@ test('if a call hangs, sends a queued code after patienceMs even if no other cod
   await expect.poll(requests, { timeout: 20_000 }).toEqual(['a', 'b']);
 });
 
-test('applies patienceMs to a group even if another group has started a call', async () => {
+test("a group's queued code is sent after patienceMs, even if another group has started a call in the meantime", async () => {
   const { add, requests, wait } = batcher((code) => (code < 'm' ? 1 : 2));
   add('a');
   await nextTurn();
@@ -112,7 +112,7 @@ test('applies patienceMs to a group even if another group has started a call', a
 });
 
 test.each(['now', 'groupOf'])(
-  'an error in `%s` fails only the affected code, and is reported once per turn',
+  'an error thrown by `%s` fails only the lookup of the affected code, and is reported once per turn',
   async (method) => {
     const error = new Error('the row cannot be read');
     const fail = (called: string, code: string): undefined => {
@@ -132,7 +132,7 @@ test.each(['now', 'groupOf'])(
   },
 );
 
-test('resolves an impossible code immediately, and records the latency but counts no lease read', () => {
+test('a malformed code is resolved immediately; its latency is recorded, but it does not count as a lease read', () => {
   const { add, kinds, made, measured } = batcher(
     () => 0,
     (code) => ({ kind: code === '!' ? 'impossibleCode' : 'gone' }),

@@ -67,21 +67,21 @@ function connected() {
   return { server, send, sweepAt };
 }
 
-test('a drain waits for the first request of a new connection', () => {
+test('during a drain, a new connection stays open until its first request has been served', () => {
   const { server, send, sweepAt } = connected();
   server.isDraining = true;
   expect(sweepAt(999)).toEqual([]);
   expect(send(request)).toEqual(['410', 'end']);
 });
 
-test('a drain closes a connection that has had no request for a second', () => {
+test('during a drain, a new connection is closed if it sends no request within one second', () => {
   const { server, sweepAt } = connected();
   server.isDraining = true;
   expect(sweepAt(1000)).toEqual(['end']);
 });
 
 test.each(['', '\r\n', '\r\n\r\n\r'])(
-  'a drain immediately closes a connection whose last request was followed by %j',
+  'a drain immediately closes an idle connection (bytes received after its last request: %j)',
   (rest) => {
     const { server, send, sweepAt } = connected();
     send(request + rest);

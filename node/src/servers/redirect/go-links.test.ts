@@ -5,7 +5,7 @@ import { browser, callOptions, outcomeOf, startRedirects } from './testing/redir
 const base = 'https://example.org';
 const forwardPath = true;
 
-describe('paths after a code', () => {
+describe("path suffixes after a link's code", () => {
   it('are appended to the URL or substituted into its template, and keep the visitor’s percent-encoding', async () => {
     const { create, visit, counted } = await startRedirects();
     await create('docs', { url: `${base}/docs?v=1#top`, forwardPath, forwardQuery: true });
@@ -76,7 +76,7 @@ describe('paths after a code', () => {
     expect([await visit('/early/x'), await visit('/off/x')]).toEqual(['404', '404']);
   });
 
-  it('do not count toward the rate limit for misses', async () => {
+  it('do not count toward the rate limit for unknown codes', async () => {
     const { create, visit } = await startRedirects({ missesPerMinute: 2, isGoLinkDomain: true });
     await create('a', { forwardPath });
     for (const rest of ['x', 'Y', 'z.']) expect(await visit(`/A/${rest}`)).toBe(`302 ${base}/a/${rest}`);
@@ -84,7 +84,7 @@ describe('paths after a code', () => {
   });
 });
 
-describe.each([false, true])('with isGoLinkDomain %s', (isGoLinkDomain) => {
+describe.each([false, true])('when isGoLinkDomain is %s,', (isGoLinkDomain) => {
   async function withExactCodes() {
     const fixture = await startRedirects({ isGoLinkDomain });
     const { create, links, shards } = fixture;
@@ -99,7 +99,7 @@ describe.each([false, true])('with isGoLinkDomain %s', (isGoLinkDomain) => {
   }
   const inactive = ['/gh/off', '/gh/off.', '/gh/early', '/gh/deleted', '/gh/expired'];
 
-  it('an exact code takes precedence over a template, even if its link is disabled, deleted or otherwise inactive', async () => {
+  it('a link whose code matches the whole path takes precedence over a template, even if the link is inactive', async () => {
     const { visit } = await withExactCodes();
     expect(await visit('/gh/live')).toBe(`301 ${base}/gh/live`);
     expect(await Promise.all(inactive.map(async (path) => visit(path)))).toEqual(['404', '404', '404', '410', '410']);
@@ -148,7 +148,7 @@ describe('a go-link domain', () => {
     expect(outcomeOf(await get('/Team/Plan'))).toBe(`302 ${base}`);
   });
 
-  it('has no links to the console without api.publicUrl', async () => {
+  it('does not link to the console if api.publicUrl is not set', async () => {
     const { get } = await startRedirects({ isGoLinkDomain: true, apiUrl: '' });
     expect(await get('/a', ...browser)).toMatch(/There is no link named(?!.*<a )/);
   });
