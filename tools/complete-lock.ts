@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds missing platform-specific packages to package-lock.json. If the registry lacks the builds for other platforms,
-// npm omits them, and `npm ci` then rejects the file ("Missing … from lock file"). Run this script after every
-// dependency change.
+// Adds missing platform-specific packages to package-lock.json. If the registry has no build of a package for some
+// platform, npm omits that build from the lock file. `npm ci` then rejects the file ("Missing … from lock file"). Run
+// this script after every dependency change.
 import { readFileSync, writeFileSync } from 'node:fs';
 
 interface LockedPackage {
@@ -57,13 +57,13 @@ if (process.argv.includes('--check')) {
   process.exit(added === 0 ? 0 : 1);
 }
 const { '': root, ...others } = lock.packages;
-if (root === undefined) throw new Error(`${file} names no root package`);
+if (root === undefined) throw new Error(`${file} has no entry for the root package`);
 const sorted = Object.entries(others).toSorted(([a], [b]) => (a < b ? -1 : 1));
 writeFileSync(
   file,
   `${JSON.stringify({ ...lock, packages: { '': root, ...Object.fromEntries(sorted) } }, undefined, 2)}\n`,
 );
-process.stdout.write(`${file}: ${added} builds for other platforms added\n`);
+process.stdout.write(`${file}: added ${added} packages for other platforms\n`);
 
 function platformOf(name: string): { readonly os: string[]; readonly cpu: string[] } | undefined {
   const words = name.split(/[/-]/);

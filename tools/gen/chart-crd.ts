@@ -12,12 +12,14 @@ export function chartCrds(root: string): Generated[] {
 }
 
 /**
- * Adds the release's labels. Also adds an annotation so that Helm keeps the definition when the chart is uninstalled.
+ * Converts a CRD to a chart template with the Helm release's labels. An annotation makes Helm keep the CRD when the
+ * chart is uninstalled.
  */
 function chartCrd(root: string, source: string, file: string, noun: string): Generated {
   const [comments = '', body = ''] = readFileSync(join(root, source), 'utf8').split(/(?<=\n)(?=apiVersion:)/);
-  if (!comments.startsWith('#') || !name.test(body)) throw new Error(`${source} does not begin as expected`);
-  if (body.includes('{{')) throw new Error(`${source} has {{, which means something else in a template`);
+  if (!comments.startsWith('#') || !name.test(body))
+    throw new Error(`${source} must begin with a comment and contain metadata.name`);
+  if (body.includes('{{')) throw new Error(`${source} contains "{{", which Helm would interpret as template syntax`);
   const metadata = `$&  labels:
     {{- include "shortlink-operator.labels" . | nindent 4 }}
   annotations:

@@ -19,8 +19,8 @@ export interface ChartText {
 }
 
 /**
- * Renders the README of a chart, which states the chart's purpose and has a table of its values. The table is built
- * from the comments in values.yaml.
+ * Renders a chart's README: an introduction and a table of the chart's values. The table is built from the comments in
+ * values.yaml.
  */
 export function chartReadme(root: string, { name, title, intro }: ChartText): Generated {
   const source = `charts/${name}/values.yaml`;

@@ -44,8 +44,8 @@ function closed(properties: object): object {
 }
 
 /**
- * Renders the JSON Schema for the cluster chart's values. For `spec`, it applies all of the API server's validation
- * except the CEL rules.
+ * Renders the JSON Schema for the cluster chart's values. The schema validates `spec` as the API server does, but
+ * without the CEL rules.
  */
 export function chartSchema({ properties = {} }: DescribedSchema): Generated {
   const schema = {

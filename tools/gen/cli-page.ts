@@ -59,8 +59,8 @@ function flagsOf(command: Command): Flag[] {
 }
 
 /**
- * Returns the flags that many commands share. If a flag has several definitions, only the most frequent one can be
- * listed as common.
+ * Returns the flags that many commands share. If a flag's help text differs between commands, only the most frequent
+ * variant counts as common.
  */
 function commonFlags(program: Program): Flag[] {
   const byUsage = Map.groupBy(program.commands.flatMap(flagsOf), ({ usage }) => usage);

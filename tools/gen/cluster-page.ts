@@ -87,7 +87,7 @@ function hasSection({ properties }: DescribedSchema): boolean {
   return properties !== undefined && Object.keys(properties).join() !== 'name';
 }
 
-/** Returns the path and schema of a list's items. Any other schema is returned unchanged. */
+/** For a list, returns the path and schema of its items. For any other type, returns the arguments unchanged. */
 function objectOf(path: string, schema: DescribedSchema): readonly [string, DescribedSchema] {
   return schema.items === undefined ? [path, schema] : objectOf(`${path}[]`, schema.items);
 }

@@ -37,12 +37,12 @@ import { resourceEntry } from './resource.ts';
 import type { Definition } from './resource.ts';
 
 const plugin = pluginProgram(() => {
-  throw new Error('the commands are only listed');
+  throw new Error('listing the plugin commands must not connect to Kubernetes');
 });
 
 /**
- * Each function describes one public interface of the current code. A release stores each result in a JSON file that is
- * named after the function's key.
+ * Each function describes one public interface of the current code. When a release is recorded, each function's result
+ * is saved as `<key>.json`.
  */
 export const interfaces: Readonly<Record<string, () => Entry | Promise<Entry>>> = {
   http: () => httpEntry(apiDocument()),

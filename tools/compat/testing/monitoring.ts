@@ -24,7 +24,7 @@ function metricEntry(metric: MetricDefinition): Entry {
   return { fixed: { type, labels: Object.keys(labels).toSorted() }, parts: { ...values.parts, ...bounds } };
 }
 
-/** Describes the alerts and their labels. For recording rules, it describes only the names. */
+/** Describes the alerts and their labels. Recording rules are described by name only. */
 export function alertsEntry({ groups }: Rules): Entry {
   const rules = groups.flatMap((group) => group.rules);
   return {

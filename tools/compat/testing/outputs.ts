@@ -37,13 +37,13 @@ export async function outputsEntry(): Promise<Entry> {
 /** Runs one command, and returns its name and the structure of its output. */
 async function outputOf(run: Run, name: string, ...args: readonly string[]): Promise<[string, Entry]> {
   const { exitCode, out, err } = await run([...name.split(' '), ...args, '--output', 'json']);
-  if (exitCode !== 0) throw new Error(`${name} ended with ${exitCode}: ${err}`);
+  if (exitCode !== 0) throw new Error(`${name} exited with code ${exitCode}: ${err}`);
   return [name, shapeEntry(JSON.parse(out))];
 }
 
 /**
- * Runs the `shortlink` commands. Commands that need a cluster connect to real API servers that are backed by an
- * in-memory cluster.
+ * Runs the `shortlink` commands and describes their output. If a command needs a cluster, it uses real API servers with
+ * an in-memory backend.
  */
 async function shortlinkOutputs(directory: string): Promise<Readonly<Record<string, Entry>>> {
   const [api, grpc] = await Promise.all([startApi(), startGrpc()]);

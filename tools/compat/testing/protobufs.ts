@@ -13,15 +13,15 @@ interface Finding {
 const foundExitCode = 100;
 
 /**
- * Returns the breaking changes of the protobuf files in `directory`, relative to those in `archive`. The directory's
- * buf.yaml defines the rules. Each release stores an archive because shallow clones and source tarballs lack the
- * release's commit.
+ * Compares the protobuf files in `directory` with the released ones in `archive`, and returns the breaking changes. The
+ * directory's buf.yaml defines the rules. Each release stores an archive because shallow clones and source tarballs
+ * lack the release's commit.
  */
 export function protobufDifferences(directory: string, archive: string): string[] {
   const args = ['breaking', directory, '--against', archive, '--error-format', 'json'];
   const { status, stdout, stderr } = spawnSync(join(root, 'node_modules', '.bin', 'buf'), args, { encoding: 'utf8' });
   if (status === 0) return [];
-  if (status !== foundExitCode) throw new Error(`buf breaking ended with ${status}: ${stderr}`);
+  if (status !== foundExitCode) throw new Error(`"buf breaking" exited with code ${status}: ${stderr}`);
   const findings = stdout
     .trim()
     .split('\n')

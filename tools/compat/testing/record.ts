@@ -7,7 +7,7 @@ import { root } from '../../tidy/tree.ts';
 import { interfaces } from './interfaces.ts';
 
 const [version = ''] = process.argv.slice(2);
-if (!/^\d+\.\d+$/.test(version)) throw new Error('name the release, such as 0.2');
+if (!/^\d+\.\d+$/.test(version)) throw new Error('pass the release version as an argument, for example 0.2');
 const release = join(root, 'compat', version);
 const directory = join(release, 'interfaces');
 if (existsSync(directory)) throw new Error(`${directory} already exists: a release is recorded only once`);

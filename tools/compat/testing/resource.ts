@@ -23,7 +23,7 @@ export interface Definition {
 const dialect = {
   isOpen: false,
   resolve: (reference: string): never => {
-    throw new Error(`a CustomResourceDefinition has no references: ${reference}`);
+    throw new Error(`a CustomResourceDefinition must not contain $ref, but found ${reference}`);
   },
 };
 

@@ -11,7 +11,7 @@ export interface Generated {
   readonly text: string;
 }
 
-/** Returns the paths of files whose content differs from what would be generated. */
+/** Returns the paths of the files whose content on disk differs from the generated text. */
 export function staleFiles(root: string, files: readonly Generated[]): string[] {
   return files.filter((file) => readText(join(root, file.path)) !== file.text).map((file) => file.path);
 }
@@ -40,7 +40,7 @@ export function generateProto(root: string): Generated[] {
   }
 }
 
-/** Returns the generated files on disk that no generator produces anymore. */
+/** Returns the paths of leftover generated files, which exist on disk but are no longer produced by any generator. */
 export function orphanFiles(root: string, files: readonly Generated[]): string[] {
   const generatedPaths = new Set(files.map((file) => file.path));
   const patterns = [
