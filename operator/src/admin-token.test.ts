@@ -15,7 +15,7 @@ it("reads a cluster's admin token, and picks up a changed token after 45 seconds
   const metadata = { name: 'links', namespace: 'default' };
   const spec = { replicas: 3, storage: { size: '1Gi' } };
   const read = readCluster({ apiVersion: 'shortlink.dev/v1alpha1', kind: 'ShortLinkCluster', metadata, spec });
-  assert('cluster' in read, 'the object is valid');
+  assert('cluster' in read, 'the ShortLinkCluster must be valid');
   const cachedReads = new CachedReads(api, double.clock);
   const token = async () => adminToken(read.cluster, cachedReads, signal);
   expect(await token()).toBe('');

@@ -35,7 +35,7 @@ function withRace(kube: KubeApi, race: () => Promise<unknown>): KubeApi {
 }
 
 describe('the fence and drain commands', () => {
-  it('update the spec idempotently', async () => {
+  it('each command updates the spec idempotently', async () => {
     expect(await rig.run('fence 1')).toMatchObject({ exitCode: 0, out: 'links-1 will be fenced' });
     expect((await rig.run('fence links-1')).out).toContain('nothing was changed');
     expect((await scene.cluster()).spec.fencedNodes).toEqual(['links-1']);
@@ -43,7 +43,7 @@ describe('the fence and drain commands', () => {
     expect((await scene.cluster()).spec.fencedNodes).toEqual([]);
   });
 
-  it('identify a node by pod name, ordinal or ID, and reject unknown nodes', async () => {
+  it('each command accepts a pod name, an ordinal or a node ID, and rejects an unknown node', async () => {
     const id = (await scene.cluster()).status?.nodes?.find(({ pod }) => pod === 'links-3')?.id ?? '';
     expect(await rig.run(`drain ${id}`)).toMatchObject({ exitCode: 0, out: expect.stringContaining('links-3') });
     const wrong = await rig.run('drain links-7');
@@ -57,7 +57,7 @@ describe('the fence and drain commands', () => {
     });
   });
 
-  it('preserve concurrent changes by another client', async () => {
+  it('fence preserves a concurrent change by another client', async () => {
     rig.kube = withRace(scene.kubectl, async () => scene.want({ fencedNodes: ['links-0'] }));
     expect((await rig.run('fence links-2')).exitCode).toBe(0);
     expect((await scene.cluster()).spec.fencedNodes).toEqual(['links-0', 'links-2']);
@@ -80,7 +80,7 @@ describe('the fence and drain commands', () => {
     },
   );
 
-  it('can be undone for a node that no longer exists', async () => {
+  it('unfence succeeds for a node that no longer exists', async () => {
     await rig.run('fence links-3');
     await scene.want({ replicas: 3, fencedNodes: ['links-3'] });
     await scene.settle();
@@ -126,45 +126,45 @@ describe('upload', () => {
 });
 
 describe('restart', { tags: ['slow'] }, () => {
-  it('makes the operator replace every pod, and keeps the rest of the template', { tags: ['slow'] }, async () => {
-    await scene.want({ podTemplate: { metadata: { annotations: { team: 'web' } } } });
-    await scene.settle();
-    const uids = async () =>
-      (await scene.kubectl.list({ apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true }, {}, never)).items
-        .map(({ metadata }) => metadata.uid)
-        .toSorted();
-    const before = await uids();
-    expect((await rig.run('restart')).out).toContain('will restart');
-    const { spec } = await scene.settle(() => scene.nodes.model.assertQuorums('while pods restart'));
-    expect(spec.podTemplate?.metadata?.annotations).toMatchObject({
-      team: 'web',
-      [restartAnnotation]: expect.any(String),
-    });
-    const after = await uids();
-    expect(after.filter((uid) => before.includes(uid))).toEqual([]);
-  });
-
   it(
-    'with --wait, returns once all pods are replaced, and fails on a timeout or if the cluster is paused',
+    'makes the operator replace every pod, and preserves the existing annotations of the pod template',
     { tags: ['slow'] },
     async () => {
-      let hasEnded = false;
-      const waiting = rig.run('restart --wait').finally(() => {
-        hasEnded = true;
+      await scene.want({ podTemplate: { metadata: { annotations: { team: 'web' } } } });
+      await scene.settle();
+      const uids = async () =>
+        (await scene.kubectl.list({ apiVersion: 'v1', kind: 'Pod', plural: 'pods', namespaced: true }, {}, never)).items
+          .map(({ metadata }) => metadata.uid)
+          .toSorted();
+      const before = await uids();
+      expect((await rig.run('restart')).out).toContain('will restart');
+      const { spec } = await scene.settle(() => scene.nodes.model.assertQuorums('while pods restart'));
+      expect(spec.podTemplate?.metadata?.annotations).toMatchObject({
+        team: 'web',
+        [restartAnnotation]: expect.any(String),
       });
-      while (!hasEnded) await scene.round();
-      expect(await waiting).toMatchObject({ exitCode: 0, out: 'the nodes of links have restarted' });
-      const { status } = await scene.cluster();
-      expect(status).toMatchObject({ readyReplicas: 4 });
-      expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Upgrading', status: 'False' }));
-      expect(await rig.run('restart --wait --wait-timeout 50ms')).toMatchObject({
-        exitCode: 5,
-        err: expect.stringContaining('not replaced within 50 ms'),
-      });
-      await scene.want({ paused: true });
-      expect(await rig.run('restart --wait')).toMatchObject({ exitCode: 4, err: expect.stringContaining('is paused') });
+      const after = await uids();
+      expect(after.filter((uid) => before.includes(uid))).toEqual([]);
     },
   );
+
+  it('with --wait, returns after all pods have been replaced', { tags: ['slow'] }, async () => {
+    let hasEnded = false;
+    const waiting = rig.run('restart --wait').finally(() => {
+      hasEnded = true;
+    });
+    while (!hasEnded) await scene.round();
+    expect(await waiting).toMatchObject({ exitCode: 0, out: 'the nodes of links have restarted' });
+    const { status } = await scene.cluster();
+    expect(status).toMatchObject({ readyReplicas: 4 });
+    expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Upgrading', status: 'False' }));
+    expect(await rig.run('restart --wait --wait-timeout 50ms')).toMatchObject({
+      exitCode: 5,
+      err: expect.stringContaining('not replaced within 50 ms'),
+    });
+    await scene.want({ paused: true });
+    expect(await rig.run('restart --wait')).toMatchObject({ exitCode: 4, err: expect.stringContaining('is paused') });
+  });
 });
 
 describe('the transfer and promote commands', () => {
@@ -175,21 +175,25 @@ describe('the transfer and promote commands', () => {
   const voters = (shard: number): string[] =>
     (scene.nodes.model.shards[shard]?.replicas ?? []).map((id) => scene.nodes.model.node(id).name);
 
-  it('move leadership to a voter without taking the operator epoch', { tags: ['slow'] }, async () => {
-    const epoch = scene.nodes.model.operatorEpoch;
-    const [to = ''] = voters(2).filter((name) => name !== leaderOf(2));
-    expect(await rig.run(`transfer 2 ${to}`)).toMatchObject({ exitCode: 0, out: `${to} now leads shard 2` });
-    expect(leaderOf(2)).toBe(to);
-    expect((await rig.run(`transfer 2 ${to}`)).out).toContain('already');
-    const { out } = await rig.run(`promote ${to} -o json`);
-    expect(JSON.parse(out)).toMatchObject({ node: to, moved: expect.not.arrayContaining([0, 2]) });
-    for (const shard of [1, 2, 3]) expect(leaderOf(shard)).toBe(to);
-    expect((await rig.run(`promote ${to} --meta`)).exitCode).toBe(0);
-    expect(leaderOf(0)).toBe(to);
-    expect(scene.nodes.model.operatorEpoch).toBe(epoch);
-  });
+  it(
+    'both commands transfer leadership to a voter without changing the operator epoch',
+    { tags: ['slow'] },
+    async () => {
+      const epoch = scene.nodes.model.operatorEpoch;
+      const [to = ''] = voters(2).filter((name) => name !== leaderOf(2));
+      expect(await rig.run(`transfer 2 ${to}`)).toMatchObject({ exitCode: 0, out: `${to} now leads shard 2` });
+      expect(leaderOf(2)).toBe(to);
+      expect((await rig.run(`transfer 2 ${to}`)).out).toContain('already');
+      const { out } = await rig.run(`promote ${to} -o json`);
+      expect(JSON.parse(out)).toMatchObject({ node: to, moved: expect.not.arrayContaining([0, 2]) });
+      for (const shard of [1, 2, 3]) expect(leaderOf(shard)).toBe(to);
+      expect((await rig.run(`promote ${to} --meta`)).exitCode).toBe(0);
+      expect(leaderOf(0)).toBe(to);
+      expect(scene.nodes.model.operatorEpoch).toBe(epoch);
+    },
+  );
 
-  it('reject non-voters, unknown shards and invalid arguments', { tags: ['slow'] }, async () => {
+  it('transfer rejects non-voters, unknown shards and invalid arguments', { tags: ['slow'] }, async () => {
     const [nonVoter = ''] = scene.nodes.model.nodes.map(({ name }) => name).filter((name) => !voters(1).includes(name));
     expect(await rig.run(`transfer 1 ${nonVoter}`)).toMatchObject({
       exitCode: 4,
@@ -204,7 +208,7 @@ describe('the transfer and promote commands', () => {
 });
 
 describe('ring', () => {
-  it('queries the nodes', async () => {
+  it('prints the state that the nodes report', async () => {
     const { out } = await rig.run('ring');
     expect(out).toMatch(/^operator epoch +\d+\nbrake +off\nchunks +0, 0 under-replicated, 0 moving$/m);
     expect(out).toMatch(/^links-0 +node-\d +zone-a +ALIVE/m);
@@ -302,7 +306,7 @@ describe('Kubernetes API errors', { tags: ['slow'] }, () => {
     [409, 4, 'Conflict'],
     [422, 2, 'Invalid'],
     [503, 5, 'Busy'],
-  ])('with HTTP status %d cause exit code %d and a message that suggests a fix', async (status, exitCode, words) => {
+  ])('HTTP status %d causes exit code %d and an explanatory message', async (status, exitCode, words) => {
     failing(status, status === 409 ? 'Conflict' : status === 422 ? 'Invalid' : 'Busy');
     expect(await rig.run('status links')).toMatchObject({ exitCode, err: expect.stringContaining(words) });
   });
@@ -310,7 +314,7 @@ describe('Kubernetes API errors', { tags: ['slow'] }, () => {
 
 const never = new AbortController().signal;
 
-it('if an object was created under an older CRD, it gets the defaults of newer fields', async () => {
+it('an object that was created under an older CRD gets default values for newer fields', async () => {
   const old = new Scene();
   await old.want({});
   await old.settle();

@@ -5,7 +5,7 @@ import type { PodAccess } from '../../ports/pod-access.ts';
 import { Scene } from '../../reconcile/testing/scene.ts';
 import { PluginRig } from '../testing/plugin-rig.ts';
 
-/** Runs the command line until port forwarding fails with 403. The local port `takenPort` is reported as in use. */
+/** Runs a command with port forwarding that fails with 403. The local port `takenPort` is reported as in use. */
 async function run(line: string, spec: Parameters<Scene['want']>[0], takenPort?: number) {
   const scene = new Scene();
   await scene.want(spec);
@@ -23,20 +23,20 @@ async function run(line: string, spec: Parameters<Scene['want']>[0], takenPort?:
   return { ...(await rig.run(line)), forwarded };
 }
 
-it('prints the URL and the token command, and reports a missing permission', async () => {
+it('prints the console URL and the command that reads the admin token, and reports a missing permission', async () => {
   const result = await run('console --port 9000 --context prod', { links: { publicUrl: 'https://go.example.com' } });
   expect(result.out).toContain('http://127.0.0.1:9000/console/');
   expect(result.out).toContain("kubectl --context 'prod' --namespace 'default' get secret links-admin-token");
   expect(result).toMatchObject({ forwarded: [8081], exitCode: 1, err: expect.stringContaining('pods/portforward') });
 });
 
-it('forwards the TLS port if TLS is required, and adds the redirect port if there is no public URL', async () => {
+it('if TLS is required and there is no public URL, forwards both the TLS port and the redirect port', async () => {
   const result = await run('console --port 9000', { tls: { api: 'Required' } });
   expect(result).toMatchObject({ forwarded: [8085, 8080], out: expect.stringContaining('https://127.0.0.1:9000/') });
 });
 
 it(
-  'warns if the local redirect port is in use, but fails if --port names a port that is in use',
+  'if a local port is in use, warns for the redirect port but fails for the port given with --port',
   { tags: ['slow'] },
   async () => {
     expect(await run('console', {}, 8080)).toMatchObject({

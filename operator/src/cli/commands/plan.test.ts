@@ -158,7 +158,7 @@ describe('kubectl shortlink plan', () => {
     expect(await rig.run(`plan links -f ${path}`)).toMatchObject({ exitCode: 2 });
   });
 
-  it('reports the resources that the user has no permission to read', async () => {
+  it('reports the resources that the user is not allowed to read', async () => {
     const eve = new PluginRig(scene);
     const forbid = (plural: string) => new KubeError(`${plural} is forbidden`, { status: 403, reason: 'Forbidden' });
     eve.kube = withoutPermissions(scene.kubectl, ['nodes', 'storageclasses', 'secrets'], forbid);
