@@ -50,7 +50,10 @@ export const statefulSetUpdates: readonly Scenario[] = [
       await t.delete(pods, 'web-1');
       await t.eventually('the pod uses the new template', async () => (await versionOf(t, 'web-1')) === '2');
       t.equal(await versionOf(t, 'web-0'), '1', 'the version of another pod');
-      await t.eventually('one is counted as updated', async () => (await observed(t)).status?.updatedReplicas === 1);
+      await t.eventually(
+        'the status reports one updated replica',
+        async () => (await observed(t)).status?.updatedReplicas === 1,
+      );
     },
   },
   {
@@ -77,7 +80,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
       for (const name of ['web-2', 'web-1', 'web-0']) {
         await t.eventually(`${name} is replaced`, async () => (await versionOf(t, name)) === '2');
         const others = ['web-0', 'web-1', 'web-2'].filter((one) => one < name);
-        await t.stays('the others wait for it', async () => {
+        await t.stays('pods with lower ordinals keep the old template', async () => {
           const versions = await Promise.all(others.map((one) => versionOf(t, one)));
           return versions.every((one) => one === '1');
         });
@@ -99,14 +102,14 @@ export const statefulSetUpdates: readonly Scenario[] = [
       await t.apply(statefulSets, statefulSet(t, rolling(2), { version: '2' }));
       await t.eventually('web-2 is replaced', async () => (await versionOf(t, 'web-2')) === '2');
       await t.becomesReady('web-2');
-      await t.stays('web-1 is not', async () => (await versionOf(t, 'web-1')) === '1');
+      await t.stays('web-1 keeps the old template', async () => (await versionOf(t, 'web-1')) === '1');
       const { uid } = (await t.must(pods, 'web-1')).metadata;
       await t.delete(pods, 'web-1');
       await t.eventually('web-1 is recreated', async () => {
         const pod = await t.get(pods, 'web-1');
         return pod !== undefined && pod.metadata.uid !== uid;
       });
-      t.equal(await versionOf(t, 'web-1'), '1', 'its version');
+      t.equal(await versionOf(t, 'web-1'), '1', 'the version of the recreated pod');
     },
   },
   {
@@ -125,7 +128,7 @@ export const statefulSetUpdates: readonly Scenario[] = [
     },
   },
   {
-    title: 'claim templates, serviceName and podManagementPolicy are immutable; replicas and the pod template are not',
+    title: 'volumeClaimTemplates, serviceName and podManagementPolicy are immutable',
     source: `${sources.statefulSetApi}#StatefulSetSpec`,
     async run(t: ScenarioTools) {
       await t.apply(statefulSets, statefulSet(t, { volumeClaimTemplates: claimTemplates, replicas: 0 }));

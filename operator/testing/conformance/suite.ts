@@ -35,7 +35,7 @@ export interface ConformanceFixture {
  * namespace.
  */
 export function describeConformance(title: string, open: () => Promise<ConformanceFixture>): void {
-  describe(`${title} behaves as Kubernetes is documented to`, () => {
+  describe(`${title} conforms to the Kubernetes documentation`, () => {
     let fixture: ConformanceFixture | undefined;
     let number = 0;
 

@@ -7,15 +7,15 @@ import type { Scenario } from './scenario.ts';
 
 export const writes: readonly Scenario[] = [
   {
-    title: 'create() fails if the object exists, whereas get() and delete() report a missing object',
+    title: 'create() fails for an existing object, but get() and delete() do not fail for a missing object',
     source: `${sources.apiConcepts}#single-resource-api`,
     async run(t: ScenarioTools) {
-      t.equal(await t.get(configMaps, 'one'), undefined, 'before');
+      t.equal(await t.get(configMaps, 'one'), undefined, 'the result of reading a missing object');
       t.equal(await t.delete(configMaps, 'one'), false, 'the deletion of a missing object');
       const made = await t.create(configMaps, configMap('one'));
       t.check(
         made.metadata.uid !== undefined && made.metadata.resourceVersion !== undefined,
-        'it has a uid and a version',
+        'the new object has a UID and a resource version',
       );
       t.equal(
         await t.rejection(() => t.create(configMaps, configMap('one'))),
@@ -36,10 +36,14 @@ export const writes: readonly Scenario[] = [
       t.equal(
         await t.rejection(() => t.replace(configMaps, { ...first, data: { n: '3' } })),
         '409 Conflict',
-        'the old version',
+        'a replacement with a stale version',
       );
       await t.delete(configMaps, 'one');
-      t.equal(await t.rejection(() => t.replace(configMaps, second)), '404 NotFound', 'no object');
+      t.equal(
+        await t.rejection(() => t.replace(configMaps, second)),
+        '404 NotFound',
+        'the replacement of a missing object',
+      );
     },
   },
   {
@@ -49,15 +53,19 @@ export const writes: readonly Scenario[] = [
       const first = await t.create(configMaps, configMap('one'));
       const second = await t.replace(configMaps, { ...first, data: { n: '2' } });
       const uid = '00000000-0000-4000-8000-000000000000';
-      t.equal(await t.rejection(() => t.delete(configMaps, 'one', { uid })), '409 Conflict', 'another uid');
+      t.equal(
+        await t.rejection(() => t.delete(configMaps, 'one', { uid })),
+        '409 Conflict',
+        'a deletion with the wrong UID',
+      );
       const { resourceVersion } = first.metadata;
       t.equal(
         await t.rejection(() => t.delete(configMaps, 'one', { resourceVersion })),
         '409 Conflict',
-        'an old version',
+        'a deletion with a stale version',
       );
       const current = { uid: second.metadata.uid, resourceVersion: second.metadata.resourceVersion };
-      t.equal(await t.delete(configMaps, 'one', current), true, 'the right one');
+      t.equal(await t.delete(configMaps, 'one', current), true, 'a deletion with matching preconditions');
     },
   },
   {
@@ -75,16 +83,16 @@ export const writes: readonly Scenario[] = [
     async run(t: ScenarioTools) {
       const set = statefulSet(t, { replicas: 0 });
       const first = await t.apply(statefulSets, set);
-      t.equal(first.metadata.generation, 1, 'at first');
+      t.equal(first.metadata.generation, 1, 'the initial generation');
       const labelled = await t.apply(statefulSets, { ...set, metadata: { ...set.metadata, labels: { a: 'b' } } });
-      t.equal(labelled.metadata.generation, 1, 'after a label');
+      t.equal(labelled.metadata.generation, 1, 'the generation after a label change');
       const observed = await t.eventually('the status is written', async () => {
         const one = await t.must(statefulSets, 'web');
         return one.status?.observedGeneration === 1 && one;
       });
-      t.equal(observed.metadata.generation, 1, 'after the status');
+      t.equal(observed.metadata.generation, 1, 'the generation after a status change');
       const scaled = await t.apply(statefulSets, statefulSet(t, { replicas: 0, minReadySeconds: 1 }));
-      t.equal(scaled.metadata.generation, 2, 'after the spec');
+      t.equal(scaled.metadata.generation, 2, 'the generation after a spec change');
     },
   },
   {

@@ -98,8 +98,8 @@ test('a settled cluster writes nothing, however long it runs', async () => {
 });
 
 test.each([
-  [false, 'stays what it was'],
-  [true, 'follows'],
+  [false, 'is unchanged'],
+  [true, 'equals the update revision'],
 ])(
   'with OnDelete and onDeleteFinishes=%s, the current revision %s after all pods are updated',
   async (onDeleteFinishes) => {

@@ -18,7 +18,7 @@ export interface StepReport {
   readonly key: string;
 }
 
-/** Far more steps than any cluster needs to settle. */
+/** This limit is far more steps than any cluster needs in order to settle. */
 const defaultMaxSteps = 10_000;
 
 export function textOf(object: KubeObject): string {
@@ -90,7 +90,8 @@ export class Controllers {
     try {
       await controller.sync(key);
     } catch (error) {
-      // Controllers retry later after an API error, such as a conflict or a claim that is being deleted.
+      // A controller retries later after an API error. For example, a write may conflict, or a claim may be
+      // terminating.
       if (!(error instanceof KubeError)) throw error;
     }
     return this.#core.store.revision !== revision;

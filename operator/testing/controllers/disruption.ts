@@ -35,7 +35,7 @@ export class DisruptionController implements Controller {
     if (!isEqual(plainCopy(status), budget.status)) this.#client.updateStatus(podDisruptionBudgets, budget, status);
   }
 
-  /** Sums the desired replica counts of these pods' owners. */
+  /** Finds the owners of these pods and sums their desired replica counts. */
   #expected(covered: readonly Pod[]): number {
     let expected = 0;
     const seen = new Set<string>();
