@@ -44,7 +44,7 @@ async function follow(got: string[], from = 1): Promise<void> {
   }
 }
 
-it('100 readers share reads and receive every message once', async () => {
+it('100 readers share their shard reads, and each reader receives every message exactly once', async () => {
   await append('old');
   const all = Array.from({ length: 100 }, (): string[] => []);
   for (const got of all) follow(got).catch(() => {});
@@ -95,7 +95,7 @@ it('a reader gets an error when the node can no longer check for new messages', 
   expect(tails.size).toBe(0);
 });
 
-it('a reader of an idle stream sees messages expire', async () => {
+it('a reader of an idle stream detects that messages have expired', async () => {
   await append('a');
   const retention = { messages: undefined, seconds: 60, bytes: undefined };
   await streams.change('news', { action: 'keep', retention }, { timeoutMs: 1000 });
@@ -141,7 +141,7 @@ it('does not cache a failed read, so the next read succeeds', async () => {
   expect(await followed.read(1)).toMatchObject({ next: 2 });
 });
 
-it('a reader of an idle stream sees the stream expire', async () => {
+it('a reader of an idle stream detects that the stream has expired', async () => {
   await streams.append('news', { messages: [], create: { ...create, ttlSeconds: 1 } }, { timeoutMs: 1000 });
   const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
   expect(await followed.read(1)).toBeDefined();

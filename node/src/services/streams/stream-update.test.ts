@@ -15,8 +15,8 @@ const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: 
 const range = (from: number, length: number): number[] => Array.from({ length }, (_, i) => from + i);
 
 /**
- * Creates a cluster whose stream has `count` messages. Tests call this twice to model an original cluster and its
- * restored backup.
+ * Creates a cluster whose stream has `count` messages. To model a restore, a test calls this twice: once for the
+ * original cluster and once for the restored one.
  */
 async function streamWith(count: number, clusterId = 'old') {
   const shards = new FakeShards();
@@ -103,7 +103,7 @@ it(
   },
 );
 
-it('while messages keep being deleted, a scan for missed deletions completes and new messages still arrive', async () => {
+it('during continuous deletions, a scan for missed deletions completes and does not block new messages', async () => {
   const { append, erase, read } = await streamWith(100);
   for (let i = 0; i < 2; i++) await append(1);
   let received = await read();
@@ -134,7 +134,7 @@ it('a consumer of a closed stream completes its scan for missed deletions before
   expect(received).toEqual([range(2, 9), range(11, 8)]);
 });
 
-it("if a restore loses a reader's position, the reader is rewound to the end of the backup, even after an append", async () => {
+it('if a restore loses messages that a reader has seen, the reader is rewound to the end of the backup', async () => {
   const { position } = await (await streamWith(5)).read();
   const { shards, append, change, read } = await streamWith(3);
   shards.clusterId = 'new';
@@ -160,7 +160,7 @@ it('if a stream is lost in a restore and then recreated, its reader is rewound t
   expect(await read(received.position)).toMatchObject({ numbers: [1, 2, 3], gone: undefined });
 });
 
-it('if a restore loses one deletion and another message is then deleted, the reader sees the new deletion', async () => {
+it('if a restore undoes a deletion and a different message is then deleted, the reader sees the new deletion', async () => {
   const [lost, rebuilt] = [await streamWith(3), await streamWith(3)];
   await lost.change({ action: 'erase', number: 1 });
   await rebuilt.change({ action: 'erase', number: 2 });
@@ -193,7 +193,7 @@ it('finds a burst of deletions near the end of a stream without scanning the ear
   expect(received.gone?.deleted[0]).toBeGreaterThan(720);
 });
 
-it("after a restore, reports deletions even if the reader's deletion count comes from the lost cluster", async () => {
+it("after a restore, deletions are reported even if the reader's deletion count is from the original cluster", async () => {
   const [lost, rebuilt] = [await streamWith(200), await streamWith(200)];
   await lost.erase(1, 64);
   await lost.append(1);
@@ -203,7 +203,7 @@ it("after a restore, reports deletions even if the reader's deletion count comes
   expect((await rebuilt.read(rewound.position)).gone?.deleted).toEqual(range(101, 100));
 });
 
-it('a reader with a forged position reaches the end of the stream, and no existing message is reported deleted', async () => {
+it('a forged position causes neither an endless read nor a false report of a deletion', async () => {
   const { append, change, erase, read } = await streamWith(10);
   for (let i = 0; i < 4; i++) await append(10);
   await erase(15, 20);
