@@ -5,7 +5,7 @@ import { startLive } from './live/testing/live-fixture.ts';
 const options = { timeoutMs: 5000, checkNew: async () => undefined };
 
 test(
-  "a link transfer is reported to both owners' watches, and leaving a team closes the team watch",
+  "reports a link transfer to both owners' watches, and closes a team watch when its user leaves the team",
   { tags: ['slow'] },
   async () => {
     const live = await startLive();

@@ -13,7 +13,7 @@ it.each([
   ['iso-8859-1', Buffer.from('"é"')],
   ['utf-16', Buffer.from('\uFEFF"é"', 'utf16le').swap16()],
   ['utf8mb4', Buffer.from('"é"')],
-])('decodes a body labelled %s', (charset, bytes) => {
+])('decodes a body whose declared charset is %s', (charset, bytes) => {
   expect(decodeBody(bytes, `application/json; charset=${charset}`)).toBe('"é"');
 });
 

@@ -31,7 +31,7 @@ function stall(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
 }
 
-describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
+describe.for(['plain', 'TLS'])('with a %s connection', (kind) => {
   beforeEach((context) => {
     if (kind === 'TLS' && !hasOpenssl()) context.skip('needs the openssl program for its certificate');
   });
@@ -51,7 +51,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
   }
 
   /**
-   * Stalls the server right after the first response, when the idle timeout starts. The client sends `sentInStall`
+   * Stalls the server right after the first response, which starts the idle timer. The client sends `sentInStall`
    * during the stall. Returns everything that the client receives.
    */
   async function responsesAround(sentInStall: string): Promise<string> {
@@ -69,7 +69,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     return text(socket);
   }
 
-  it('is closed by a drain at once if it is unused (browser preconnect), and otherwise after its request completes', async () => {
+  it('a drain closes an unused connection (browser preconnect) at once, but waits for an active request', async () => {
     const pendingRequest = Promise.withResolvers<ServerResponse>();
     const { listener, open } = await start(600_000, (_, response) => pendingRequest.resolve(response));
     const silent = await open();
@@ -84,7 +84,7 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     await drained;
   });
 
-  it('is served if its first request arrives while a draining server is stalled', async () => {
+  it('a draining server serves a connection whose first request arrives during a stall', async () => {
     const { listener, open } = await start(600_000, (_, response) => response.end('served'));
     const late = await open();
     // Once the server has responded on a later connection, it must have accepted the earlier connection.
@@ -100,19 +100,19 @@ describe.for(['plain', 'TLS'])('a %s connection', (kind) => {
     await drained;
   });
 
-  it('is served if a request arrives during a stall that outlasts the idle timeout', async () => {
+  it('if a stall outlasts the idle timeout, the server still serves a request that arrived during the stall', async () => {
     expect(await responsesAround(lastRequest)).toMatch(/response 2$/);
   });
 
   it.for(['', '\r\n', 'GET / HT'])(
-    'is closed after the idle timeout when only %j arrives',
+    'if the client sends only %j, the server closes the connection after the idle timeout',
     { tags: ['slow'] },
     async (sent) => {
       expect(await responsesAround(sent)).toMatch(/response 1$/);
     },
   );
 
-  it('stays open if the handler sets a response timeout and that timeout expires', async () => {
+  it("the connection stays open when the handler's own response timeout expires", async () => {
     const timedOut = Promise.withResolvers<ServerResponse>();
     const { open } = await start(600_000, (_, response) => response.setTimeout(1, () => timedOut.resolve(response)));
     const socket = await open();

@@ -52,5 +52,8 @@ test('closes the port after the lame-duck period even if clients keep connecting
 });
 
 test('closes the port without waiting if the lame-duck period is zero', async () => {
-  await Promise.race([waitUntilQuiet(server, 0), sleep(0).then(() => expect.fail('it waits'))]);
+  await Promise.race([
+    waitUntilQuiet(server, 0),
+    sleep(0).then(() => expect.fail('waitUntilQuiet did not return immediately')),
+  ]);
 });

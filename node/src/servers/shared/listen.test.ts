@@ -21,7 +21,7 @@ it('reports an address that is not local', async () => {
   await expect(far).rejects.toThrow(/^cannot listen on 192\.0\.2\.1:80: .*choose a local address/);
 });
 
-it('reports that an address is in use even if another process has bound it as a shared port', async () => {
+it('reports that an address is in use even if another listener has bound it as a shared port', async () => {
   const other = createServer();
   await listen(other, { host: '127.0.0.1', port: 0 }, true);
   const address = boundAddress(other);
@@ -32,7 +32,7 @@ it('reports that an address is in use even if another process has bound it as a 
   other.close();
 });
 
-it.each([false, true])('accepts IPv4 and IPv6 connections, shared port: %s', async (isShared) => {
+it.each([false, true])('accepts IPv4 and IPv6 connections (shared port: %s)', async (isShared) => {
   const host = dualStackHost(networkInterfaces());
   const server = createServer();
   await listen(server, { host, port: 0 }, isShared);

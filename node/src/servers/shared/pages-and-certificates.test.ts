@@ -16,7 +16,7 @@ import { fakeServices } from '../testing/api-fixture.ts';
 const named = 'https://a.example';
 
 it.skipIf(!hasOpenssl()).each(['api', 'live'])(
-  "%s: a cross-origin page cannot use the browser's client certificate (needs openssl)",
+  "on the %s port, a cross-origin page cannot use the browser's client certificate (needs openssl)",
   async (listener) => {
     const directory = mkdtempSync(join(tmpdir(), 'shortlink-pages-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));

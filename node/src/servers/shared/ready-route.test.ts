@@ -54,7 +54,7 @@ describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
     expect(add.mock.calls.filter(([, count]) => count !== 0)).toEqual([]);
   });
 
-  it('accepts HEAD and equivalent paths, but nothing else', async () => {
+  it('accepts HEAD requests and equivalent spellings of the path, but rejects POST requests and subpaths', async () => {
     const { main, request } = await start(port);
     main.set('ready');
     expect(await request('/~ready', 'HEAD')).toBe('200 no-store ');

@@ -6,7 +6,7 @@ import { removalSweepMs, RemovalWatch } from './removal-watch.ts';
 
 afterEach(() => vi.useRealTimers());
 
-it('sweeps periodically while the node is draining or removed, but not before the node has joined', () => {
+it('sweeps periodically while the node is draining or after its removal, but not before the node has joined', () => {
   vi.useFakeTimers();
   let useMap: ((map: Pick<ClusterMap, 'nodes'>) => void) | undefined;
   const watch = new RemovalWatch('n0', (listener) => (useMap = listener));

@@ -74,7 +74,7 @@ export const pageToken = 'page-token';
 const pageGrants =
   'read code=hello, write code=hello, read creatorId=ann, write creatorId=ann, read prefix=colour/, write prefix=colour/, read stream=news.*, append stream=news.*';
 
-/** Returns a token that has no permissions beyond its grants. */
+/** Returns a token entry that has no permissions other than `grants`. */
 export function pageEntry(grants = pageGrants): TokenEntry {
   const hash = createHash('sha256').update(pageToken).digest();
   return { scope: 'limited', hash, ...identityOf('page'), grants: parseGrants(grants) ?? [] };
