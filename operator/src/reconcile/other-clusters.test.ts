@@ -45,7 +45,7 @@ describe('pods that are members of another cluster', () => {
     },
   );
 
-  it("do not make this cluster's map look stale after they rejoin this cluster", async () => {
+  it("do not make this cluster's map look stale once they have rejoined this cluster", async () => {
     foreignPods = ['links-0', 'links-1', 'links-2'];
     hasQuorum = true;
     expect(await statusSoon()).toMatchObject({ id: 'old' });

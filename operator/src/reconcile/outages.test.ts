@@ -106,7 +106,7 @@ describe('the status in an outage', () => {
 });
 
 it(
-  'with serveWithoutQuorum, a pod that is ready but has no quorum blocks evictions and rolling updates',
+  'with serveWithoutQuorum, a ready pod without a quorum blocks evictions and rolling updates',
   { tags: ['slow'] },
   async () => {
     const { scene, suffer } = await running({ redirect: { serveWithoutQuorum: true } });

@@ -142,29 +142,25 @@ async function play(scenario: Scenario, crash?: CrashPoint): Promise<Scene> {
 }
 
 describe('a cluster', () => {
-  it(
-    'is created from a minimal spec, and causes no further writes once it has converged',
-    { tags: ['slow'] },
-    async () => {
-      const scene = new Scene();
-      await scene.want({});
-      const { status } = await scene.settle();
-      expect(scene.errors).toEqual([]);
-      expect(status).toMatchObject({
-        replicas: 3,
-        readyReplicas: 3,
-        clusterID: 'cluster',
-        image: 'shortlink/node:dev',
-      });
-      expect(status?.conditions?.find(({ type }) => type === 'Ready')).toMatchObject({
-        status: 'True',
-        reason: 'Serving',
-      });
-      const writes = scene.operator.gateway.writes.length;
-      for (let i = 0; i < 50; i++) await scene.round();
-      expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
-    },
-  );
+  it('is created from a minimal spec, and causes no more writes after converging', { tags: ['slow'] }, async () => {
+    const scene = new Scene();
+    await scene.want({});
+    const { status } = await scene.settle();
+    expect(scene.errors).toEqual([]);
+    expect(status).toMatchObject({
+      replicas: 3,
+      readyReplicas: 3,
+      clusterID: 'cluster',
+      image: 'shortlink/node:dev',
+    });
+    expect(status?.conditions?.find(({ type }) => type === 'Ready')).toMatchObject({
+      status: 'True',
+      reason: 'Serving',
+    });
+    const writes = scene.operator.gateway.writes.length;
+    for (let i = 0; i < 50; i++) await scene.round();
+    expect(scene.operator.gateway.writes.slice(writes)).toEqual([]);
+  });
 
   it('gets new Secrets when it is deleted and recreated', async () => {
     const scene = new Scene();
@@ -185,7 +181,7 @@ describe('a cluster', () => {
     // If the operator sets no pull policy, the policy is derived from the image name.
     [undefined, 'Never'],
   ] as const)(
-    'keeps the default image and pull policy that were in effect when it was created',
+    'keeps the default image and pull policy that were in effect at its creation',
     async (set, imagePullPolicy) => {
       const scene = new Scene();
       const made = { image: 'shortlink/node:dev', imagePullPolicy };
@@ -223,7 +219,7 @@ describe('a cluster', () => {
   });
 
   it(
-    'returns to its original default image, not a newer one, when spec.image is removed',
+    'returns to its original default image when spec.image is removed, even if the default has since changed',
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();
@@ -302,7 +298,7 @@ describe('a cluster', () => {
 });
 
 describe.each(scenarios)('$name', (scenario) => {
-  it('converges, even if the operator crashes halfway', async () => {
+  it('converges even if the operator crashes halfway', async () => {
     const whole = await play(scenario);
     expect(whole.errors).toEqual([]);
     await play(scenario, { index: Math.floor(whole.operator.points.passed.length / 2), when: 'after' });
@@ -342,7 +338,7 @@ describe('a drain', () => {
     },
   );
 
-  it('allows the eviction of exactly one other pod', async () => {
+  it('allows exactly one pod other than the drained pod to be evicted', async () => {
     const scene = new Scene();
     const evict = async (name: string) => scene.kubectl.evict({ namespace: 'default', name }, {}, never);
     for (const drainedNodes of [[], ['links-3'], []]) {
@@ -354,7 +350,7 @@ describe('a drain', () => {
   });
 
   it(
-    "no longer raises the disruption budget's maxUnavailable once a scale-down has removed the drained pod",
+    "stops raising the disruption budget's maxUnavailable once a scale-down has removed the drained pod",
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();
