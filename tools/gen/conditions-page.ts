@@ -16,7 +16,7 @@ const conditionsIntro = `Each condition has a status, a machine-readable reason,
 const eventsIntro = `The operator records a \`Normal\` event for each completed step, with its target and cause. A failed step produces a \`Warning\` event
 and is retried with backoff, while \`Degraded\` reports \`StepFailed\`. Repeated events increment a counter. Kubernetes keeps events for about an hour.`;
 
-/** Renders the conditions and events of a ShortLinkCluster, with all their reasons. */
+/** Renders the reference page for a ShortLinkCluster's conditions and events, including their reasons. */
 export function conditionsPage(): string {
   const conditions = Object.entries(conditionTable).flatMap(([type, { meaning, reasons }]) => [
     `### ${type}`,

@@ -32,8 +32,8 @@ ${comment(status.description, '  ')}  readonly status?: ${root}Status;
 }
 
 /**
- * Appends an interface for an object to `interfaces`, followed by interfaces for its nested objects. All of their names
- * end with `suffix`.
+ * Appends an object's interface to `interfaces`, followed by the interfaces of its nested objects. Every interface name
+ * ends with `suffix`.
  */
 function declare(schema: DescribedSchema, name: string, suffix: string, interfaces: string[]): void {
   const at = interfaces.length;

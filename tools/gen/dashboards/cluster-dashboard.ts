@@ -20,8 +20,8 @@ const overview: Row = {
       { atLeast: 1, help: 'Share of spec.replicas, or of the scrape targets if the operator is not scraped.' },
     ),
     // The query looks back one day, so that a shard is still counted after all of its replicas have stopped reporting.
-    // It does not look back if any node is writable, because a missing shard must then have been split or moved to
-    // another region.
+    // The lookback is disabled while any node is writable. In that case, a shard can be missing only because it was
+    // split or moved to another region.
     health(
       'Shards without a leader',
       'short',
@@ -43,8 +43,8 @@ const overview: Row = {
       `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
       { below: 1, elsewhereIf: inReaderRegion, help: 'Voters that the leader cannot reach, in the worst shard.' },
     ),
-    // A Service without endpoints drops requests before any node can count them, so the error rate is valid only while
-    // a node is serving.
+    // The error rate is valid only while at least one node is serving. Otherwise, the Service has no endpoints and
+    // drops requests before any node can count them.
     health(
       'Redirect errors',
       'percentunit',

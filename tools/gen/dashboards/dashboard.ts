@@ -11,10 +11,10 @@ export interface Row {
 export interface Variable {
   readonly name: string;
   readonly label: string;
-  /** The metric that has the label, filtered by the preceding variables. */
+  /** The metric whose label provides the values. Its selector may refer to earlier variables. */
   readonly metric: string;
   readonly of: string;
-  /** Whether users may select several values, or all. */
+  /** Whether users can select several values or "All". */
   readonly isMulti?: true;
 }
 
