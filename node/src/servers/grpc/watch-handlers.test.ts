@@ -71,11 +71,11 @@ function lineOf(change: Extract<WatchResponse['event'], { case: 'changes' }>['va
 
 function lastToken(replies: readonly WatchResponse[]): string {
   const marks = replies.flatMap(({ event }) => (event.case === 'mark' ? [event.value.token] : []));
-  return marks.at(-1) ?? expect.fail('there was no mark');
+  return marks.at(-1) ?? expect.fail('no bookmark was received');
 }
 
 describe('a stream of watches', () => {
-  test('reports the initial state and then changes, under the ID of each watch', async () => {
+  test('sends the initial state and then each change, tagged with the ID of the watch', async () => {
     const { open, put, link } = await start();
     await link('spring');
     await put('a1', 'old');
@@ -144,8 +144,8 @@ describe('a stream of watches', () => {
   });
 });
 
-describe('an error', () => {
-  test('closes only the affected watch', async () => {
+describe('watch errors', () => {
+  test('an invalid watch request closes only the affected watch', async () => {
     const { open, put } = await start();
     const call = open();
     const { replies } = collectResponses(call);
@@ -163,7 +163,7 @@ describe('an error', () => {
     call.cancel();
   });
 
-  test('closes two watches that have the same ID, because their events would be ambiguous', async () => {
+  test('if two watches have the same ID, both are closed because their events would be ambiguous', async () => {
     const { open, watches } = await start();
     const call = open();
     const { replies, ended } = collectResponses(call);
@@ -175,7 +175,7 @@ describe('an error', () => {
     expect(watches.count).toBe(0);
   });
 
-  test('is counted in the metrics, along with watches and events', async () => {
+  test('the metrics count watches, events and rejected watches', async () => {
     const metrics = new LocalMetrics();
     const valuesOf = (name: string): unknown =>
       metrics
@@ -200,10 +200,18 @@ describe('an error', () => {
   });
 
   test.each([
-    ['per stream', { watchesPerStreamMax: 1 }, 'error tooLarge: a call can have at most 1 watches; open another call'],
-    ['per node', { maxWatches: 1 }, 'error overloaded: this node has too many watches'],
-    ['in bytes', { watchedMaxBytes: 20 }, expect.stringContaining('error tooLarge: the codes and keys')],
-  ])('rejects a watch that exceeds the limit %s', async (_name, limits, error) => {
+    [
+      'the per-stream watch limit',
+      { watchesPerStreamMax: 1 },
+      'error tooLarge: a call can have at most 1 watches; open another call',
+    ],
+    ['the per-node watch limit', { maxWatches: 1 }, 'error overloaded: this node has too many watches'],
+    [
+      'the size limit for codes and keys',
+      { watchedMaxBytes: 20 },
+      expect.stringContaining('error tooLarge: the codes and keys'),
+    ],
+  ])('a watch is rejected if it exceeds %s', async (_name, limits, error) => {
     const { open } = await start({ limits });
     const call = open();
     const { replies } = collectResponses(call);
@@ -337,7 +345,7 @@ describe('a client that stops reading', () => {
   });
 });
 
-test('large values are sent in messages that fit the default client limit, and the last message has the token', async () => {
+test('large values are split across messages to fit the default client limit; the last message has a resume token', async () => {
   const { open, put } = await start();
   for (let i = 0; i < 6; i++) await put(`k${i}`, new Uint8Array(1024 * 1024));
   const call = open();

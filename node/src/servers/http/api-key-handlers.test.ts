@@ -32,7 +32,7 @@ async function newKey(fields: object, headers = {}): Promise<CreatedApiKey> {
 }
 
 describe('an API key', () => {
-  test('shares its rate limit with its signed tokens, and the limit can be removed', async () => {
+  test('shares its rate limit with the signed tokens that it issues', async () => {
     const { id, token } = await newKey({ role: 'editor', requestsPerMinute: 3 });
     const other = await newKey({ role: 'editor', requestsPerMinute: 3 });
     const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
@@ -54,7 +54,7 @@ describe('an API key', () => {
     expect(await status(token, 'GET /session')).toBe(200);
   });
 
-  test('returns its token only on creation, and stores only a hash of the token', async () => {
+  test('exposes its token only on creation; the cluster stores only a hash', async () => {
     const { token, ...key } = await newKey({ role: 'editor' });
     expect(key).toMatchObject({ name: 'ann', creatorId: 'ann', createdBy: 'root', status: 'active' });
     expect((await call(adminToken, 'GET /api-keys')).body).toEqual({ apiKeys: [key] });
@@ -65,7 +65,7 @@ describe('an API key', () => {
     expect((await call(adminToken, `GET /api-keys/${key.id}`)).body).toHaveProperty('lastUsedAt');
   });
 
-  test('is listed page by page', async () => {
+  test('appears in the paginated list of keys', async () => {
     const ids = [await newKey({ role: 'viewer' }), await newKey({ role: 'viewer' })].map(({ id }) => id).toSorted();
     expect((await call(adminToken, 'GET /api-keys?limit=1')).body).toMatchObject({ nextCursor: ids[0] });
     expect((await call(adminToken, `GET /api-keys?cursor=${ids[0]}`)).body).toMatchObject({
@@ -73,7 +73,7 @@ describe('an API key', () => {
     });
   });
 
-  test('expires and can be extended, but cannot be extended once it is revoked', async () => {
+  test('can be extended after it expires, but not after it is revoked', async () => {
     const { id, token } = await newKey({ role: 'viewer', expiresAt: new Date(api.shards.nowMs + 500).toISOString() });
     api.shards.nowMs += 500;
     expect(await status(token, 'GET /session')).toBe(401);
@@ -85,7 +85,7 @@ describe('an API key', () => {
     expect(await status(token, 'GET /session')).toBe(401);
   });
 
-  test('is created once by concurrent retries, and every returned token works', async () => {
+  test('is created only once if the request is retried concurrently, and every returned token is valid', async () => {
     const headers = { 'idempotency-key': 'k' };
     const keys = await Promise.all([1, 2, 3].map(async () => newKey({ role: 'viewer' }, headers)));
     expect(new Set(keys.map(({ id }) => id)).size).toBe(1);
@@ -102,7 +102,7 @@ describe('an API key', () => {
     expect(body).toMatchObject({ status: 'revoked', lastUsedAt: expect.any(String) });
   });
 
-  test('stops working when it is revoked on another node, and so do its signed tokens', async () => {
+  test('stops working, along with its signed tokens, when it is revoked on another node', async () => {
     const { id, token } = await newKey({ role: 'viewer' });
     const signed = (await call(token, 'POST /tokens', { grants: ['read code=a'] })).body as { token: string };
     expect(await status(signed.token, 'GET /links/a')).toBe(404);
@@ -137,7 +137,7 @@ describe('an API key', () => {
     ['grants[0]', { grants: ['read links=some'] }],
     ['grants[0]', { grants: ['watch code=*'] }],
     ['grants[0]', { grants: ['read stream=news/*'] }],
-  ])('is rejected for an invalid %s (case %#)', async (field, fields) => {
+  ])('cannot be created if the %s field is invalid (case %#)', async (field, fields) => {
     const response = await call(adminToken, 'POST /api-keys', { name: 'ann', ...fields });
     expect(response).toMatchObject({ status: 422, body: { field } });
   });
@@ -165,7 +165,7 @@ test.each([
   [['read code=a', 'write code=a', 'read creatorId=ann'], 403],
   [['read owner=ann', 'write owner=ann'], 200],
   [['read links=all', 'write links=all'], 200],
-])('with the grants %j, history, trash and restore return %i', async (grants, expected) => {
+])('with the grants %j, the history, trash and restore endpoints return %i', async (grants, expected) => {
   await call(apiToken, 'POST /links', { url, code: 'a', creatorId: 'ann' });
   await call(apiToken, 'DELETE /links/a');
   const { token } = await newKey({ grants });
@@ -184,7 +184,7 @@ describe('a member', () => {
     await call(apiToken, 'DELETE /links/bob-gone');
   });
 
-  test('owns the links that it creates, regardless of the route', async () => {
+  test('owns the links that it creates through any endpoint', async () => {
     await call(token, 'POST /links', { url, code: 'a' });
     await call(token, 'POST /links:batch', { links: [{ url }] });
     await call(token, 'POST /changes', [{ createLink: { url, code: 'b' } }]);
@@ -224,7 +224,7 @@ describe('a member', () => {
     ['POST /tokens', { grants: ['read code=bob-live'] }],
     ['POST /tokens', { grants: ['read links=all'] }],
     ['POST /tokens', { grants: ['read owner=bob'] }],
-  ])('is forbidden to %s %j', async (request, body?: unknown) => {
+  ])('gets 403 for %s (body: %j)', async (request, body?: unknown) => {
     expect(await status(token, request, body)).toBe(403);
   });
 

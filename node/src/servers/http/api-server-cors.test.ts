@@ -14,8 +14,8 @@ const preflight = {
 const authorization = `Bearer ${apiToken}`;
 
 /**
- * Starts an API server and returns a function. That function requests a key, and returns the response status and the
- * CORS headers.
+ * Starts an API server and returns a request function. The function sends a request for a key, and returns the response
+ * status and the CORS headers.
  */
 async function start(options: Partial<ApiServerOptions>) {
   const times = { timeoutMs: 5000, idleTimeoutMs: 60_000 };
