@@ -31,7 +31,7 @@ let counted: string[];
 let gate: LinkGate;
 /** Password checks wait until this promise resolves. */
 let hashing: Promise<unknown> | undefined;
-/** Makes every password wrong without spending time on scrypt. */
+/** If true, scrypt is skipped to save time, and every password check fails. */
 let isHashFake: boolean;
 
 beforeEach(async () => {
@@ -86,12 +86,12 @@ const post = async (body: string, target = '/a', ...fields: string[]): Promise<s
   send(head(`POST ${target}`, `Content-Length: ${Buffer.byteLength(body)}`, ...fields) + body);
 const create = async (link: Partial<NewLink>): Promise<unknown> => links.create({ code: 'a', url, ...link }, options);
 
-/** Returns the status and any destination. */
+/** Returns the response's status code, followed by its Location header if there is one. */
 function outcome(response: string): string {
   return [response.slice(9, 12), ...(/^Location: (.*)$/m.exec(response)?.slice(1) ?? [])].join(' ');
 }
 
-it('redirects to the URL between validFrom and the expiry, and to expiredUrl afterwards', async () => {
+it('a link redirects to its URL from validFrom until it expires, and to expiredUrl afterwards', async () => {
   await create({ validFromMs: shards.nowMs + 1000, expiresAtMs: shards.nowMs + 2000, expiredUrl });
   shards.nowMs += 999;
   expect(await get()).toBe(await get('/unknown'));
@@ -120,7 +120,7 @@ it('still redirects to expiredUrl after the expired link is garbage collected', 
   expect(outcome(await get())).toBe(`302 ${expiredUrl}`);
 });
 
-describe('password', () => {
+describe('password protection', () => {
   it('redirects with 303 for the correct password, and never reveals the destination otherwise', async () => {
     await create({ password: 'é +&1', forwardQuery: true });
     const rejected = [await get(), await send(head('HEAD /a')), await get('/a?password=%C3%A9+%2B%261')];
@@ -133,7 +133,7 @@ describe('password', () => {
     expect(counted).toEqual(['a']);
   });
 
-  it('is still required after the URL changes, until the password is removed', async () => {
+  it('still applies after the URL changes, and ends when the password is removed', async () => {
     await create({ password: 'p' });
     await links.update('a', { url: expiredUrl }, options);
     expect(outcome(await get())).toBe('200');
@@ -142,7 +142,7 @@ describe('password', () => {
     expect(outcome(await post('password=p'))).toBe('405');
   });
 
-  it('rate-limits wrong passwords, even if they arrive concurrently, and does not count correct ones', async () => {
+  it('rate-limits wrong passwords, even in concurrent requests; correct passwords do not count toward the limit', async () => {
     await create({ password: 'p' });
     for (let i = 0; i < 12; i++) expect(outcome(await post('password=p'))).toBe(`303 ${url}`);
     const guesses = await Promise.all(Array.from({ length: 15 }, async (_, i) => outcome(await post(`password=${i}`))));
@@ -155,7 +155,7 @@ describe('password', () => {
   const from = async (address: string, password: string): Promise<string> =>
     outcome(await post(`password=${password}`, '/a', `X-Forwarded-For: ${address}`));
 
-  it('blocks a network that keeps guessing, without locking out visitors from other networks', async () => {
+  it('blocks a network that keeps submitting wrong passwords, but still admits visitors from other networks', async () => {
     await create({ password: 'p' });
     for (let i = 0; i < 120; i++) expect(await from(`192.0.2.${i}`, `${i}`)).toBe(i < 10 ? '403' : '429');
     expect(await from('198.51.100.1', 'p')).toBe(`303 ${url}`);
@@ -170,7 +170,7 @@ describe('password', () => {
     expect(await running).toBe(`303 ${url}`);
   });
 
-  it('limits the total number of wrong passwords that all networks together can submit for a link', async () => {
+  it('limits the total number of wrong passwords for a link across all networks', async () => {
     await create({ password: 'p' });
     isHashFake = true;
     for (let i = 0; i < 102; i++) expect(await from(`10.0.${i}.1`, `${i}`)).toBe(i < 100 ? '403' : '429');
@@ -185,7 +185,7 @@ describe('password', () => {
     expect(outcomes).toEqual([...Array(50).fill(`303 ${url}`), '403']);
   });
 
-  it('is hashed with the documented scrypt parameters', async () => {
+  it('hashes passwords with the documented scrypt parameters', async () => {
     // From Python's hashlib.scrypt(b'p', salt=bytes(16), n=16384, r=8, p=1, dklen=32).
     const hash = `scrypt$14$8$1$${'0'.repeat(32)}$1813daa5a478a7997c574bfdb3a00581a8f73ee8196c00ef5d2950b5977f1465`;
     expect(await isPassword(newQueuedScrypt(), hash, 'p')).toBe(true);
@@ -193,7 +193,7 @@ describe('password', () => {
 });
 
 describe('maxVisits', () => {
-  it('redirects exactly maxVisits concurrent visitors, and accepts further visits after the limit is raised', async () => {
+  it('admits exactly maxVisits of many concurrent visitors, and admits more after the limit is raised', async () => {
     await create({ maxVisits: 3 });
     const outcomes = await Promise.all(Array.from({ length: 30 }, async () => outcome(await get())));
     expect(outcomes.toSorted()).toEqual([...Array(3).fill(`302 ${url}`), ...Array(27).fill('410')]);
@@ -288,18 +288,21 @@ describe('the rate limit for unknown codes', () => {
   it.each([
     ['192.0.2.1', '198.51.100.9, 192.0.2.200', '192.0.3.1'],
     ['2001:db8:0:100::1', '2001:0DB8:0:1ff:1:2:3:4', '2001:db8::100:0:0:1'],
-  ])("blocks all requests from the network of %s until the network's token bucket refills", async (one, near, far) => {
-    await create({});
-    for (const target of ['/', '/favicon.ico', '/a', '/a.']) await from(one, target);
-    for (let i = 0; i < 6; i++) expect(await from(one, `/x${i}`)).toBe('404');
-    expect([await from(near, '/x'), await from(near, '/a'), await from(far, '/a')]).toEqual([
-      '429',
-      '429',
-      `307 ${url}`,
-    ]);
-    shards.nowMs += 10_001;
-    expect(await from(one, '/a')).toBe(`307 ${url}`);
-  });
+  ])(
+    'blocks the whole network of a client (%s) that exceeds it, until the token bucket refills',
+    async (one, near, far) => {
+      await create({});
+      for (const target of ['/', '/favicon.ico', '/a', '/a.']) await from(one, target);
+      for (let i = 0; i < 6; i++) expect(await from(one, `/x${i}`)).toBe('404');
+      expect([await from(near, '/x'), await from(near, '/a'), await from(far, '/a')]).toEqual([
+        '429',
+        '429',
+        `307 ${url}`,
+      ]);
+      shards.nowMs += 10_001;
+      expect(await from(one, '/a')).toBe(`307 ${url}`);
+    },
+  );
 
   it('is also enforced for pipelined requests', async () => {
     await create({});

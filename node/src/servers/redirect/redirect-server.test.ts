@@ -84,7 +84,7 @@ async function readUntil(socket: Socket, text: string, times = 1): Promise<strin
       out += chunk.toString('latin1');
       if (out.split(text).length > times) resolve(out);
     });
-    socket.on('close', () => reject(new Error(`closed after ${JSON.stringify(out)}`)));
+    socket.on('close', () => reject(new Error(`the connection closed after receiving ${JSON.stringify(out)}`)));
   });
 }
 
@@ -103,12 +103,12 @@ describe('responses', () => {
   test.each([
     ['soon', 'private, max-age=12'],
     ['now', 'private, no-store'],
-  ])('the max-age of the link "%s" does not extend past its expiry', async (code, cache) => {
+  ])('a redirect is not cached past the expiry of its link (link "%s")', async (code, cache) => {
     const { exchange } = await start();
     expect(await exchange(last(code))).toContain(`\r\nCache-Control: ${cache}\r\n`);
   });
 
-  test('sends no-store for max-age 0 and uses the configured status', async () => {
+  test('a redirect uses the configured status, and has Cache-Control: no-store if maxAgeSeconds is 0', async () => {
     const { exchange } = await start({ maxAgeSeconds: 0, status: 308 });
     const response = await exchange(last('a'));
     expect(response).toMatch(/^HTTP\/1\.1 308 Permanent Redirect\r\n/);
@@ -171,7 +171,7 @@ describe('responses', () => {
     expect(await exchange(last('a?utm_campaign=M\u00c3\u00a4rz'))).toBe(await exchange(last('a')));
   });
 
-  test('reports a resolver error and responds with 503', async () => {
+  test('if the resolver fails, the server reports the error and responds with 503', async () => {
     const errors: unknown[] = [];
     const broken = { groupOf: () => 0, resolve: async () => Promise.reject(new TypeError('broken')) };
     const { exchange } = await start({ resolver: broken, onError: (error) => errors.push(error) });
@@ -202,7 +202,7 @@ describe('connections', () => {
     expect(responses.match(/HTTP\/1\.1 (\d+)/g)).toEqual(['HTTP/1.1 302', 'HTTP/1.1 404', 'HTTP/1.1 410']);
   });
 
-  test('pipelined responses keep request order even if later ones are ready first', async () => {
+  test('pipelined responses are sent in request order, even if a later response is ready first', async () => {
     const gate = Promise.withResolvers<void>();
     const slow = {
       groupOf: (code: string) => (code === 'dead' ? 1 : 0),
@@ -257,7 +257,7 @@ describe('connections', () => {
     expect(await readAll(open())).toBe('');
   });
 
-  test('responds with 408 to incomplete request headers, and closes an idle connection without a response', async () => {
+  test('on timeout, a connection with incomplete headers gets 408, and an idle connection is closed silently', async () => {
     const limits = { headTimeoutMs: 10, idleTimeoutMs: 10 };
     const { open } = await start({ limits });
     const half = open();
@@ -275,7 +275,7 @@ describe('connections', () => {
   test.each([
     ['a request', 0],
     ['the rest of a request header', 10],
-  ])('responds if %s arrives while the server is stalled', async (_, sentBytes) => {
+  ])('a connection does not time out if %s arrives while the server is stalled', async (_, sentBytes) => {
     let monotonicMs = 0;
     const { open } = await start({ clock: { nowMs: () => nowMs, monotonicMs: () => monotonicMs } });
     const socket = open().setNoDelay();
@@ -330,7 +330,7 @@ test('a syntactically invalid code gets the same response as an unknown code', a
   expect(response).toBe(await responseTo('unknown'));
 });
 
-test('pasted paths with stray characters resolve to the intended links, and the responses keep request order', async () => {
+test('pasted paths with stray characters resolve to the intended links, and responses are sent in request order', async () => {
   const { exchange } = await start();
   const paths = ['soon).', 'dead,', '/soon', 'missing.', 'soon%E2%80%8B', 'soon%C3%A9'];
   const text = await exchange(paths.map((path) => get(path)).join(''));

@@ -90,7 +90,7 @@ it('a watch can select links by creator and streams by name pattern', async () =
 });
 
 describe("an event's ID", () => {
-  it('advances only at the next bookmark, so a client that resumes from a change event misses nothing', async () => {
+  it('lets a client resume after a change event without missing any change', async () => {
     using reader = await live.watch('prefix=');
     const first = (await reader.untilMark()).at(-1);
     await put('k1', 'one');
