@@ -32,14 +32,14 @@ describe('kubectl shortlink backup', () => {
     expect((await rig.run('backup delete ../x')).err).toContain('is not a backup name');
   });
 
-  it('asks for spec.backup.url if backups are not configured', async () => {
+  it('if backups are not configured, asks the user to set spec.backup.url', async () => {
     const { rig } = await running();
     expect((await rig.run('backup list')).err).toContain('set spec.backup.url first');
   });
 });
 
 describe('the status of backups', () => {
-  it("reflects the nodes' reports, and keeps the last known backup times if the nodes stop responding", async () => {
+  it("reflects the nodes' reports, and keeps its last values if the nodes stop responding", async () => {
     const { scene, rig } = await running(withBackups);
     const after = async (change: Partial<typeof scene.nodes.backupReport>) => {
       scene.nodes.backupReport = { ...scene.nodes.backupReport, ...change };
@@ -89,7 +89,7 @@ describe('kubectl shortlink salvage', () => {
     return { scene, rig, calls };
   }
 
-  it('sends the --to bucket to the surviving node, and prints the spec fields for the new cluster', async () => {
+  it("sends the bucket given with --to to the surviving node, and prints the new cluster's spec fields", async () => {
     const { scene, rig, calls } = await afterLoss();
     const data = { AWS_ACCESS_KEY_ID: btoa('id'), AWS_SECRET_ACCESS_KEY: btoa('hidden\n') };
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3', namespace: 'default' }, data };
@@ -106,7 +106,7 @@ describe('kubectl shortlink salvage', () => {
     });
   });
 
-  it('prints Helm commands for a Helm release, and omits the cluster ID if the restore does not need it', async () => {
+  it('if the cluster was installed with Helm, prints Helm commands', async () => {
     const { scene, rig } = await afterLoss(withBackups, true);
     await scene.want({}, { 'meta.helm.sh/release-name': 'prod' });
     const { out } = await rig.run('salvage --lost links-0,links-1');
@@ -114,7 +114,7 @@ describe('kubectl shortlink salvage', () => {
     expect(out).toMatch(/delete slc\/links --namespace default\n {2}helm upgrade prod .* --namespace default$/);
   });
 
-  it('is rejected if --lost omits a lost pod, or if the surviving volume would be deleted with the cluster', async () => {
+  it('is rejected if --lost omits a lost pod, or if the deletion policy would delete the surviving volume', async () => {
     const { scene, rig, calls } = await afterLoss(withBackups);
     expect((await rig.run('salvage --lost links-0')).err).toMatch(/links-1 .* add it to --lost/s);
     await scene.want({ deletionPolicy: 'DeleteVolumes' });

@@ -43,7 +43,7 @@ async function secret(name: string, data: Readonly<Record<string, string>>): Pro
   await scene.kubectl.create(resources.secret, object, never);
 }
 
-/** Returns all known secrets in every encoding that might leak into logs. */
+/** Returns all known secrets, each in every encoding in which it might appear in a log. */
 function careless(): string {
   const known = [adminToken, seeds.s3Id, seeds.s3Key, seeds.ownToken, seeds.registry];
   return known.flatMap((one) => [one, Buffer.from(one).toString('base64'), encodeURIComponent(one)]).join(' ');
@@ -105,7 +105,7 @@ function expectNoSeed(text: string): void {
 }
 
 describe('report', () => {
-  it('writes an archive of diagnostics with every planted secret redacted', async () => {
+  it('writes an archive of diagnostics in which every test secret is redacted', async () => {
     const file = join(directory, 'report.tar.gz');
     const result = await rig.run(`report links -f ${file} -o json`);
     expect(result.exitCode).toBe(0);
@@ -133,7 +133,7 @@ describe('report', () => {
     expect(text.match(/\[removed\]/g)?.length).toBeGreaterThan(50);
   });
 
-  it('writes a directory if the path has no archive extension, and never overwrites an existing path', async () => {
+  it('if the path has no archive extension, writes a directory, and fails if it already exists', async () => {
     const path = join(directory, 'plain');
     expect((await rig.run(`report -f ${path}`)).exitCode).toBe(0);
     const secrets = readFileSync(join(path, 'secrets.yaml'), 'utf8');

@@ -21,7 +21,7 @@ const member = (name: string) =>
     name,
   );
 
-it('the ring commands hold, release and hasten work on a down node, and do not change the operator epoch', async () => {
+it('ring hold, ring release and ring hasten act on a DOWN node without changing the operator epoch', async () => {
   const { operatorEpoch } = JSON.parse((await rig.run('ring -o json')).out) as { operatorEpoch: number };
   const node = member('links-3');
   node.liveness = 'down';
@@ -40,7 +40,7 @@ it.each([
   ['ring hasten links-1', 'kubectl shortlink drain links-1'],
   ['ring hasten links-9', 'links has no node links-9'],
   ['ring hold links-1 --for 25h', '--for'],
-])('rejects %s', async (line, why) => {
+])('the command "%s" is rejected', async (line, why) => {
   const { exitCode, err } = await rig.run(line);
   expect(exitCode).not.toBe(0);
   expect(err).toContain(why);

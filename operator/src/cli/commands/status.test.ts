@@ -44,7 +44,7 @@ describe('status', () => {
     expect((await rig.run('status -oyaml')).out).toContain('phase: Ready\n');
   });
 
-  it('shows what is wrong with a cluster, and what the operator waits for', async () => {
+  it('shows what is wrong with a cluster, and what the operator is waiting for', async () => {
     const unhealthy = new Scene();
     await unhealthy.want({ replicas: 4 });
     await unhealthy.settle();
@@ -62,7 +62,7 @@ describe('status', () => {
   });
 
   describe('without a running operator', () => {
-    it("shows the time of the operator's last report if pod readiness has changed since then", async () => {
+    it("if pod readiness has changed since the operator's last report, shows the time of that report", async () => {
       const left = new Scene();
       await left.want({});
       await left.settle();
@@ -76,22 +76,25 @@ describe('status', () => {
     });
 
     // The chart names the Lease after the Helm release.
-    it.each(['shortlink-operator', 'prod'])("shows when the operator's Lease %s was last renewed", async (name) => {
-      const left = new Scene();
-      await left.want({});
-      await left.settle();
-      const key = { namespace: 'kube-system', name };
-      const renewTime = microTime(left.double.clock.nowMs());
-      const record = { holder: 'one', durationSeconds: 15, acquireTime: renewTime, renewTime, transitions: 0 };
-      await left.kubectl.create(leases, leaseObject(key, record, undefined), never);
-      const reader = new PluginRig(left);
-      expect((await reader.run('status')).out).not.toContain('has not reported');
-      await left.double.run(90_000);
-      expect((await reader.run('status')).out).toContain(`has not reported since ${renewTime.slice(0, 19)}Z`);
-      expect((await reader.run('status -A')).err).toContain('no operator has reported since');
-      reader.kube = withoutPermissions(left.kubectl, ['leases'], forbidden);
-      expect((await reader.run('status')).out).not.toContain('has not reported');
-    });
+    it.each(['shortlink-operator', 'prod'])(
+      'if the operator\'s Lease "%s" has expired, shows when it was last renewed',
+      async (name) => {
+        const left = new Scene();
+        await left.want({});
+        await left.settle();
+        const key = { namespace: 'kube-system', name };
+        const renewTime = microTime(left.double.clock.nowMs());
+        const record = { holder: 'one', durationSeconds: 15, acquireTime: renewTime, renewTime, transitions: 0 };
+        await left.kubectl.create(leases, leaseObject(key, record, undefined), never);
+        const reader = new PluginRig(left);
+        expect((await reader.run('status')).out).not.toContain('has not reported');
+        await left.double.run(90_000);
+        expect((await reader.run('status')).out).toContain(`has not reported since ${renewTime.slice(0, 19)}Z`);
+        expect((await reader.run('status -A')).err).toContain('no operator has reported since');
+        reader.kube = withoutPermissions(left.kubectl, ['leases'], forbidden);
+        expect((await reader.run('status')).out).not.toContain('has not reported');
+      },
+    );
   });
 
   it('shows the certificate expiry that the operator reports', async () => {
@@ -117,7 +120,7 @@ describe('status', () => {
     expect((await otherRig.run('status links')).out).toMatch(/^certificates +Valid until 2030-04-01T00:00:00Z;/m);
   });
 
-  it('if the user may not read a resource, omits it and reports the missing permission', async () => {
+  it('if the user is not allowed to read a resource, omits that resource and reports the missing permission', async () => {
     const eve = new PluginRig(scene);
     eve.kube = withoutPermissions(scene.kubectl, ['pods'], forbidden);
     const { out, err, exitCode } = await eve.run('status links');
@@ -150,7 +153,7 @@ describe('status', () => {
     expect((await manyRig.run('status links -A')).exitCode).toBe(2);
   });
 
-  it('lists the existing clusters when a name is wrong', async () => {
+  it('if the named cluster does not exist, lists the available clusters', async () => {
     expect(await rig.run('status lnks')).toMatchObject({
       exitCode: 3,
       err: 'kubectl shortlink: namespace default has no ShortLinkCluster lnks; available clusters: links',
@@ -161,7 +164,7 @@ describe('status', () => {
     });
   });
 
-  it('shows pods that are not members', async () => {
+  it('shows pods that are not cluster members', async () => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'links-9', namespace: 'default', labels: {} } };
     const labels = { 'shortlink.dev/cluster': 'links', 'app.kubernetes.io/component': 'node' };
     const foreign = new Scene();

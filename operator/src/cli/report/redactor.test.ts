@@ -24,12 +24,12 @@ describe('a known secret', () => {
     );
   });
 
-  it('with several lines is also redacted line by line', () => {
+  it('is also redacted line by line if it has several lines', () => {
     const [, line = ''] = key.split('\n');
     expect(new Redactor([key]).text(`half of it: ${line}!`)).toBe(`half of it: ${removed}!`);
   });
 
-  it('that contains spaces is redacted completely', () => {
+  it('is redacted completely even if it contains spaces', () => {
     expect(new Redactor(['half and half']).text('password=half and half')).toBe(`password=${removed}`);
   });
 
@@ -89,11 +89,11 @@ describe('diagnostic information', () => {
     'links-0 is ready',
     'secretName: links-admin-token',
     'image: a/b:c',
-  ])('is preserved: %s', (text) => {
+  ])('text without secrets is preserved: %s', (text) => {
     expect(none.text(text)).toBe(text);
   });
 
-  it('about a Secret object includes the key names but no values', () => {
+  it('a redacted Secret object keeps its key names but not its values', () => {
     const secret = {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -113,7 +113,7 @@ describe('diagnostic information', () => {
     });
   });
 
-  it('includes fields that only refer to a secret', () => {
+  it('a field that only refers to a secret is not treated as a secret', () => {
     expect(['secretRef', 'tokensFile', 'secretName', 'credentialsSecretRef', 'tokenId'].filter(isSecretName)).toEqual(
       [],
     );
