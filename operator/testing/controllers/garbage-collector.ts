@@ -13,8 +13,8 @@ interface Place {
 }
 
 /**
- * Deletes objects whose owners no longer exist. After it has handled an owner's dependents, it removes the owner's
- * `foregroundDeletion` or `orphan` finalizer.
+ * Deletes objects whose owners no longer exist. It also removes an owner's `foregroundDeletion` or `orphan` finalizer
+ * after handling the owner's dependents.
  */
 export class GarbageCollector implements Controller {
   readonly name = 'garbage-collector';
@@ -59,7 +59,7 @@ export class GarbageCollector implements Controller {
     this.#dropFinalizer({ resource, object }, 'orphan');
   }
 
-  /** Removes the foreground finalizer if no blocking dependents remain. Returns whether it did. */
+  /** Removes the foreground finalizer if no blocking dependents remain. Returns true if it removed the finalizer. */
   #processForeground(place: Place): boolean {
     const dependents = this.#dependentsOf(place.object);
     const blocking = dependents.filter(({ object }) =>

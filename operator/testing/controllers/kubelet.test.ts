@@ -34,14 +34,14 @@ function state(client: CoreClient): unknown {
   return pod(client).status?.containerStatuses?.[0]?.state;
 }
 
-test('a pod is bound, started and ready', async () => {
+test('a new pod is bound to a node, starts and becomes ready', async () => {
   const { client } = await setUp();
   expect(pod(client).spec.nodeName).toMatch(/^node-/);
   expect(pod(client).status).toMatchObject({ phase: 'Running', podIP: '10.244.0.1' });
   expect(isReady(pod(client))).toBe(true);
 });
 
-test("a pod's readiness follows the runtime's probe, and the Ready condition records the transition time", async () => {
+test('when the readiness probe fails, the Ready condition becomes False and records the transition time', async () => {
   const { double, runtime, client } = await setUp();
   const since = conditionOf(pod(client), 'Ready')?.lastTransitionTime;
   await double.run(5000);
@@ -132,7 +132,7 @@ describe('a deleted pod', () => {
     expect(pod(client).metadata.deletionGracePeriodSeconds).toBe(5);
   });
 
-  test('disappears immediately if the deletion is forced, and its processes are stopped afterwards', async () => {
+  test('disappears before its processes are stopped if the deletion is forced', async () => {
     const { double, runtime, client } = await setUp();
     client.delete(pods, pod(client), { gracePeriodSeconds: 0 });
     expect(client.get(pods, key)).toBeUndefined();

@@ -6,7 +6,7 @@
  */
 export type MachineState = 'up' | 'off' | 'cut-off';
 
-/** The state of the machines behind the Node objects. */
+/** Tracks the state of the machine that each Node object represents. */
 export class Machines {
   readonly #states = new Map<string, MachineState>();
 

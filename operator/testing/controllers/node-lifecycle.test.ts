@@ -82,14 +82,14 @@ describe('a partitioned machine', () => {
     expect(pod(client, 'web-1').metadata.deletionTimestamp).toBeUndefined();
     await double.run(600_000, 60_000);
     expect(pod(client, 'web-1').metadata.deletionTimestamp).toBeDefined();
-    expect(runtime.running.size, 'its processes run on').toBe(3);
+    expect(runtime.running.size, 'the processes of the evicted pod keep running').toBe(3);
     double.setMachine(name, 'up');
     await double.settle();
     expect(pod(client, 'web-1').metadata.deletionTimestamp).toBeUndefined();
     expect(node(client, name).spec?.taints ?? []).toEqual([]);
   });
 
-  test("keeps its pod if the partition ends before the pod's toleration expires", async () => {
+  test("keeps its pod if it reconnects before the pod's toleration expires", async () => {
     const { double, client } = await setUp();
     const { uid } = pod(client, 'web-1').metadata;
     const name = pod(client, 'web-1').spec.nodeName ?? '';
@@ -101,7 +101,7 @@ describe('a partitioned machine', () => {
   });
 });
 
-test('a machine stops its pods when it is switched off, and restarts them when it is switched on', async () => {
+test('switching a machine off stops its pods, and switching it on restarts them', async () => {
   const { double, runtime, client } = await setUp();
   const name = pod(client, 'web-1').spec.nodeName ?? '';
   double.setMachine(name, 'off');
@@ -113,7 +113,7 @@ test('a machine stops its pods when it is switched off, and restarts them when i
   expect(pod(client, 'web-1').status?.containerStatuses?.[0]?.restartCount).toBe(1);
 });
 
-test('pods are deleted when their machine is marked as out of service or its node is deleted', async () => {
+test('pods are deleted when their node is deleted or marked as out of service', async () => {
   for (const how of ['tainted', 'deleted']) {
     const { double, client } = await setUp();
     const { uid } = pod(client, 'web-1').metadata;
