@@ -19,7 +19,7 @@ beforeEach(() => {
   streams = newStreamService({ ...fakeDependencies(new FakeShards()), streamMaxBytes: 1000 });
 });
 
-it('a JSON stream rejects invalid JSON, whether or not the append names the type', async () => {
+it('a JSON stream rejects invalid JSON, whether or not the append specifies a content type', async () => {
   const create = typed('application/json');
   const append = async (...texts: string[]) =>
     (await streams.append('news', { messages: messages(...texts), create }, options)).verdict;
@@ -73,7 +73,7 @@ it('trimming a full stream frees the trimmed bytes, to within 1/16 of the limit'
   expect(await append(500 - 1000 / 16 - 50)).toBe('done');
 });
 
-it('a stream never becomes full if its byte retention limit is at most streams.maxBytes', async () => {
+it('if its byte retention limit does not exceed streams.maxBytes, a stream never becomes full', async () => {
   const append = async (bytes: number) => {
     const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
     return (await streams.append('log', request, options)).verdict;
@@ -88,7 +88,7 @@ it('a stream never becomes full if its byte retention limit is at most streams.m
   expect((await streams.head('log', { ...options, consistency: 'linearizable' }))?.first).toBeGreaterThan(30);
 });
 
-it('if an append pushes messages out of count-based retention, it can reuse their space', async () => {
+it('with count-based retention, an append can reuse the space of the messages that it evicts', async () => {
   const append = async (bytes: number) => {
     const request = { messages: messages('x'.repeat(bytes)), create: typed('text/plain') };
     return (await streams.append('log', request, options)).verdict;
@@ -118,7 +118,7 @@ it('a retried append returns the original response, even on a node that has a di
   await expect(through(1000, 'other')).rejects.toMatchObject({ kind: 'idempotencyMismatch' });
 });
 
-it('recognizes a retried producer batch when the stream is full', async () => {
+it('a retried producer batch is recognized as a duplicate even if the stream is full', async () => {
   const batch = (sequence: number) => ({
     messages: messages('x'.repeat(600)),
     create: typed('text/plain'),
@@ -149,7 +149,7 @@ it('after a restore, a conditional append must expect the new message number, wh
   expect(await append(2 + 2 ** 40)).toMatchObject({ verdict: 'done', first: 2 + 2 ** 40 });
 });
 
-it('a retried message deletion returns the first response even after a trim', async () => {
+it('a retried message deletion returns the original response, even after a trim', async () => {
   for (const text of ['a', 'b'])
     await streams.append('log', { messages: messages(text), create: typed('text/plain') }, options);
   const erase = async () =>
@@ -159,7 +159,7 @@ it('a retried message deletion returns the first response even after a trim', as
   expect(await erase()).toEqual(done);
 });
 
-it('a retried producer batch returns its original message numbers only if it is among the most recent batches', async () => {
+it('a retried producer batch returns its original message numbers only if the batch is recent', async () => {
   const send = async (sequence: number) => {
     const producer = { id: 'p', epoch: 0, sequence };
     return streams.append('log', { messages: messages('x'), create: typed('text/plain'), producer }, options);

@@ -8,7 +8,7 @@ const deletedCount = 2500;
 const keyBytes = 4000;
 const keysPerEntry = 100;
 
-/** Leaves the keys `a` and `z` in the first shard, with a long run of tombstones between them. */
+/** Writes the keys `a` and `z` to the first shard, with a long run of tombstones between them. */
 export async function leaveDeletedKeys(shards: FakeShards): Promise<void> {
   const options = { timeoutMs: 1000 };
   const groups = Array.from({ length: deletedCount / keysPerEntry }, (_, group) =>

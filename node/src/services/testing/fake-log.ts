@@ -33,8 +33,8 @@ export class FakeLog implements ChangeLog {
     const indexes = Array.from({ length: Math.max(0, to - from) }, (_, i) => from + 1 + i);
     const points = new ChangedPoints(withOwners);
     for (const at of indexes) points.add(this.#entries.get(at) ?? []);
-    // Each entry is applied before the next is proposed, so the link owners that `ownersNote` records are always
-    // complete.
+    // In the fake, each entry is applied before the next one is proposed. As a result, `ownersNote` always records all
+    // link owners.
     const found = this.#tier === undefined ? [] : points.list(this.#tier, () => []);
     return { index: to, revision, isWhole: to === appliedIndex, points: found };
   }

@@ -66,7 +66,7 @@ export class FakeShards implements Shards {
   nowMs = Date.UTC(2030, 0, 1);
   /** How far the reading node's clock is ahead of the leaders' clocks. */
   readerAheadMs = 0;
-  /** Maps a shard to the error that every call to it throws. */
+  /** For each shard in this map, every call throws the given error. */
   readonly failures = new Map<ShardId, ServiceError>();
   /** A read fails if its `node` option names one of these nodes. */
   readonly downNodes = new Set<string>();
@@ -74,18 +74,21 @@ export class FakeShards implements Shards {
   adminResponse: AdminResponse | undefined;
   formed = true;
   staleAgeMs = 1200;
-  /** Setting a different ID simulates a cluster restored from these rows. */
+  /** Set this to a different ID to simulate a cluster that was restored from the current rows. */
   clusterId: string | undefined;
   rebuilt: ClusterMap['policy']['rebuilt'];
   /** The feature level of the cluster. */
   level = newestLevel;
   /** How long events are kept. 0 disables the audit log. */
   eventsKeepMs = 0;
-  /** If false, this node has no replicas and requests changes from other nodes. */
+  /** If false, this node has no replicas, so it must fetch changes from other nodes. */
   hasReplicas = true;
   /** Calls wait for this promise before they start. */
   gate: Promise<void> = Promise.resolve();
-  /** Marks codes and keys as cold. Each maps to a promise that resolves when the simulated chunk read completes. */
+  /**
+   * The codes and keys that are treated as cold. Each maps to a promise that resolves when the simulated chunk read
+   * completes.
+   */
   readonly chunks = new Map<string, Promise<void>>();
   #map: ClusterMap;
   readonly #shards: ReadonlyMap<ShardId, FakeShard>;
