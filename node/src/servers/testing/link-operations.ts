@@ -22,7 +22,7 @@ export interface Caller {
 }
 
 /**
- * An active link that has been updated once and has its own code as a tag. The same creator has a second link,
+ * An active link that has been updated once and is tagged with its own code. Its creator also has a deleted link,
  * `CODE-gone`, in the trash.
  */
 interface Target {
@@ -62,8 +62,8 @@ function http(name: keyof Api.Methods, needs: Needs, call: (api: Api.Methods, ta
 }
 
 /**
- * Sends one message to a unary or streaming gRPC method. Resolves to the first response as JSON, or to the status if
- * there is no response.
+ * Sends one message to a unary or streaming gRPC method. Resolves to the first response as JSON, or to the status code
+ * if the call ends without a response.
  */
 export async function callOnce<M extends DescMethod>(
   { grpc: client, token, team }: Caller,

@@ -11,15 +11,15 @@ function group(nodes: string) {
 }
 
 test.each([
-  ['all nodes', 'abc', ['abc'], '', 'a', 'available available 1'],
-  ['five replicas and one failure', 'abcde', ['abcde'], 'e', 'a', 'available available 1'],
-  ['a smaller meta group', 'abc', ['abcde'], '', 'a', 'available available 1'],
-  ['one failure', 'abc', ['abc'], 'c', 'c', 'available available 0'],
-  ['a learner', 'abc', ['abcD'], 'bc', '', 'unavailable stale 0'],
-  ['a leader that has not stepped down yet', 'abc', ['abc'], 'bc', 'a', 'unavailable stale 0'],
-  ['a reachable leader only', 'bcd', ['bcd'], 'cd', 'b', 'available available 0'],
-  ['one of two shards lost', 'abc', ['abc', 'cde'], 'de', '', 'partial stale 0'],
-])('reports the availability of a cluster with %s', (_, meta, shards, unreachable, leader, expected) => {
+  ['all nodes are reachable', 'abc', ['abc'], '', 'a', 'available available 1'],
+  ['one of five replicas is unreachable', 'abcde', ['abcde'], 'e', 'a', 'available available 1'],
+  ['the meta group has fewer replicas than the shard', 'abc', ['abcde'], '', 'a', 'available available 1'],
+  ['one of three replicas is unreachable', 'abc', ['abc'], 'c', 'c', 'available available 0'],
+  ['only one voter and a learner are reachable', 'abc', ['abcD'], 'bc', '', 'unavailable stale 0'],
+  ['the local leader has lost its quorum but has not stepped down', 'abc', ['abc'], 'bc', 'a', 'unavailable stale 0'],
+  ['a remote leader is reachable but its followers are not', 'bcd', ['bcd'], 'cd', 'b', 'available available 0'],
+  ['one of two shards has lost its quorum', 'abc', ['abc', 'cde'], 'de', '', 'partial stale 0'],
+])('reports the availability of a cluster when %s', (_, meta, shards, unreachable, leader, expected) => {
   const status = {
     nodeId: 'a',
     map: { meta: group(meta), shards: shards.map((nodes, i) => ({ id: i + 1, replicas: group(nodes) })) },

@@ -26,10 +26,12 @@ async function put(key: string): Promise<void> {
   await kv.put({ key: utf8(key), value: utf8('v') }, options);
 }
 
-/** Exports and retires a generation of shard 1 as a healthy cluster would. Shard 1 owns the keys below "m". */
+/**
+ * Exports and retires a generation of shard 1, as a healthy cluster would. Shard 1 owns the keys that sort before "m".
+ */
 async function retire(generation: number, name = `chunk-${generation}`): Promise<void> {
   const [page] = (await chunks.list({ shard: 1, limit: 0 }, options)).shards;
-  const chunkSetVersion = page?.chunkSetVersion ?? expect.fail('no shard 1');
+  const chunkSetVersion = page?.chunkSetVersion ?? expect.fail('shard 1 is not listed');
   await shards.write(1, exportSteps(generation, chunkObject(name), [1]), options);
   await shards.write(1, [{ type: 'retire', generation, object: name, chunkSetVersion }], options);
 }
