@@ -26,10 +26,10 @@ const formed = async (scene: Scene): Promise<void> => {
 };
 
 const scenarios: readonly Scenario[] = [
-  { name: 'create', before: async () => {}, change: async (scene) => scene.want({}), replicas: 3 },
-  { name: 'scale up', before: formed, change: async (scene) => scene.want({ replicas: 5 }), replicas: 5 },
+  { name: 'cluster creation', before: async () => {}, change: async (scene) => scene.want({}), replicas: 3 },
+  { name: 'a scale-up', before: formed, change: async (scene) => scene.want({ replicas: 5 }), replicas: 5 },
   {
-    name: 'scale down',
+    name: 'a scale-down',
     before: async (scene) => {
       await scene.want({ replicas: 5 });
       await scene.settle();
@@ -37,15 +37,15 @@ const scenarios: readonly Scenario[] = [
     change: async (scene) => scene.want({ replicas: 3 }),
     replicas: 3,
   },
-  { name: 'rolling update', before: formed, change: async (scene) => scene.want({ image }), replicas: 3 },
+  { name: 'a rolling update', before: formed, change: async (scene) => scene.want({ image }), replicas: 3 },
   {
-    name: 'larger volumes',
+    name: 'a volume expansion',
     before: formed,
     change: async (scene) => scene.want({ storage: { size: '2Gi' } }),
     replicas: 3,
   },
   {
-    name: 'a pod and its volume are deleted',
+    name: 'recovery from the deletion of a pod and its volume',
     before: async (scene) => {
       await scene.want({ replicas: 4 });
       await scene.settle();
@@ -57,7 +57,7 @@ const scenarios: readonly Scenario[] = [
     replicas: 4,
   },
   {
-    name: 'an upload is requested',
+    name: 'a requested upload',
     before: async (scene) => {
       const secret = { name: 'bucket-credentials' };
       await scene.secret(secret.name);
@@ -69,7 +69,7 @@ const scenarios: readonly Scenario[] = [
     requestsUpload: true,
   },
   {
-    name: 'a fence is removed',
+    name: 'the removal of a fence',
     before: async (scene) => {
       await scene.want({ fencedNodes: ['links-2'] });
       await scene.settle();
@@ -78,7 +78,7 @@ const scenarios: readonly Scenario[] = [
     replicas: 3,
   },
   {
-    name: 'drain a node and cancel the drain',
+    name: 'the return of a drained node',
     before: async (scene) => {
       await scene.want({ replicas: 4 });
       await scene.settle();
@@ -91,7 +91,7 @@ const scenarios: readonly Scenario[] = [
     replicas: 4,
   },
   {
-    name: 'suspend and resume',
+    name: 'the resumption of a suspended cluster',
     before: async (scene) => {
       await formed(scene);
       await scene.want({ suspend: true });
@@ -107,9 +107,9 @@ const scenarios: readonly Scenario[] = [
  * checks nothing.
  */
 function checkOf(scene: Scene, { name }: Scenario): () => void {
-  return name === 'create' || name === 'suspend and resume'
+  return name === 'cluster creation' || name === 'the resumption of a suspended cluster'
     ? () => {}
-    : () => scene.nodes.model.assertQuorums(`while ${name}`);
+    : () => scene.nodes.model.assertQuorums(`during ${name}`);
 }
 
 /** Asserts that the pods, volumes, members and status match the spec. */

@@ -25,35 +25,31 @@ function isolateSecond({ scene: { nodes } }: TwoRegions): void {
 }
 
 describe('one operator in each region (K-I15)', () => {
-  it(
-    'if a cluster was created without a region, it can still add a second region and remove it again',
-    slow,
-    async () => {
-      const regions = await TwoRegions.start({});
-      const { scene } = regions;
-      expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toBeUndefined();
-      await scene.want({ region: { name: 'eu' } });
-      await scene.settle();
-      await regions.wantSecond();
-      await regions.settle();
-      for (const cluster of [await scene.cluster(), await regions.second()]) {
-        expect(cluster.status?.regions).toMatchObject([
-          { name: 'eu', role: 'Home', nodes: 3, aliveNodes: 3, shards: 3 },
-          { name: 'us', role: 'Reader', nodes: 2, aliveNodes: 2, shards: 0 },
-        ]);
-        expect(cluster.status?.nodes).toHaveLength(cluster.spec.replicas);
-        for (const type of ['Ready', 'RegionsHealthy', 'SizeAdvised'])
-          expect(conditionOf(cluster, type)?.status).toBe('True');
-        expect(conditionOf(cluster, 'Degraded')?.status).toBe('False');
-      }
+  it('a cluster that was created without a region can add a second region and remove it again', slow, async () => {
+    const regions = await TwoRegions.start({});
+    const { scene } = regions;
+    expect(conditionOf(await scene.cluster(), 'RegionsHealthy')).toBeUndefined();
+    await scene.want({ region: { name: 'eu' } });
+    await scene.settle();
+    await regions.wantSecond();
+    await regions.settle();
+    for (const cluster of [await scene.cluster(), await regions.second()]) {
+      expect(cluster.status?.regions).toMatchObject([
+        { name: 'eu', role: 'Home', nodes: 3, aliveNodes: 3, shards: 3 },
+        { name: 'us', role: 'Reader', nodes: 2, aliveNodes: 2, shards: 0 },
+      ]);
+      expect(cluster.status?.nodes).toHaveLength(cluster.spec.replicas);
+      for (const type of ['Ready', 'RegionsHealthy', 'SizeAdvised'])
+        expect(conditionOf(cluster, type)?.status).toBe('True');
+      expect(conditionOf(cluster, 'Degraded')?.status).toBe('False');
+    }
 
-      await regions.wantSecond({ region: { ...secondRegion, leave: true } });
-      await regions.settle();
-      expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Left');
-      expect(scene.nodes.model.nodes.map(({ name }) => name).toSorted()).toEqual(['links-0', 'links-1', 'links-2']);
-      expect(scene.errors).toEqual([]);
-    },
-  );
+    await regions.wantSecond({ region: { ...secondRegion, leave: true } });
+    await regions.settle();
+    expect(conditionOf(await regions.second(), 'RegionsHealthy')?.reason).toBe('Left');
+    expect(scene.nodes.model.nodes.map(({ name }) => name).toSorted()).toEqual(['links-0', 'links-1', 'links-2']);
+    expect(scene.errors).toEqual([]);
+  });
 
   it.each([1, 2, 3])(
     'two home regions run rolling updates concurrently without losing quorum (seed %i)',
@@ -89,7 +85,7 @@ describe('one operator in each region (K-I15)', () => {
     expect(regions.scene.errors).toEqual([]);
   });
 
-  it('if the first home region is changed with the CLI, the operator reverts the change', slow, async () => {
+  it('if the CLI changes which home region is listed first, the operator restores the order', slow, async () => {
     const regions = await withTwoHomes();
     const { model } = regions.scene.nodes;
     model.setRegions({ homes: ['us', 'eu'], readers: 2 });
@@ -191,7 +187,7 @@ describe('a misconfigured region', () => {
   );
 
   it.each([1, 2, 3])(
-    'stops a rolling update if the new peerHost is unreachable, and recovers once it is corrected (seed %i)',
+    'stops a rolling update while the new peerHost is unreachable, and resumes when peerHost is fixed (seed %i)',
     slow,
     async (seed) => {
       const { scene } = await TwoRegions.start(undefined, seed);
@@ -228,7 +224,7 @@ describe('a misconfigured region', () => {
   });
 
   it(
-    'reports DuplicateName if it uses the name of another region, and does not change the operator epoch',
+    "reports DuplicateName if it has another region's name, and does not change the operator epoch",
     slow,
     async () => {
       const regions = await TwoRegions.start();

@@ -18,7 +18,7 @@ async function rounds(count: number): Promise<void> {
 }
 
 describe('the operator during a split', () => {
-  it('reports ranges, load and progress, and publishes each event once, even after a restart', async () => {
+  it('reports ranges, load and progress, and does not repeat events after an operator restart', async () => {
     scene.nodes.resharding.begin(split);
     await rounds(2);
     const { status } = await scene.cluster();

@@ -10,8 +10,8 @@ const crd = join(dirname(operator), 'crds', 'shortlink.dev_shortlinkclusters.yam
 const tables = ['condition-table.ts', 'event-table.ts'];
 
 /**
- * The source code that sets conditions and plans actions. The compiler already rejects a name that is missing from the
- * tables. This test finds table rows that the code does not use.
+ * The source code that sets conditions and plans actions. The compiler already rejects any name in this code that is
+ * missing from the tables. This test checks the reverse: it finds table rows that the code does not use.
  */
 const sources = globSync('src/{plan,ports,reconcile}/**/*.ts', { cwd: operator })
   .filter((path) => !/\.test\.ts$|\/testing\//.test(path) && !tables.some((table) => path.endsWith(table)))
