@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the generated files. With --check, it only reports files that are out of date.
+// Writes the generated files. With --check, writes nothing and reports the files that are out of date.
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { apiClientFiles } from './api-client.ts';
@@ -67,5 +67,5 @@ if (process.argv.includes('--check')) {
 } else {
   writeFiles(root, files);
   for (const path of orphans) rmSync(join(root, path));
-  console.log(`${files.length} files are fresh, ${stale.length} changed, ${orphans.length} removed`);
+  console.log(`generated ${files.length} files (${stale.length} changed), removed ${orphans.length} obsolete files`);
 }

@@ -13,8 +13,8 @@ function condition(type: string): string {
 }
 
 /**
- * Wraps a query so that it yields 0 if there are no clusters. While the operator has no leader, the query yields no
- * data, because the status of the clusters is stale.
+ * Wraps a query so that it yields 0 if there are no clusters. While the operator has no leader, the reported cluster
+ * status is stale, so the query yields no data.
  */
 function whileLeading(expr: string): string {
   return `(${expr} or vector(0)) and ${leaders} > 0`;

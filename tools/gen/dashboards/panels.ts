@@ -24,7 +24,10 @@ interface Health {
   readonly below?: number;
   /** A query that returns a result when the measured feature is disabled. The tile is then green. */
   readonly disabledIf?: string;
-  /** A query that returns a result when nodes in another region report the value instead. */
+  /**
+   * A query that returns a result when the metric is reported only in another region. The tile then shows "In another
+   * region".
+   */
   readonly elsewhereIf?: string;
 }
 
@@ -77,7 +80,10 @@ export function health(
   };
 }
 
-/** A graph of a small, fixed set of series. Use `highest` or `lowest` for series per pod, shard or cluster. */
+/**
+ * A graph of a small, fixed set of series. If there is one series per pod, shard or cluster, use `highest` or `lowest`
+ * instead.
+ */
 export function lines(title: string, unit: Unit, queries: readonly Query[], help?: string): Panel {
   return {
     title,
@@ -102,7 +108,10 @@ export function lowest(title: string, unit: Unit, [expr, legend]: Query, help?: 
   return lines(`${title} (bottom ${rankedSeries})`, unit, [[`bottomk(${rankedSeries}, ${expr})`, legend]], help);
 }
 
-/** One lane per condition. The colours are neutral, because True is good for some conditions and bad for others. */
+/**
+ * A timeline with one row per condition. The colours are neutral, because True is good for some conditions and bad for
+ * others.
+ */
 export function conditionTimeline(title: string, [expr, legendFormat]: Query): Panel {
   const options = {
     '1': { text: 'True', color: 'blue' },

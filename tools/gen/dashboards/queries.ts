@@ -19,7 +19,7 @@ export function totalRate(series: string): string {
   return `sum(rate(${series}[$__rate_interval]))`;
 }
 
-/** Returns a query for a histogram quantile. `name` omits the `_bucket` suffix. */
+/** Returns a query for a histogram quantile. `name` is the metric name without the `_bucket` suffix. */
 export function quantile(
   q: number,
   name: string,
@@ -30,8 +30,8 @@ export function quantile(
 }
 
 /**
- * Returns a query for the fraction of a counter's events that also match `chosen`. The query yields 0 if there are no
- * events.
+ * Returns a query for a ratio: of the events selected by `matchers`, the fraction that also match `chosen`. The query
+ * yields 0 if there are no events.
  */
 export function share(name: string, matchers: string, chosen: string, window = '$__rate_interval'): string {
   const all = `sum(rate(${name}{${matchers}}[${window}]))`;
