@@ -17,8 +17,8 @@ afterEach(async () => {
 
 const problem = (kind: string, status: number) => ({ type: `https://shortlink.dev/problems/${kind}`, status });
 
-describe('links', () => {
-  test('can be created, read, updated and deleted', async () => {
+describe('link endpoints', () => {
+  test('a link can be created, read, updated and deleted', async () => {
     const body = {
       url: 'HTTPS://example.org/a',
       code: 'Team/Page',
@@ -57,7 +57,7 @@ describe('links', () => {
     });
   });
 
-  test('exactly one of 1,000 concurrent creates of the same code succeeds', { tags: ['slow'] }, async () => {
+  test('if 1,000 concurrent requests create the same code, exactly one succeeds', { tags: ['slow'] }, async () => {
     const responses = await Promise.all(
       Array.from({ length: 1000 }, (_, i) =>
         api.request('POST', '/api/v1/links', { body: { url: `${url}/${i}`, code: 'one' } }),
@@ -110,7 +110,7 @@ describe('links', () => {
     expect((await api.request('DELETE', '/api/v1/links/c', { headers: { 'if-match': '"1"' } })).status).toBe(412);
   });
 
-  test('Idempotency-Key replays the first response and rejects a different request', async () => {
+  test('reusing an Idempotency-Key replays the first response, or fails if the request differs', async () => {
     const headers = { 'idempotency-key': 'k' };
     const first = await api.request('POST', '/api/v1/links', { body: { url }, headers });
     expect((await api.request('POST', '/api/v1/links', { body: { url }, headers })).body).toEqual(first.body);
@@ -162,7 +162,7 @@ async function sendThenRead(text: string): Promise<string> {
 }
 
 describe('HTTP details', () => {
-  test('HEAD returns the headers of GET', async () => {
+  test('HEAD returns the same headers as GET', async () => {
     await api.request('POST', '/api/v1/links', { body: { url, code: 'a' } });
     for (const path of ['/openapi.json', '/api/v1/links/a', '/api/v1/links/none']) {
       const [get, head] = [await api.request('GET', path), await api.request('HEAD', path)];
@@ -173,7 +173,7 @@ describe('HTTP details', () => {
     expect((await api.request('HEAD', '/api/v1/links:batch')).status).toBe(405);
   });
 
-  test('absolute request targets and any Host are accepted', async () => {
+  test('the server accepts absolute request targets and any Host header', async () => {
     const get = (target: string, host: string) =>
       sendThenRead(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
     expect(await get('http://go.example.com/openapi.json?x', 'a')).toMatch(/^HTTP\/1\.1 200 /);
@@ -186,7 +186,7 @@ describe('HTTP details', () => {
     ['POST /api/v1/links:batch', 'application/json', 413],
     ['POST /api/v1/links:batch', 'text/plain', 415],
     ['POST /openapi.json', 'application/json', 405],
-  ])('a client that sends a 20 MB body can still read the response (%s, %s, status %i)', async (line, type, status) => {
+  ])('if a 20 MB body is sent to %s as %s, the client can still read the %i response', async (line, type, status) => {
     const fields = `Host: a\r\nAuthorization: Bearer ${apiToken}\r\nContent-Type: ${type}\r\nContent-Length: 20000000`;
     const response = await sendThenRead(`${line} HTTP/1.1\r\n${fields}\r\n\r\n${' '.repeat(20_000_000)}`);
     expect(response).toMatch(new RegExp(`^HTTP/1\\.1 ${status} [^]*"status":${status}`));
@@ -333,8 +333,8 @@ test('the idle timeout of connections is configurable', async () => {
   await longTimeout.server.close();
 });
 
-describe('drain', () => {
-  test('completes requests in flight, closes idle connections and accepts no new ones', async () => {
+describe('connection handling', () => {
+  test('a drain completes in-flight requests, closes idle connections and rejects new connections', async () => {
     const gate = Promise.withResolvers<void>();
     api.shards.gate = gate.promise;
     const port = Number(new URL(api.origin).port);
@@ -353,7 +353,7 @@ describe('drain', () => {
     await expect(fetch(api.origin)).rejects.toThrow('fetch failed');
   });
 
-  test('does not wait for the body of a rejected request', async () => {
+  test('a drain does not wait for the body of a rejected request', async () => {
     const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
     socket.write('POST /openapi.json HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nbegin');
     await new Promise((resolve) => socket.once('data', resolve));

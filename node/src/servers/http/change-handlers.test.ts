@@ -80,35 +80,40 @@ it('a transaction changes a link, a key and streams atomically', async () => {
 });
 
 it.each<[string, number, string, unknown]>([
-  ['a code that is in use', 409, 'parts[1].code', { createLink: { code: 'old', url } }],
-  ['a stream that does not exist', 404, 'parts[1]', { deleteStream: { stream: '{old}.no' } }],
-  ['a fence of another writer', 412, 'parts[1]', { appendStream: { stream: '{old}', messages: [], fence: 'x' } }],
+  ['creates a code that is in use', 409, 'parts[1].code', { createLink: { code: 'old', url } }],
+  ['deletes a stream that does not exist', 404, 'parts[1]', { deleteStream: { stream: '{old}.no' } }],
+  ['has the wrong fence', 412, 'parts[1]', { appendStream: { stream: '{old}', messages: [], fence: 'x' } }],
   [
-    'a content type that differs from that of the stream',
+    'has the wrong content type for the stream',
     409,
     'parts[1]',
     { appendStream: { stream: '{old}', messages: ['x'], contentType: 'text/plain' } },
   ],
   [
-    'a repeated batch',
+    'repeats a producer sequence number',
     409,
     'parts[1].producer',
     { appendStream: { stream: '{old}', messages: [1], producer: { id: 'p', epoch: 0, sequence: 0 } } },
   ],
-  ['another name in the same shard', 422, 'parts[1]', { putKey: { key: 'old2', value: '' } }],
-  ['a stream with its own routing key', 422, 'parts[1]', { appendStream: { stream: 'old', messages: [1] } }],
-  ['a URL with a forbidden scheme', 422, 'parts[1].url', { updateLink: { code: 'old', url: 'javascript:alert(1)' } }],
-  ['a link without a code', 422, 'parts[1].code', { createLink: { url } }],
-  ['an unknown field', 422, 'parts[1].updateLink.uri', { updateLink: { code: 'old', uri: url } }],
+  ['has a different routing key in the same shard', 422, 'parts[1]', { putKey: { key: 'old2', value: '' } }],
+  ['names a stream with a different routing key', 422, 'parts[1]', { appendStream: { stream: 'old', messages: [1] } }],
   [
-    'a negative number',
+    'sets a URL with a forbidden scheme',
+    422,
+    'parts[1].url',
+    { updateLink: { code: 'old', url: 'javascript:alert(1)' } },
+  ],
+  ['creates a link without a code', 422, 'parts[1].code', { createLink: { url } }],
+  ['has an unknown field', 422, 'parts[1].updateLink.uri', { updateLink: { code: 'old', uri: url } }],
+  [
+    'has a negative expectedNumber',
     422,
     'parts[1].appendStream.expectedNumber',
     { appendStream: { stream: '{old}', messages: [], expectedNumber: -1 } },
   ],
-  ['two requests in one part', 422, 'parts[1]', { deleteLink: { code: 'old' }, deleteKey: { key: 'old' } }],
-  ['a part of an unknown type', 422, 'parts[1]', { toString: {} }],
-])('the error identifies the rejected operation: %s', async (_what, status, field, part) => {
+  ['contains two requests', 422, 'parts[1]', { deleteLink: { code: 'old' }, deleteKey: { key: 'old' } }],
+  ['has an unknown type', 422, 'parts[1]', { toString: {} }],
+])('if an operation %s, the error identifies that operation', async (_what, status, field, part) => {
   const producer = { id: 'p', epoch: 0, sequence: 0 };
   await api.request('POST', '/api/v1/links', { body: { code: 'old', url } });
   await change([{ appendStream: { stream: '{old}', messages: [1], create: true, producer } }]);
@@ -121,7 +126,7 @@ it('rejects a body that is not an array, is empty or is too long', async () => {
     expect(await change(body)).toMatchObject({ status: 422 });
 });
 
-it('requires the feature level of streams', async () => {
+it('transactions require feature level 3, which introduces streams', async () => {
   api.shards.level = 2;
   const response = await change([{ putKey: { key: 'a', value: '' } }]);
   api.shards.level = 3;
