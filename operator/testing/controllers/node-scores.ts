@@ -6,7 +6,9 @@ import type { Pod } from '../kinds/workloads.ts';
 import { matchesSelector } from '../server/label-selector.ts';
 import type { LabelSelector } from '../server/label-selector.ts';
 
-/** A pod and its node. If the pod is not bound yet, this is the node selected for its volume. */
+/**
+ * A pod and its node. For a pod that is not bound yet, `nodeName` is the node that was selected for the pod's volume.
+ */
 export interface Placed {
   readonly pod: Pod;
   readonly nodeName: string | undefined;
@@ -30,8 +32,10 @@ export function nodeScores(pod: Pod, context: ScoringContext): (node: NodeObject
 }
 
 /**
- * Scores nodes by the pod's soft topology spread constraints. If the pod has no constraints, scores them by zone and
- * host. If a node lacks the topology label of one of the pod's own soft constraints, it scores 0 (initPreScoreState in
+ * Scores nodes by the pod's soft topology spread constraints. A pod that declares no constraints is spread by zone and
+ * host.
+ *
+ * A node scores 0 if it lacks a topology label that a declared soft constraint uses (initPreScoreState in
  * pkg/scheduler/framework/plugins/podtopologyspread/scoring.go of Kubernetes).
  */
 function spreadScores(pod: Pod, { nodes, placed }: ScoringContext): (node: NodeObject) => number {

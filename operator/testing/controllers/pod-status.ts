@@ -12,7 +12,10 @@ export interface Observed {
   readonly state: JsonMap;
 }
 
-/** Updates the given conditions and leaves the rest. A transition time changes only when the status changes. */
+/**
+ * Updates the given conditions and keeps the others. A condition's transition time changes only when its status
+ * changes.
+ */
 export function withConditions(
   old: readonly Condition[],
   changes: readonly Pick<Condition, 'type' | 'status' | 'reason' | 'message'>[],
@@ -32,7 +35,10 @@ function flag(value: boolean): string {
   return value ? 'True' : 'False';
 }
 
-/** Returns the status that the kubelet writes. `Ready` requires ready containers and all readiness gates. */
+/**
+ * Returns the status that the kubelet writes. A pod is `Ready` only if its containers are ready and all of its
+ * readiness gates are True.
+ */
 export function podStatus(pod: Pod, seen: Observed, nowMs: number): PodStatus {
   const old = pod.status?.conditions ?? [];
   const gates = (pod.spec.readinessGates ?? []).map((gate) => gate.conditionType);

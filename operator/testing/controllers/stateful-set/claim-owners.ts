@@ -10,8 +10,8 @@ import { claimNames } from './identity.ts';
 
 /**
  * Implements `persistentVolumeClaimRetentionPolicy` with owner references, so that the garbage collector deletes the
- * claims. If a claim must be deleted with the StatefulSet, the StatefulSet owns it. If it must be deleted in a
- * scale-down, its pod owns it.
+ * claims. The StatefulSet owns the claims that must be deleted with it. A pod owns its claims if a scale-down must
+ * delete them.
  */
 export function keepClaimOwners(
   client: CoreClient,

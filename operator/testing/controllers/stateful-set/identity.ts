@@ -17,7 +17,7 @@ export function podName(set: StatefulSet, ordinal: number): string {
   return `${set.metadata.name}-${ordinal}`;
 }
 
-/** Returns the ordinal of a pod; undefined when the name does not belong to the set. */
+/** Returns the ordinal in a pod's name, or undefined if the name does not belong to the StatefulSet. */
 export function ordinalOf(set: StatefulSet, name: string): number | undefined {
   const prefix = `${set.metadata.name}-`;
   const rest = name.startsWith(prefix) ? name.slice(prefix.length) : '';

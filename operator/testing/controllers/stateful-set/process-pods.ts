@@ -65,7 +65,7 @@ function processReplica(observed: ObservedSet, ordinal: number): 'next' | 'wait'
 }
 
 /**
- * Creates missing claims. Returns false while an old claim with the same name is being deleted, because a pod must not
+ * Creates missing claims. Returns false while one of the pod's existing claims is being deleted, because a pod must not
  * get a volume that is about to disappear.
  */
 function createClaims(observed: ObservedSet, ordinal: number): boolean {
@@ -79,8 +79,9 @@ function createClaims(observed: ObservedSet, ordinal: number): boolean {
 }
 
 /**
- * Creates a pod and returns whether the creation succeeded. If the pod is rejected, for example by a quota, the only
- * report is an event on the StatefulSet (`recordPodEvent` in pkg/controller/statefulset/stateful_pod_control.go).
+ * Creates a pod and returns whether the creation succeeded. If the pod is rejected, for example by a quota, the failure
+ * is reported only as an event on the StatefulSet (`recordPodEvent` in
+ * pkg/controller/statefulset/stateful_pod_control.go).
  */
 function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
   const { client, set } = observed;
@@ -99,8 +100,8 @@ function tryCreatePod(observed: ObservedSet, ordinal: number): boolean {
 function createPod(observed: ObservedSet, ordinal: number): boolean {
   const { client, set } = observed;
   if (!createClaims(observed, ordinal)) return false;
-  // Another pod may have the same name without being controlled by the StatefulSet. The new pod cannot be created while
-  // that pod exists.
+  // The name may be taken by a pod that the StatefulSet does not control. In that case, the new pod cannot be created
+  // yet.
   const name = newPod(set, set.spec.template, ordinal, '').metadata.name;
   if (client.get(pods, { namespace: set.metadata.namespace, name }) !== undefined) return false;
   const revision = needsCurrent(observed, ordinal) ? observed.current : observed.update;
@@ -111,7 +112,7 @@ function createPod(observed: ObservedSet, ordinal: number): boolean {
 }
 
 /**
- * Returns whether a recreated pod keeps the current revision. It does if its ordinal is below the partition of a
+ * Returns true if a recreated pod must keep the current revision because its ordinal is below the partition of a
  * rolling update.
  */
 function needsCurrent(observed: ObservedSet, ordinal: number): boolean {
