@@ -33,7 +33,7 @@ function opening() {
   return { connections, closed, living, tokens };
 }
 
-it('opens one connection per cluster, which always uses the latest version of the cluster object', () => {
+it('opens one connection per cluster, and each connection uses the latest version of its cluster object', () => {
   const { connections, tokens } = opening();
   const connection = connections.of(cluster('a'));
   expect(tokens[0]?.()).toBeUndefined();

@@ -20,7 +20,7 @@ it('truncates strings to their maxLength and leaves other values unchanged', () 
   });
 });
 
-it('if a status quotes a scheduler message with 120 taints, truncates the message so that the status is valid', () => {
+it('if a status contains an overlong scheduler message, truncation makes the status valid', () => {
   const status = { plan: { step: 'wait', waitingFor: 'x'.repeat(7112) } };
   const schema = shortLinkClusterSchema.properties?.['status'] ?? {};
   expect(schemaProblems(schema, status)).not.toEqual([]);

@@ -26,39 +26,39 @@ const schema: Schema = {
   },
 };
 
-describe('defaults', () => {
-  test('fill in absent fields, recursively', () => {
+describe('withDefaults', () => {
+  test('fills in absent fields recursively', () => {
     expect(withDefaults(schema, {})).toEqual({ count: 3, outer: { inner: 'a' } });
   });
 
-  test('preserve given values, including falsy ones', () => {
+  test('preserves given values, including falsy ones', () => {
     const given = { count: 0, outer: { inner: '', other: 'x' } };
     expect(withDefaults(schema, given)).toEqual(given);
   });
 
-  test('replace null, as the API server does', () => {
+  test('replaces null with the default, as the API server does', () => {
     expect(withDefaults(schema, { count: null, list: undefined, outer: { inner: null } })).toEqual({
       count: 3,
       outer: { inner: 'a' },
     });
   });
 
-  test('drop a null without a default, unless the field is nullable', () => {
+  test('drops a null field that has no default, unless the field is nullable', () => {
     const nulls: Schema = { properties: { name: { type: 'string' }, value: { type: 'string', nullable: true } } };
     expect(withDefaults(nulls, { name: null, value: null })).toEqual({ value: null });
   });
 
-  test('do not create an object that has no default of its own', () => {
+  test('does not create an object that has no default of its own', () => {
     expect(withDefaults(schema, {})).not.toHaveProperty('absent');
     expect(withDefaults(schema, { absent: {} })).toHaveProperty('absent', { inner: 'b' });
   });
 
-  test('apply to list items and map values', () => {
+  test('applies defaults to list items and map values', () => {
     const filled = withDefaults(schema, { list: [{}, { flag: true }], map: { one: {} } });
     expect(filled).toMatchObject({ list: [{ flag: false }, { flag: true }], map: { one: { size: '1Gi' } } });
   });
 
-  test('preserve unknown fields and values of the wrong type', () => {
+  test('preserves unknown fields and values of the wrong type', () => {
     expect(withDefaults(schema, { open: { a: null }, list: 'x', other: 1 })).toMatchObject({
       open: { a: null },
       list: 'x',
@@ -67,12 +67,12 @@ describe('defaults', () => {
     expect(withDefaults(schema, 'x')).toBe('x');
   });
 
-  test('are idempotent', () => {
+  test('is idempotent', () => {
     const once = withDefaults(schema, { list: [{}] });
     expect(withDefaults(schema, once)).toEqual(once);
   });
 
-  test('are copied rather than shared with the schema', () => {
+  test("returns a copy of each default instead of the schema's own object", () => {
     const filled = withDefaults(schema, {}) as { outer: object };
     expect(filled.outer).not.toBe(schema.properties?.['outer']?.default);
   });

@@ -16,7 +16,7 @@ test.each(globSync('**/*.yaml', { cwd: join(root, 'examples') }))('the example %
   expect(await validate(undefined, read(file))).toEqual([]);
 });
 
-test('in the multi-region example, the regions share their settings, and the US region joins through the EU pods', () => {
+test('in the multi-region example, both regions have the same settings, and the US region joins through EU pods', () => {
   const eu = storedCluster(read('multi-region/eu.yaml'));
   const us = storedCluster(read('multi-region/us.yaml'));
   for (const field of ['objectStore', 'backup', 'chunks', 'ring', 'links', 'limits'] as const)

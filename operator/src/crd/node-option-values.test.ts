@@ -20,7 +20,7 @@ function valuesOfSpec(spec: object): Readonly<Record<string, unknown>> {
 }
 
 describe('node options', () => {
-  test('contain only the object store settings for the minimal object', () => {
+  test('the minimal object sets only the object store options', () => {
     expect(valuesOf(readFixture(root, 'minimal.yaml'))).toEqual({
       'objectStore.url': 's3://bucket/prefix',
       'objectStore.endpoint': 'http://s3.example.com:7070',
@@ -28,7 +28,7 @@ describe('node options', () => {
     });
   });
 
-  test('are all set when every field differs from its default', () => {
+  test('if every field differs from its default, every option is set', () => {
     const values = valuesOf(readFixture(root, 'full.yaml'));
     expect(Object.keys(values)).toEqual(Object.values(nodeOptions));
     expect(values).toMatchObject({
@@ -43,7 +43,7 @@ describe('node options', () => {
     });
   });
 
-  test('are the same whether a field is omitted or set to its default value in any notation', () => {
+  test('setting a field to its default value, in any notation, is the same as omitting the field', () => {
     const written = {
       ring: { downAfter: '15000ms' },
       chunks: { sealAfterSize: '262144Ki' },

@@ -16,7 +16,7 @@ function problemsOf(written: unknown): string[] {
 }
 
 describe('a ShortLinkCluster', () => {
-  test('requires only the volume size and defaults everything else', () => {
+  test('requires only the volume size, and has defaults for the other fields', () => {
     const read = readCluster(least);
     if ('problems' in read) throw new Error(read.problems.map(formatSchemaProblem).join('; '));
     expect(read.cluster).toMatchObject({
@@ -52,7 +52,7 @@ describe('a ShortLinkCluster', () => {
     ['containers[0].args[1]', { containers: [{ name: 'node', args: ['--level', 1] }] }],
     ['initContainers[0].command[1]', { initContainers: [{ name: 'wait', command: ['sleep', 1] }] }],
     ['dnsConfig.options[0].value', { dnsConfig: { options: [{ name: 'ndots', value: 1 }] } }],
-  ])('requires quoted numbers in the pod template: %s', (where, spec) => {
+  ])('is rejected if the pod template has an unquoted number at %s', (where, spec) => {
     const written = { ...least, spec: { ...least.spec, podTemplate: { spec } } };
     expect(problemsOf(written)).toEqual([`spec.podTemplate.spec.${where}: 1 is not a string: write "1"`]);
   });

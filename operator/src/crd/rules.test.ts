@@ -40,7 +40,7 @@ const rules = schemas.flatMap(({ path, schema }) =>
 );
 
 describe('the rules of the CustomResourceDefinition', () => {
-  test('each have an accepted and a rejected test case, and every test case names a known rule', () => {
+  test('every rule has an accepted and a rejected test case, and every test case names a known rule', () => {
     const withCase = (isAccepted: boolean): string[] =>
       [
         ...new Set(
@@ -51,11 +51,11 @@ describe('the rules of the CustomResourceDefinition', () => {
     expect(withCase(false)).toEqual(rules.toSorted());
   });
 
-  test.each(cases)('accepted=$isAccepted for $name', async (one) => {
+  test.each(cases)('the validator returns accepted=$isAccepted for the case $name', async (one) => {
     expect(await caseProblem(one, validate)).toBeUndefined();
   });
 
-  test('are tested with update cases if and only if they use oldSelf', () => {
+  test('a rule is tested with updates if and only if it uses oldSelf', () => {
     const transitions = new Set(
       schemas.flatMap(({ path, schema }) =>
         (schema['x-kubernetes-validations'] ?? [])
@@ -117,8 +117,8 @@ describe('the fixtures', () => {
     const absent = schemas.filter(
       ({ path }) => path.startsWith('spec.') && !rejected.some((one) => path.startsWith(one)) && !isSet(full, path),
     );
-    // These fields cannot be set in the fixture: the rules allow only one source of certificates and one source of
-    // data, and only additional regions use `region.join`.
+    // The fixture cannot set these fields. The rules allow only one source of certificates and one source of data, and
+    // only additional regions use `region.join`.
     const exclusive = /^spec\.(tls\.secretRef|region\.join|bootstrap\.fromObjectStore\.backup)/;
     expect(absent.map(({ path }) => path).filter((path) => !exclusive.test(path))).toEqual([]);
   });

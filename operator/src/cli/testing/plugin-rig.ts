@@ -36,7 +36,7 @@ export class FakePodAccess implements PodAccess {
 
 const unexpected = async (): Promise<never> => Promise.reject(new Error('the test did not expect this call'));
 
-/** Runs the plugin against a scene's Kubernetes double. */
+/** Runs the kubectl plugin against the fake Kubernetes API of a `Scene`. */
 export class PluginRig {
   readonly pods = new FakePodAccess();
   readonly targets: KubeTarget[] = [];
@@ -54,7 +54,7 @@ export class PluginRig {
     this.clusterApi = scene.nodes;
   }
 
-  /** `line` is the text that follows `kubectl shortlink`. */
+  /** Runs one command. `line` is the text that follows `kubectl shortlink`. */
   async run(line: string): Promise<CliResult> {
     const out: string[] = [];
     const err: string[] = [];

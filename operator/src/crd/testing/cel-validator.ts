@@ -7,14 +7,14 @@ import type { DescribedSchema, Fields, Rule } from '../schema.ts';
 import { formatSchemaProblem, schemaProblems } from '../validate.ts';
 import type { RuleValidator } from './rule-cases.ts';
 
-/** A quantity in thousandths, so that `500m` of CPU compares as less than 1. */
+/** A Kubernetes quantity. It is stored in thousandths, so that a CPU value such as `500m` compares as less than 1. */
 class Quantity {
   readonly thousandths: number;
 
   constructor(text: string) {
     const plain = /^([0-9]+(?:\.[0-9]+)?)(m?)$/.exec(text);
     const bytes = plain === null ? quantityBytes(text) : Number(plain[1]);
-    if (bytes === undefined) throw new Error(`${text} is no quantity`);
+    if (bytes === undefined) throw new Error(`${text} is not a valid quantity`);
     this.thousandths = plain?.[2] === 'm' ? bytes : bytes * 1000;
   }
 }
@@ -32,8 +32,8 @@ function celEnvironment(): Environment {
 const environment = celEnvironment();
 
 /**
- * Checks objects like the API server: fills in defaults, checks the structural schema, then evaluates each rule on its
- * value.
+ * Validates objects as the API server does: fills in defaults, checks the structural schema, and then evaluates the CEL
+ * rules.
  */
 export function celValidator(schema: DescribedSchema): RuleValidator {
   return (before, after) => {

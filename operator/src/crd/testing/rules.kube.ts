@@ -29,8 +29,8 @@ afterAll(async () => {
   close();
 });
 
-describe('the rules of the CustomResourceDefinition, on the cluster of KUBECONFIG', () => {
-  test.each(readRuleCases(root))('accepted=$isAccepted for $name', async (one) => {
+describe('the rules of the CustomResourceDefinition, on the cluster that KUBECONFIG selects', () => {
+  test.each(readRuleCases(root))('the API server returns accepted=$isAccepted for the case $name', async (one) => {
     expect(await caseProblem(one, validate)).toBeUndefined();
   });
 });
