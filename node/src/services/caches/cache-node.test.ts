@@ -15,7 +15,7 @@ import { FakeMeta } from './testing/fake-meta.ts';
 
 type Deliver = () => Promise<CacheResponse>;
 
-/** Three nodes with the cache `c` on n0. Their monotonic clocks have different origins. */
+/** A three-node cluster in which n0 owns the cache `c`. Each node's monotonic clock has a different origin. */
 class Cluster {
   readonly time = new FakeTime();
   readonly meta = new FakeMeta();
@@ -97,7 +97,7 @@ class Cluster {
 }
 
 describe('the owner of a cache', () => {
-  it('does not serve a stale value if it is partitioned and a new owner has deleted that value', async () => {
+  it('while partitioned, does not serve a value that a new owner has deleted', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'session', 'secret');
     cluster.isolated.add('n0');
@@ -118,7 +118,7 @@ describe('the owner of a cache', () => {
     expect(cluster.cache.epoch).toBeGreaterThan(epoch);
   });
 
-  it('evicts entries before the cache is full if the node has less memory than the configured cache size', async () => {
+  it('evicts entries early if the node has less memory than the configured cache size', async () => {
     const cluster = await Cluster.start(2 ** 20);
     for (const key of ['a', 'b', 'c']) await cluster.call('n1', 'set', key, 'x'.repeat(400_000));
     expect(await cluster.call('n1', 'keys', '*')).toEqual(['b', 'c']);
@@ -211,7 +211,7 @@ describe('a handover', () => {
     expect([cluster.cache.owner, await cluster.call('n2', 'get', 'a')]).toEqual(['n2', '1']);
   });
 
-  it('is retried on a draining node, which keeps serving the cache until the handover succeeds', async () => {
+  it('is retried if it fails on a draining node, and that node serves the cache in the meantime', async () => {
     const cluster = await Cluster.start();
     await cluster.call('n0', 'set', 'a', '1');
     cluster.apply({ type: 'setNodeState', nodeId: 'n0', state: 'draining' });

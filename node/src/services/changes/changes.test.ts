@@ -25,7 +25,7 @@ function partsOf(n: number): readonly Change[] {
 }
 
 it.each([true, false])(
-  'at every bookmark, a watcher has seen either all or none of a transaction (local replica: %s)',
+  "at every bookmark, a watcher has seen all of a transaction's changes or none of them (local replica: %s)",
   async (here) => {
     const shards = new FakeShards(['i']);
     shards.hasReplicas = here;

@@ -15,12 +15,12 @@ test.each([
   ['America/Havana', '2024-11-03', '2024-11-03T04:00', 25],
   ['Pacific/Kiritimati', '2024-06-01', '2024-05-31T10:00', 24],
   ['Asia/Kathmandu', '2024-06-01', '2024-05-31T18:15', 24],
-])('in %s, %s starts at %s and has %i hours', (timeZone, day, start, hours) => {
+])('in the time zone %s, the day %s starts at %s UTC and has %i hours', (timeZone, day, start, hours) => {
   const { fromMs, starts } = periodOf({ from: date(day), to: date(day), interval: 'hour', timeZone }, later);
   expect([iso(fromMs), starts.length]).toEqual([start, hours]);
 });
 
-test('ends the period with the current local day, and ends the previous period at the same time of day', () => {
+test('extends the period to the end of the local day, but ends the previous period at the current time of day', () => {
   const query = { from: date('2024-06-01'), interval: 'day', timeZone: 'America/Los_Angeles' } as const;
   const { toMs, previous } = periodOf(query, Date.parse('2024-06-03T02:30Z'));
   expect([toMs, previous.fromMs, previous.toMs].map(iso)).toEqual([

@@ -18,7 +18,7 @@ test.each([
   },
 );
 
-test('below the feature level for clicks, only a newly formed cluster queues visits', () => {
+test('below the feature level that clicks require, queues visits only if the cluster is newly formed', () => {
   const upgraded = { ...defined(new FakeShards([]).map(), 'the map'), level: 3 };
   const formed = { ...upgraded, policy: { ...upgraded.policy, countsClicks: true } };
   expect(queuesVisits('auto', formed)).toBe(true);

@@ -49,7 +49,7 @@ function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
 
 const ones = (count: number): number[] => Array.from({ length: count }, () => 1);
 
-test('if a tag has more links than the limit, counts the most-clicked links and reports that links were omitted', async () => {
+test('if a tag has too many links, counts only the most-clicked links and reports the omission', async () => {
   const query = { tag: 'a', interval: 'day' } as const;
   expect((await serviceWith(ones(selectionLimits.links)).stats(query, options)).caveats).toEqual([]);
   expect(await serviceWith([...ones(selectionLimits.links), 500]).stats(query, options)).toMatchObject({
@@ -58,14 +58,14 @@ test('if a tag has more links than the limit, counts the most-clicked links and 
   });
 });
 
-test('reports the top links as incomplete only if an unread link could be one of them', async () => {
+test('reports the top links as incomplete only if a link that was not read could rank among them', async () => {
   const service = serviceWith([...ones(selectionLimits.links + 5), 500, 8]);
   const top = async (count: number) => service.stats({ top: count, interval: 'day' }, options);
   expect(await top(2)).toMatchObject({ topLinks: [{ clicks: 500 }, { clicks: 8 }], caveats: [] });
   expect((await top(3)).caveats).toEqual(['topLinksIncomplete']);
 });
 
-test('if a period exceeds the retention, adds a caveat for the current period or omits the previous period', async () => {
+test('adds a caveat if the current period exceeds the retention, and omits a previous period that exceeds it', async () => {
   const stats = async (days: number) => {
     const from = { ms: todayMs - (days - 1) * dayMs, isDate: true };
     return serviceWith([1], 9).stats({ from, interval: 'day', includePrevious: true }, options);

@@ -59,7 +59,7 @@ describe('SCAN', () => {
     return page as [string, string[]];
   };
 
-  it('returns every key that exists throughout the scan, even if other keys are deleted and the owner changes', () => {
+  it('returns every key that exists throughout the scan, despite deletions of other keys and an owner change', () => {
     const permanent = Array.from({ length: 50 }, (_, i) => `lasting ${i}`);
     let store = new CacheStore(2 ** 20);
     for (const one of permanent.flatMap((name) => [name, `passing ${name}`])) store.set(one, '', Infinity);
