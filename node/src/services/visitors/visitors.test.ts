@@ -58,7 +58,7 @@ test.each([
   expect(classify([`User-Agent: ${userAgent} examplebot`]).kind).toBe('bot');
 });
 
-test('a submitted form has no referrer', () => {
+test('ignores the Referer header of a POST request', () => {
   const fields = ['Referer: https://s.example/a'];
   expect(classify(fields, 'POST')).toMatchObject({ hasReferrer: false, referrerHost: undefined });
   expect(classify(fields)).toMatchObject({ hasReferrer: true, referrerHost: 's.example' });
@@ -79,14 +79,14 @@ test.each([
   expect([...matching, ...others].filter((tag) => tags.includes(tag))).toEqual(matching);
 });
 
-test('HEAD requests and prefetches by a browser are not clicks', () => {
+test('HEAD requests and browser prefetches do not count as clicks', () => {
   const agent = `User-Agent: ${userAgents.chrome}`;
   expect(classify([agent], 'HEAD').kind).toBe('bot');
   expect(classify([agent, 'Sec-Purpose: prefetch;prerender']).kind).toBe('preview');
   expect(classify([`User-Agent: ${userAgents.slack}`], 'HEAD').kind).toBe('preview');
 });
 
-test('passes all X-Forwarded-For headers to the geolocator in order, and ignores look-alike headers', () => {
+test('passes all X-Forwarded-For headers to the geolocator in order, and ignores headers with similar names', () => {
   const fields = ['X-Forwarded-For:a', 'Cookie: X-Forwarded-For:x', 'X-X-Forwarded-For:y', 'x-forwarded-for:b'];
   expect(classify(fields).country).toBe('peer|,a,b');
 });
@@ -103,7 +103,7 @@ test.each([
   ['https://=cmd|calc/', undefined],
   ['https://<script>alert(1)</script>/', undefined],
   ['example.com', undefined],
-])('the referrer %s has the host %s', (header, host) => {
+])('extracts the host from the referrer %s (expected: %s)', (header, host) => {
   expect(referrerHost(header)).toBe(host);
 });
 
@@ -124,6 +124,6 @@ test.each([
   ['/a?qr=other', false],
   ['/a?sqr', false],
   ['/qr', false],
-])('a request for %s counts as a QR code scan: %s', (target, isScan) => {
+])('checks whether a request for %s is a QR code scan (expected: %s)', (target, isScan) => {
   expect(classifier.classify(`GET ${target} HTTP/1.1\r\nReferer: /b?qr \r\n\r\n`, 'peer').isScan).toBe(isScan);
 });

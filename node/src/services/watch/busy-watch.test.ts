@@ -38,7 +38,7 @@ function newWorld(readMs = 20) {
   return { shards, time, dependencies, requests, watches: newWatchService({ ...dependencies, shards: slow }) };
 }
 
-/** Updates one key and adds a new key in each shard every 5 ms (four times per simulated read). Returns the writes. */
+/** Every 5 ms (four times per simulated read), updates one key and adds one key in each shard. Returns the writes. */
 async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWorld>, ms: number) {
   const kv = newKvService(dependencies);
   const written: { shard: number; index: number; key: string; value: string }[] = [];
@@ -54,7 +54,7 @@ async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWor
 }
 
 it.each([true, false])(
-  'bookmarks are exact under continuous writes (W-I1); local replicas: %s',
+  'under continuous writes, each bookmark matches the state that the client has received (W-I1; local replicas: %s)',
   { tags: ['slow'] },
   async (isLocal) => {
     const world = newWorld();
@@ -78,7 +78,7 @@ it.each([true, false])(
   },
 );
 
-it('watchers of a busy key share bookmark reads and receive no other keys', async () => {
+it('watchers of a busy key share the reads needed for bookmarks, and receive only that key', async () => {
   const world = newWorld();
   const clients = Array.from({ length: 100 }, () => new WatchingClient());
   for (const client of clients) client.connect(world.watches, { ...nothing, keys: [utf8('counter')] });
@@ -109,7 +109,7 @@ it('if a long initial listing finds no matches, it sends empty events to report 
   expect(requests.filter((type) => type === 'streams')).toHaveLength(6);
 });
 
-it('a stream listing is complete when a page has more matches than fit in one event', async () => {
+it('a stream listing is complete even if the matches on one page do not fit in one event', async () => {
   const { time, dependencies, watches } = newWorld();
   const streams = newStreamService(dependencies);
   for (let i = 0; i < 600; i++) await streams.append(`a.${i}`, { create, messages: [] }, options);
@@ -155,7 +155,7 @@ it('a watch of a busy stream receives bookmarks, even though appends also write 
   expect(client.events.map(({ type }) => type)).toContain('mark');
 });
 
-it('if a watched stream name starts with a byte order mark, it does not match the name without that mark', async () => {
+it('a leading byte order mark is not stripped from a watched stream name', async () => {
   const { time, dependencies, watches } = newWorld();
   await newStreamService(dependencies).append('x', { create, messages: [] }, options);
   const client = new WatchingClient();

@@ -38,7 +38,7 @@ it("if a change to another creator's link is rejected, the watcher receives no e
 });
 
 it.each(['connected', 'disconnected'])(
-  "below level 3, a deletion resets a %s watcher without revealing other creators' codes (W-I2)",
+  "below feature level 3, a deletion resets a %s watcher without revealing other creators' codes (W-I2)",
   async (where) => {
     const { shards, client, connect, write } = await newWorld();
     shards.level = 2;
@@ -55,7 +55,7 @@ it.each(['connected', 'disconnected'])(
   },
 );
 
-it("removes an expired link from its creator's watch when another creator reuses the code", async () => {
+it("if another creator reuses an expired link's code, the link is removed from the original creator's watch", async () => {
   const { shards, client, write } = await newWorld();
   await write(createLink('a', { creatorId: 'ann', expiresAtMs: shards.nowMs + 5000 }));
   expect(client.known.size).toBe(1);
@@ -70,7 +70,7 @@ const step = fc.record({
   lifeMs: fc.constantFrom(1, 3, 1000),
 });
 
-it("a watcher sees exactly its creator's links as they expire and codes are reused (W-I1)", async () => {
+it("while links expire and codes are reused, a watcher sees exactly the watched creator's links (W-I1)", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4 }), async (steps) => {
       const { shards, client, write } = await newWorld();

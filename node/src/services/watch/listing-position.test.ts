@@ -42,27 +42,24 @@ async function newWorld(interest: Interest) {
 }
 
 it.each([
-  ['keys before the range', colours, utf8('a'), ['colour/red']],
-  ['keys after the range', colours, utf8('d'), []],
-  ['streams before the pattern', news, utf8('a'), ['stream news.a']],
-  ['streams after the pattern', news, utf8('o'), []],
-  ['streams and is not UTF-8', news, Uint8Array.of(0xff), ['stream news.a']],
-  ['links and is too short', ofAnn, Uint8Array.of(1), ['/ann']],
-  ['links and is out of range', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
-  ['links and has no successor', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
-])(
-  'a forged token reveals only watched rows (W-I3), even if its listing position is among %s',
-  async (_, interest, after, received) => {
-    const { watch, hash } = await newWorld(interest);
-    const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
-    const client = await watch(encodeWatchToken(hash, new Map([[1, { index, listing: { done: 0, after } }]])));
-    expect(client.error).toBeUndefined();
-    expect([...client.known.keys()]).toEqual(received);
-    expect(client.events.at(-1)?.type).toBe('mark');
-  },
-);
+  ['a position before the key range', colours, utf8('a'), ['colour/red']],
+  ['a position after the key range', colours, utf8('d'), []],
+  ['a position before the matching streams', news, utf8('a'), ['stream news.a']],
+  ['a position after the matching streams', news, utf8('o'), []],
+  ['a stream position that is not UTF-8', news, Uint8Array.of(0xff), ['stream news.a']],
+  ['a link position that is too short', ofAnn, Uint8Array.of(1), ['/ann']],
+  ['a link position that is out of range', ofAnn, new Uint8Array(8).fill(0xff), ['/ann']],
+  ['the largest possible link position', ofAnn, Uint8Array.of(0, 0x1f, ...Array<number>(6).fill(0xff)), ['/ann']],
+])('if a forged token has %s, only watched rows are revealed (W-I3)', async (_, interest, after, received) => {
+  const { watch, hash } = await newWorld(interest);
+  const { index } = defined(decodeWatchToken(hash, (await watch()).token ?? '')?.get(1), 'position');
+  const client = await watch(encodeWatchToken(hash, new Map([[1, { index, listing: { done: 0, after } }]])));
+  expect(client.error).toBeUndefined();
+  expect([...client.known.keys()]).toEqual(received);
+  expect(client.events.at(-1)?.type).toBe('mark');
+});
 
-it('resume tokens contain only the names of matching streams, and still allow the listing to resume (W-I3)', async () => {
+it('a listing can resume from a token without the token revealing unwatched stream names (W-I3)', async () => {
   const { addStream, watch } = await newWorld(news);
   for (let i = 0; i < 2100; i++) await addStream(`news.payroll.s${i}`);
   await addStream('news.z');

@@ -8,7 +8,7 @@ import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ShardFeed } from './shard-feed.ts';
 import { FakeTime } from './testing/fake-time.ts';
 
-it('the feed does not claim to be up to date if an older response arrives after a newer one (W-I1)', async () => {
+it('if an older response arrives after a newer one, the feed does not claim to be up to date (W-I1)', async () => {
   const shards = new FakeShards();
   const time = new FakeTime();
   const kv = newKvService(fakeDependencies(shards));
@@ -44,7 +44,7 @@ it('the feed does not claim to be up to date if an older response arrives after 
   expect(feed.isWhole).toBe(false);
 });
 
-it("the feed requests changes from another node while the local replica is behind the feed's position", async () => {
+it("while the local replica is behind the feed's position, the feed fetches changes from another node", async () => {
   const shards = new FakeShards();
   const time = new FakeTime();
   const kv = newKvService(fakeDependencies(shards));

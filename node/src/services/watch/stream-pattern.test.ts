@@ -15,6 +15,6 @@ it.each([
   for (const name of yes) expect(name.startsWith(prefixOfPattern(pattern))).toBe(true);
 });
 
-it('only a name with a wildcard segment is a pattern', () => {
+it('a name is a pattern only if it has a wildcard segment', () => {
   expect(['a.b', '{a.*}', 'a*', 'a.*', '>'].map(isPattern)).toEqual([false, false, false, true, true]);
 });
