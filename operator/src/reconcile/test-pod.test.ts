@@ -39,7 +39,7 @@ describe('the helm test pod', () => {
     expect(status).toMatchObject({ replicas: 3, readyReplicas: 3 });
   });
 
-  it("runs the nodes' actual image if an admission webhook has rewritten it", async () => {
+  it("runs the nodes' actual image if an admission webhook has rewritten that image", async () => {
     const spec = { containers: [{ name: 'node', image: 'mirror/node:dev' }] };
     for (const name of ['links-0', 'links-1', 'links-2']) {
       const mirrored = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'default', name }, ...{ spec } };
@@ -55,7 +55,7 @@ describe('the helm test pod', () => {
     expect(await found()).toEqual({ images: ['proxy:1', 'shortlink/node:0.2.0'], phase: 'Pending' });
   });
 
-  it('is not modified if the chart values set its image', async () => {
+  it('is not modified if its image is set in the chart values', async () => {
     await runTest({});
     expect(await found()).toEqual({ images: ['proxy:1', 'shortlink/node:0.2.0'], phase: 'Pending' });
   });

@@ -163,7 +163,7 @@ describe('the status', () => {
     });
   });
 
-  it('names the next step and its reason', () => {
+  it('names the next step and the reason for that step', () => {
     const action = { kind: 'removeNode', nodeId: 'b' } as const;
     const plan: Plan = {
       ...idle,
@@ -182,16 +182,16 @@ describe('the status', () => {
 
 describe('conditions', () => {
   it.each([
-    ['a step that failed', { failure: 'could not delete pod links-1: forbidden' }, 'StepFailed', 'forbidden'],
-    ['a rejection', { plan: { ...idle, rejections: ['no room'] } }, 'Refused', 'No room.'],
-    ['a node that is unavailable', {}, 'NodeNotAlive', 'links-1'],
-  ] as const)('say why the cluster is degraded: %s', (_, change, reason, words) => {
+    ['a failed step', { failure: 'could not delete pod links-1: forbidden' }, 'StepFailed', 'forbidden'],
+    ['a rejected change', { plan: { ...idle, rejections: ['no room'] } }, 'Refused', 'No room.'],
+    ['an unavailable node', {}, 'NodeNotAlive', 'links-1'],
+  ] as const)('report that the cluster is degraded because of %s', (_, change, reason, words) => {
     const degraded = condition(status(change), 'Degraded');
     expect(degraded).toMatchObject({ status: 'True', reason });
     expect(degraded?.message).toContain(words);
   });
 
-  it('report whether a PodMonitor exists, and the reason if it is missing', () => {
+  it('report whether a PodMonitor exists and, if not, why', () => {
     const withPodMonitor = cluster({ monitoring: { podMonitor: { enabled: true } } });
     const monitored = (change: Partial<StatusInput>) => condition(status(change), 'Monitored');
     expect(monitored({})).toBeUndefined();
@@ -250,23 +250,23 @@ describe('conditions', () => {
       'WrongSchedule',
     ],
     ['with an upload backlog', objectStore, undefined, waiting(4), 'False', 'Behind'],
-    ['long after it was requested', objectStore, requested('2026-01-01T22:59:00Z'), waiting(1), 'False', 'Late'],
+    ['long after an upload request', objectStore, requested('2026-01-01T22:59:00Z'), waiting(1), 'False', 'Late'],
     [
-      'long after a request, if only newer data is waiting',
+      'long after an upload request, if all waiting data is newer than the request',
       objectStore,
       requested('2026-01-01T22:59:00Z'),
       waiting(1, Date.parse('2026-01-01T23:30:00Z')),
       'True',
       'Uploading',
     ],
-    ['soon after it was requested', objectStore, requested('2026-01-01T23:01:00Z'), waiting(1), 'True', 'Uploading'],
+    ['soon after an upload request', objectStore, requested('2026-01-01T23:01:00Z'), waiting(1), 'True', 'Uploading'],
     ['in normal operation', objectStore, undefined, waiting(3), 'True', 'Uploading'],
-  ] as const)('report upload health: %s', (_, spec, before, uploads, wanted, reason) => {
+  ] as const)('report upload health %s', (_, spec, before, uploads, wanted, reason) => {
     const message = condition(status({ cluster: cluster(spec, before), uploads }), 'UploadsHealthy');
     expect(message).toMatchObject({ status: wanted, reason });
   });
 
-  it("quote a node's object store error, unless so many uploads are waiting that the reason is Behind", () => {
+  it("quote a node's object store error, but report Behind instead if many uploads are waiting", () => {
     const message = 'export of generation 3 of shard 1: connect ECONNREFUSED';
     const nodes = clusterState.nodes.map((node) => (node.id === 'b' ? { ...node, objectStoreProblem: message } : node));
     const uploads = (count: number) =>

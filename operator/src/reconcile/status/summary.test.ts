@@ -14,7 +14,7 @@ function status(observed: Observed, spec: object = {}, change: Partial<StatusInp
   return { ...made, condition: (type: string) => made.conditions?.find((one) => one.type === type) };
 }
 
-/** Five pods, of which the last two are on a failed machine. */
+/** Returns the state of a cluster with five pods. The last two pods are on a failed machine. */
 function lostMachine(liveness: Liveness, brake = '', problem?: string): Observed {
   const pods = [0, 1, 2, 3, 4].map((i) => pod(i, i < 3 ? {} : { isReady: false, problem }));
   const nodes = [0, 1, 2, 3, 4].map((i) => node(i, i < 3 ? {} : { liveness }));
@@ -70,7 +70,7 @@ describe('the columns of kubectl get', () => {
     ['0/5', 'Not ready', observe(5, { pods: [], clusterState: undefined }), {}],
     ['5/5', 'Paused', observe(5), { paused: true }],
     ['0/0', 'Suspended', observe(5, { pods: [] }), { suspend: true }],
-  ])('show %s and "%s"', (readyPods, summary, observed, spec) => {
+  ])('show %s ready pods and the summary "%s"', (readyPods, summary, observed, spec) => {
     expect(status(observed, spec)).toMatchObject({ readyPods, summary });
   });
 });

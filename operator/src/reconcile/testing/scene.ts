@@ -65,7 +65,7 @@ export class Scene {
 
   async cluster(): Promise<ShortLinkCluster> {
     const found = await this.kubectl.get(clusters, { namespace, name }, never);
-    assert(found !== undefined, 'the cluster is there');
+    assert(found !== undefined, 'the ShortLinkCluster must exist');
     return found as ShortLinkCluster;
   }
 
@@ -89,7 +89,7 @@ export class Scene {
     await this.double.run(roundMs);
   }
 
-  /** Runs until the status has no plan and nothing changes. */
+  /** Runs rounds until the status has no plan and the nodes have stopped changing. */
   async settle(check: () => void = () => {}): Promise<ShortLinkCluster> {
     for (let round = 0, quiet = 0; round < 400; round++) {
       await this.round(check);
