@@ -13,7 +13,8 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /**
- * Runs the script with a fake npm. The fake reports `version`, and exits with `exitCode` when it is asked to install.
+ * Runs the script with a fake npm. The fake prints `version` for `--version`, and exits with `exitCode` for any other
+ * command.
  */
 function install(version: string, exitCode: number, env: NodeJS.ProcessEnv = {}) {
   const npm = join(directory, 'npm');
@@ -32,12 +33,12 @@ test('installs the packages with npm', () => {
   expect(install('10.9.0', 0)).toEqual({ status: 0, stderr: '' });
 });
 
-test('reports an npm that is too old to read the lock file', () => {
+test('reports an error if npm is too old to read the lock file', () => {
   const stderr = 'make: npm 6.14.18 cannot read package-lock.json: install Node.js 20 or newer\n';
   expect(install('6.14.18', 0)).toEqual({ status: 1, stderr });
 });
 
-test('mentions the proxy variable if npm fails, but does not print the proxy password', () => {
+test('if npm fails, the error names the proxy variable without revealing the proxy password', () => {
   expect(install('10.9.0', 1).stderr).toMatch(/^make: npm could not install the packages: see .*\n$/);
   const { stderr } = install('10.9.0', 1, { https_proxy: 'http://me:geheim@proxy' });
   expect(stderr).toMatch(/^make: npm could not .* the proxy in https_proxy: .*\n$/);

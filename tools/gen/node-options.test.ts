@@ -14,8 +14,8 @@ const crd = readCrd(dirname(dirname(import.meta.dirname)));
 const specs: Readonly<Record<string, OptionSpec>> = options;
 
 /**
- * Options that have no CRD field. For some, the pod or its mounted files determine the value. For the others, users
- * have no reason to change the value.
+ * Options that have no CRD field, either because the pod or its mounted files determine the value, or because users
+ * have no reason to change it.
  */
 const optionsWithoutField = [
   /^node\./,
@@ -35,7 +35,7 @@ const optionsWithoutField = [
   /^redirect\.stale/,
   // These options tune the buffering of counts, and can be set through the pod template.
   /^counters\./,
-  // Any origin is allowed, because watches require a token anyway.
+  // Watches require a token, so it is safe to allow any origin.
   /^live\.origins$/,
   // The Ingress and HTTPRoute templates route by path, so watches are not redirected.
   /^live\.publicUrl$/,
@@ -44,7 +44,7 @@ const optionsWithoutField = [
 function schemaAt(path: string): DescribedSchema {
   let at: DescribedSchema | undefined = crd;
   for (const name of path.split('.')) at = at?.properties?.[name];
-  if (at === undefined) throw new Error(`${path} is no field`);
+  if (at === undefined) throw new Error(`the CRD has no field ${path}`);
   return at;
 }
 
@@ -91,7 +91,7 @@ describe('node options', () => {
     'the field $path has the same default and limits as the option $name',
     ({ path, name }) => {
       const [schema, spec] = [schemaAt(path), specs[name]];
-      if (spec === undefined) throw new Error(`${name} is no option`);
+      if (spec === undefined) throw new Error(`there is no node option named ${name}`);
       // A field without a default corresponds to an option that defaults to the empty string.
       const fallback = toOptionValue(spec, schema.default) ?? (spec.default === '' ? '' : undefined);
       expect(fallback).toEqual(spec.default);
@@ -118,7 +118,7 @@ describe('node options', () => {
 /** Returns the validator of a string option, or of the items of a list option. */
 function checkOf(spec: OptionSpec | undefined): (text: string) => string | undefined {
   return (
-    (spec?.kind === 'string' || spec?.kind === 'list' ? spec.check : undefined) ?? (() => 'of an option with no check')
+    (spec?.kind === 'string' || spec?.kind === 'list' ? spec.check : undefined) ?? (() => 'the option has no validator')
   );
 }
 
@@ -138,7 +138,7 @@ describe('CRD string patterns', () => {
     'spec.links.blockedDestinations',
     'spec.webhooks.allowedNetworks',
     'spec.redirect.trustedProxies',
-  ] as const)('if the API server accepts a value for %s, a node also accepts it', (path) => {
+  ] as const)('every value of %s that the API server accepts is also valid for a node', (path) => {
     const schema = schemaAt(path);
     const { pattern = '', maxLength } = schema.items ?? schema;
     const check = checkOf(specs[nodeOptions[path]]);

@@ -37,7 +37,7 @@ test('a worker thread gets its own bundle, and paths that use import.meta.dirnam
   expect(readFileSync(join(directory, 'out/node/a-thread.mjs'), 'utf8')).not.toContain('’');
 });
 
-test('stack traces show function names, and also source lines if --enable-source-maps is set', async () => {
+test('stack traces show function names, and with --enable-source-maps they point to the original source', async () => {
   await bundle({
     'src/cli/main.ts': `import { Store } from '../store.ts';\nnew Store().open();`,
     'src/store.ts': `export class Store {\n  open(): void {\n    throw new Error(import.meta.dirname);\n  }\n}`,

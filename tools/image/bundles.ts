@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bundles the programs of the npm package and the images (ADR 0006). Each thread gets its own bundle, which contains
-// only the code that the thread can reach. The bundler finds the threads through the `new URL('….ts', import.meta.url)`
-// expressions that start them. Names and line breaks are preserved, so stack traces are readable without source maps.
+// Bundles the programs for the npm package and the container images (ADR 0006). Each thread gets its own bundle, which
+// contains only the code that the thread can reach. To find the threads, the bundler searches for `new URL('….ts',
+// import.meta.url)` expressions. Names and line breaks are preserved, so stack traces are readable without source maps.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
@@ -36,8 +36,8 @@ export async function bundleProgram(root: string, entry: string, dir: string): P
       input,
       platform: 'node',
       plugins: [relocate(root, entries)],
-      // Without this option, shared code moves into the entry chunk, and other chunks import it from there. If the
-      // entry chunk awaits one of those chunks, the result is a deadlock.
+      // Without this option, shared code moves into the entry chunk, and other chunks import it from there. The entry
+      // chunk then deadlocks if it awaits the import of such a chunk.
       preserveEntrySignatures: 'strict',
       onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
       output: outputOptions(root, dir, basename(input, '.ts')),
@@ -54,8 +54,8 @@ function outputOptions(root: string, dir: string, name: string): OutputOptions {
     entryFileNames: `${name}.mjs`,
     chunkFileNames: `${name}.[name].mjs`,
     comments: false,
-    // V8 keeps each script's source in memory. It uses two bytes per character unless the whole source is Latin-1, so
-    // the output is restricted to ASCII.
+    // V8 keeps each script's source in memory. A single character outside Latin-1 makes V8 use two bytes per character
+    // for the whole script, so the output is restricted to ASCII.
     minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     // Node.js reads source maps only with --enable-source-maps.
     sourcemap: true,
@@ -65,8 +65,8 @@ function outputOptions(root: string, dir: string, name: string): OutputOptions {
 }
 
 /**
- * Rewrites the paths that a module derives from its own location. Line numbers do not change, so the source map stays
- * valid.
+ * Returns a plugin that rewrites paths relative to a module's source file, so that they still resolve from the bundle.
+ * Line numbers do not change, so the source map stays valid.
  */
 function relocate(root: string, entries: Set<string>): Plugin {
   const rewrite = (code: string, id: string): string =>

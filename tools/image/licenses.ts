@@ -8,7 +8,7 @@ interface BundledPackage {
   readonly name: string;
   readonly version: string;
   readonly license: string;
-  /** The contents of its licence and notice files. */
+  /** The contents of the package's licence and notice files. */
   readonly texts: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export function licensesOf(modules: readonly string[]): string {
   return sections.join('\n');
 }
 
-/** Returns a CycloneDX document for vulnerability scanners. It lists the packages that contain these modules. */
+/** Returns a CycloneDX SBOM for vulnerability scanners. It lists the packages that the given modules belong to. */
 export function sbomOf(modules: readonly string[]): string {
   const components = packagesOf(modules).map(({ name, version, license }) => {
     const purl = `pkg:npm/${name.replace('@', '%40')}@${version}`;

@@ -12,9 +12,9 @@ const [directory = '', cpu = ''] = process.argv.slice(2);
 const name = `node-linux-${cpu}`;
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as Lock;
 const [, pinned] = Object.entries(packages).find(([path]) => path.endsWith(`node_modules/${name}`)) ?? [];
-if (pinned === undefined) throw new Error(`package-lock.json has no ${name}`);
+if (pinned === undefined) throw new Error(`package-lock.json has no entry for ${name}`);
 
-// npm allows the CPU to be overridden only for optional dependencies.
+// npm can install a package for a different CPU only if the package is an optional dependency.
 const wanted = { optionalDependencies: { [name]: pinned.version } };
 const lock = { lockfileVersion: 3, packages: { '': wanted, [`node_modules/${name}`]: pinned } };
 mkdirSync(directory, { recursive: true });

@@ -8,5 +8,6 @@ const [program, out] = process.argv.slice(2);
 if ((program !== 'node' && program !== 'operator') || out === undefined)
   throw new Error('usage: write-bundles.ts node|operator DIR');
 await (program === 'node' ? bundleNode : bundleOperator)(root, out);
-// The preload module is bundled too. As TypeScript, it would load the type stripper in every thread.
+// Bundle the preload module too. If it stayed a TypeScript file, every thread would have to load Node.js's type
+// stripper.
 await bundleProgram(root, 'tools/image/end-on-signal.ts', join(out, program));
