@@ -41,7 +41,7 @@ function normalize(value: Json | undefined): Json | undefined {
 export function dump(core: Core, skip: readonly string[] = []): Readonly<Record<string, Json | undefined>> {
   const out: Record<string, Json | undefined> = {};
   for (const { resource } of core.kinds) {
-    // Volumes are omitted because their names contain the UID of their claim.
+    // Volumes are omitted because each volume's name contains the UID of its claim.
     if (resource.plural === 'persistentvolumes' || skip.includes(resource.plural)) continue;
     for (const object of core.list(resource))
       out[`${resource.plural} ${placeOf(object)}`] = normalize(fieldsOf(object));

@@ -9,7 +9,7 @@ import type { Controller } from './controllers.ts';
 import { CoreClient } from './core-client.ts';
 import { selectedNodeAnnotation } from './scheduler.ts';
 
-/** Name of a provisioner that does not run. */
+/** The name of a provisioner that is not running. */
 export const absentProvisioner = 'absent.csi.example.com';
 
 /** Provisions and binds volumes, protects claims that are in use, and releases volumes whose claims are gone. */
@@ -103,7 +103,7 @@ export class VolumeController implements Controller {
   }
 
   /**
-   * Lets a claim's deletion finish once no pod uses it. An unscheduled pod does not count (`podUsesPVC` in
+   * Lets a claim's deletion finish when no pod uses the claim. Unscheduled pods are ignored (`podUsesPVC` in
    * pkg/controller/volume/pvcprotection/pvc_protection_controller.go).
    */
   #release(claim: PersistentVolumeClaim): void {

@@ -51,7 +51,7 @@ function grow(client: CoreClient, storage: string): void {
 }
 
 describe('volume expansion', () => {
-  test('waits for a running pod before it resizes the file system in online mode', async () => {
+  test('in online mode, the file system is not resized until a pod is running', async () => {
     const { double, client } = await setUp('online');
     expect(claim(client).status).toMatchObject({ phase: 'Bound', capacity: { storage: '1Gi' } });
     grow(client, '2Gi');
@@ -65,7 +65,7 @@ describe('volume expansion', () => {
     expect(claim(client).status).toMatchObject({ capacity: { storage: '2Gi' }, conditions: [] });
   });
 
-  test('does not start in offline mode until no pod uses the volume', async () => {
+  test('in offline mode, the volume does not grow while a pod uses it', async () => {
     const { double, client } = await setUp('offline');
     startPod(client);
     await double.settle();
@@ -80,7 +80,7 @@ describe('volume expansion', () => {
     expect(claim(client).status?.capacity?.storage).toBe('2Gi');
   });
 
-  test("records a failure in the claim's status, and then allows the requested size to be reduced", async () => {
+  test("if the expansion fails, the claim's status reports the failure, and the requested size can be reduced", async () => {
     const { double, client } = await setUp('fails');
     startPod(client);
     grow(client, '4Gi');

@@ -10,7 +10,7 @@ test('a run without a crash records the labels of its effects', async () => {
   expect(points.isCrashed).toBe(false);
 });
 
-test('a crash before an effect prevents it', async () => {
+test('if the process crashes before an effect, the effect does not run', async () => {
   const points = new CrashPoints({ index: 1, when: 'before' });
   const action = vi.fn<() => Promise<void>>(() => Promise.resolve());
   await points.around('a', action);
@@ -18,7 +18,7 @@ test('a crash before an effect prevents it', async () => {
   expect(action).toHaveBeenCalledTimes(1);
 });
 
-test("a crash after an effect replaces the effect's result or error with CrashedError", async () => {
+test("if the process crashes after an effect, the caller gets CrashedError instead of the effect's outcome", async () => {
   for (const outcome of [() => Promise.resolve(), () => Promise.reject(new Error('no'))]) {
     const points = new CrashPoints({ index: 0, when: 'after' });
     const action = vi.fn<() => Promise<void>>(outcome);

@@ -36,7 +36,10 @@ export class CrashPoints {
     return this.#isCrashed;
   }
 
-  /** Calls the listener once when the process crashes, so that it can abort work in progress. */
+  /**
+   * Calls the listener when the process crashes, so that the listener can abort work in progress. The listener is
+   * called only once.
+   */
   onCrash(listener: () => void): void {
     this.#listeners.add(listener);
   }

@@ -49,7 +49,7 @@ test('a non-idempotent step fails with an error that names the crash point', asy
   await expect(exploreCrashes(crashUnsafe)).rejects.toThrow('after effect 0 (create configmaps a)');
 });
 
-test('detects an operator that treats unfinished work as done', async () => {
+test('the exploration fails if an operator treats unfinished work as done', async () => {
   const forgetful = scenario(async ({ gateway, signal }) => {
     const found = await gateway.get(configMaps, { namespace, name: 'a' }, signal);
     if (found !== undefined) return;
