@@ -11,7 +11,7 @@ test.each([
   { setting: 'false', level: 4, policy: true, counts: false },
   { setting: 'true', level: 3, policy: true, counts: false },
 ] as const)(
-  'with clicks.enabled=$setting, feature level $level and countsClicks=$policy, counts clicks: $counts',
+  'with clicks.enabled=$setting, feature level $level and policy.countsClicks=$policy, the result is $counts',
   ({ setting, level, policy, counts }) => {
     const map = defined(new FakeShards([]).map(), 'the map');
     expect(countsClicks(setting, { ...map, level, policy: { ...map.policy, countsClicks: policy } })).toBe(counts);

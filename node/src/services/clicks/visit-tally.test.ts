@@ -93,7 +93,9 @@ test('the tally commits early when it holds too many links or referrers', () => 
   expect(amounts['visits']).toBeGreaterThan(8000);
 });
 
-/** Uses a real buffer whose shard is unavailable. `stored` returns the sums that a commit would store. */
+/**
+ * Starts a tally with a real buffer whose shard is unavailable. `stored` returns the sums that a commit would store.
+ */
 function startWithoutQuorum(maxBytes?: number) {
   const shards = new FakeShards();
   shards.failures.set(1, new ServiceError('unavailable', 'no quorum'));
@@ -114,7 +116,7 @@ function startWithoutQuorum(maxBytes?: number) {
   return { tally: start({ buffer }).tally, stored, counted };
 }
 
-test('if the buffer fills up, the overviews count only the accepted clicks, and other clicks count as dropped', () => {
+test('if the buffer fills up, rejected clicks are reported as dropped and are not added to the overviews', () => {
   const { tally, stored, counted } = startWithoutQuorum(20_000);
   const links = Array.from({ length: 300 }, (_, i) => linkOf(i));
   for (const [i, link] of links.entries()) {

@@ -38,7 +38,7 @@ async function kindOf(promise: Promise<unknown>): Promise<string> {
 }
 
 describe('keys', () => {
-  test('put, get and delete', async () => {
+  test('puts, gets and deletes a key', async () => {
     expect(await put('a', '1')).toMatchObject({ existed: false });
     expect(await put('a', '2')).toMatchObject({ existed: true });
     expect((await kv.get(utf8('a'), query)).row).toMatchObject({ version: 2 });
@@ -55,7 +55,7 @@ describe('keys', () => {
     expect(outcomes.sort()).toEqual(['ok', 'preconditionFailed ifRevision', 'preconditionFailed ifRevision']);
   });
 
-  test('a retry with the same idempotency key does not write again, and is rejected if its value differs', async () => {
+  test('a retry with the same idempotency key does not write again, and a retry with a different value is rejected', async () => {
     const keyed = { ...options, idempotencyKey: 'k' };
     const first = await kv.put({ key: utf8('a'), value: utf8('1') }, keyed);
     await put('a', '2');
@@ -105,17 +105,20 @@ describe('batched write requests', () => {
   ];
   const expected = [false, 'invalid key', false, 'preconditionFailed ifRevision', true, true, true, false];
 
-  test.each([1, 2])('get individual responses and keep their order at feature level %i', async (level) => {
-    shards.level = level;
-    expect(await responses(inputs)).toEqual(expected);
-    expect(await valueOf('a')).toBeUndefined();
-    expect(await valueOf('z')).toBe('1');
-    const writes = shards.calls.filter(({ type }) => type === 'write');
-    // From level 2, adjacent writes without a client idempotency key share a command.
-    expect(writes.map(({ shard }) => shard)).toEqual(level === 1 ? [1, 1, 1, 1, 1, 1, 3] : [1, 1, 1, 3]);
-  });
+  test.each([1, 2])(
+    'at feature level %i, each request gets its own response, and writes to a key are applied in order',
+    async (level) => {
+      shards.level = level;
+      expect(await responses(inputs)).toEqual(expected);
+      expect(await valueOf('a')).toBeUndefined();
+      expect(await valueOf('z')).toBe('1');
+      const writes = shards.calls.filter(({ type }) => type === 'write');
+      // At feature level 2 and above, adjacent writes share a command if they have no client idempotency key.
+      expect(writes.map(({ shard }) => shard)).toEqual(level === 1 ? [1, 1, 1, 1, 1, 1, 3] : [1, 1, 1, 3]);
+    },
+  );
 
-  test('to healthy shards succeed when another shard fails', async () => {
+  test('writes to healthy shards succeed when another shard fails', async () => {
     shards.failures.set(3, new ServiceError('unavailable', 'no leader'));
     expect(await responses([write('a', '1'), write('z', '1'), write('b', '1')])).toEqual([false, 'unavailable', false]);
   });
@@ -208,7 +211,7 @@ describe('range', () => {
     expect(await keysOf(5)).toEqual(all.slice(0, 5));
   });
 
-  test('rejects a malformed or wrong-direction cursor and an out-of-range limit', async () => {
+  test('rejects invalid cursors, an out-of-range limit and inverted range bounds', async () => {
     const forward = { reverse: false, keysOnly: false, limit: 1 };
     const { cursor } = await kv.range(forward, query);
     expect(await kindOf(kv.range({ ...forward, reverse: true, cursor }, query))).toBe('invalid cursor');

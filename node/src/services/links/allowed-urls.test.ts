@@ -65,46 +65,43 @@ const file = join(
   'urls/wpt-urltestdata.json',
 );
 
-describe.skipIf(!existsSync(file))(
-  `Web Platform Tests (skipped where ${'urls/wpt-urltestdata.json'} is missing)`,
-  () => {
-    const cases = existsSync(file)
-      ? (JSON.parse(readFileSync(file, 'utf8')) as (UrlCase | string)[]).filter((entry) => typeof entry !== 'string')
-      : [];
-    const absolute = cases.filter((entry) => entry.base === null);
+describe.skipIf(!existsSync(file))(`Web Platform Tests (skipped if${'urls/wpt-urltestdata.json'} is missing)`, () => {
+  const cases = existsSync(file)
+    ? (JSON.parse(readFileSync(file, 'utf8')) as (UrlCase | string)[]).filter((entry) => typeof entry !== 'string')
+    : [];
+  const absolute = cases.filter((entry) => entry.base === null);
 
-    test('rejects URLs that browsers cannot parse', () => {
-      const failures = absolute.filter((entry) => entry.failure === true);
-      expect(failures.length).toBeGreaterThan(100);
-      expect(failures.filter((entry) => parseDestination(entry.input, policy).ok).map((entry) => entry.input)).toEqual(
-        [],
-      );
-    });
+  test('rejects URLs that browsers cannot parse', () => {
+    const failures = absolute.filter((entry) => entry.failure === true);
+    expect(failures.length).toBeGreaterThan(100);
+    expect(failures.filter((entry) => parseDestination(entry.input, policy).ok).map((entry) => entry.input)).toEqual(
+      [],
+    );
+  });
 
-    test('normalizes accepted URLs as browsers do, idempotently', () => {
-      const taken = absolute
-        .map((entry) => ({ entry, result: parseDestination(entry.input, policy) }))
-        .filter(({ result }) => result.ok);
-      expect(taken.length).toBeGreaterThan(50);
-      for (const { entry, result } of taken) {
-        const url = result.ok ? result.url : '';
-        expect(url).toBe(entry.href);
-        expect(parseDestination(url, policy)).toEqual(result);
-      }
-    });
+  test('normalizes accepted URLs as browsers do, and a second normalization changes nothing', () => {
+    const taken = absolute
+      .map((entry) => ({ entry, result: parseDestination(entry.input, policy) }))
+      .filter(({ result }) => result.ok);
+    expect(taken.length).toBeGreaterThan(50);
+    for (const { entry, result } of taken) {
+      const url = result.ok ? result.url : '';
+      expect(url).toBe(entry.href);
+      expect(parseDestination(url, policy)).toEqual(result);
+    }
+  });
 
-    test('rejects a parsable HTTP URL only for control characters or credentials', () => {
-      const readable = absolute.filter((entry) => /^https?:/.test(entry.href ?? ''));
-      const reasons = readable
-        .map((entry) => parseDestination(entry.input, policy))
-        .flatMap((result) => (result.ok ? [] : [result.reason.split(',')[0]]));
-      expect(new Set(reasons)).toEqual(
-        new Set(['must not contain a control character', 'must not contain a user name or password']),
-      );
-    });
-  },
-);
+  test('rejects a parsable HTTP URL only if it contains control characters or credentials', () => {
+    const readable = absolute.filter((entry) => /^https?:/.test(entry.href ?? ''));
+    const reasons = readable
+      .map((entry) => parseDestination(entry.input, policy))
+      .flatMap((result) => (result.ok ? [] : [result.reason.split(',')[0]]));
+    expect(new Set(reasons)).toEqual(
+      new Set(['must not contain a control character', 'must not contain a user name or password']),
+    );
+  });
+});
 
-test('treats the host of the public URL as the service itself, unless that URL has a path', () => {
+test("treats the public URL's host as one of the service's own hosts, unless the URL has a path", () => {
   expect(['', 'https://go:8443/', 'https://example.com/s'].map(publicHosts)).toEqual([[], ['go:8443'], []]);
 });
