@@ -23,13 +23,16 @@ test.each([
   ['1.5E2', 150],
   ['1E', 1_000_000_000_000_000_000],
   ['1.Gi', 1_073_741_824],
-])('the quantity %s has %d bytes', (text, bytes) => {
+])('the quantity %s is %d bytes', (text, bytes) => {
   expect(quantityBytes(text)).toBe(bytes);
 });
 
-test.each(['1Gi', '1536Mi', '10G', '60Ti', '1001', '0'])('%s round-trips in its usual notation', (text) => {
-  expect(quantityText(quantityBytes(text) ?? -1)).toBe(text);
-});
+test.each(['1Gi', '1536Mi', '10G', '60Ti', '1001', '0'])(
+  'parsing and formatting the quantity %s returns the same text',
+  (text) => {
+    expect(quantityText(quantityBytes(text) ?? -1)).toBe(text);
+  },
+);
 
 test.each(['', 'Gi', '1 Gi', '1GiB', '-1Gi', '1e', '.5Gi', '1mi', '0x10'])('%j is not a byte quantity', (text) => {
   expect(quantityBytes(text)).toBeUndefined();
@@ -40,7 +43,7 @@ test.each([
   ['1000', '1000'],
   ['1.5Gi', '1610612736'],
   ['1.7Gi', '1825361101'],
-])('a volume of %s requests %s', (text, requested) => {
+])('a volume size of %s is requested as %s', (text, requested) => {
   expect(wholeBytes(text)).toBe(requested);
 });
 

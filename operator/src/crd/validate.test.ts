@@ -48,7 +48,7 @@ describe('a valid value', () => {
   });
 });
 
-describe('a validation problem', () => {
+describe('validation problems', () => {
   test.each([
     [{ size: '1GB' }, 'size: "1GB" is not a size, such as 512Ki, 64Mi or 1Gi'],
     [{ size: 10 }, 'size: 10 is not a string: write "10"'],
@@ -76,29 +76,29 @@ describe('a validation problem', () => {
     [{ open: { hostname: 1 } }, 'open.hostname: 1 is not a string: write "1"'],
     [{ open: [] }, 'open: [] is not an object'],
     [{ counts: 3 }, 'counts: is not a field of this resource; did you mean count?'],
-  ])('%j: %s', (fields, message) => {
+  ])('%j is rejected with the message: %s', (fields, message) => {
     expect(problems(fields)).toEqual([message]);
   });
 
-  test('lists the valid fields when none is similar', () => {
+  test('if no valid field resembles an unknown field, the message lists all valid fields', () => {
     expect(schemaProblems({ type: 'object', properties: { a: {}, b: {} } }, { zebra: 1 })).toEqual([
       { path: 'zebra', message: 'is not a field of this resource; valid fields are a, b' },
     ]);
   });
 
-  test('has no path if it concerns the root value', () => {
+  test('a problem with the root value has no path', () => {
     expect(schemaProblems(schema, 3).map(formatSchemaProblem)).toEqual(['3 is not an object']);
   });
 
-  test('is reported for a missing required field', () => {
+  test('a missing required field is reported', () => {
     expect(schemaProblems(schema, {})).toEqual([{ path: 'size', message: 'is required' }]);
   });
 
-  test('is reported for an unknown field, even if Object.prototype has a member with that name', () => {
+  test('an unknown field is reported even if Object.prototype has a member with the same name', () => {
     expect(problems({ constructor: 1 })).toEqual([expect.stringContaining('constructor: is not a field')]);
   });
 
-  test('is omitted once 50 problems have been reported', () => {
+  test('at most 50 problems are reported', () => {
     const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`x${i}`, i]));
     expect(problems(many)).toHaveLength(50);
   });
@@ -112,7 +112,7 @@ describe('the schema of the cluster', () => {
     ...(at.additionalProperties === undefined ? [] : patterns(at.additionalProperties)),
   ];
 
-  test('uses every pattern in patternWords, and all of its patterns compile in JavaScript', () => {
+  test('uses every pattern in patternWords, and contains only valid JavaScript patterns', () => {
     const all = patterns(shortLinkClusterSchema);
     expect(Object.keys(patternWords).filter((pattern) => !all.includes(pattern))).toEqual([]);
     for (const pattern of all) expect(() => new RegExp(pattern, 'u'), pattern).not.toThrow();

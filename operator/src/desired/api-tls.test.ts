@@ -35,19 +35,29 @@ describe('TLS ports on pods', () => {
     [true, 'of a later release', 'shortlink/node:0.2.0', formed],
     [true, 'of a development build', 'shortlink/node:0.2.0-dev', formed],
     [true, 'of a release with a two-digit minor version', 'shortlink/node:0.10.0', formed],
-    [true, 'without a version tag, in a new cluster', digest, undefined],
-    [false, 'without a version tag, while the leader runs 0.1', digest, formed],
-    [false, 'without a version tag, while a rollback to 0.1 is possible', digest, { ...formed, level: { current: 1 } }],
-    [true, 'without a version tag, once the feature level excludes 0.1', digest, { ...formed, level: { current: 2 } }],
-  ])('depend on the release: offersTls is %s for an image %s', (expected, _kind, image, status) => {
+    [true, 'without a version tag if the cluster is new', digest, undefined],
+    [false, 'without a version tag if the leader runs release 0.1', digest, formed],
+    [
+      false,
+      'without a version tag if a rollback to release 0.1 is possible',
+      digest,
+      { ...formed, level: { current: 1 } },
+    ],
+    [
+      true,
+      'without a version tag if the feature level rules out release 0.1',
+      digest,
+      { ...formed, level: { current: 2 } },
+    ],
+  ])('offersTls is %s for an image %s', (expected, _kind, image, status) => {
     expect(inputOf(image, {}, status).offersTls).toBe(expected);
   });
 
-  it('are not offered if certificates are disabled', () => {
+  it('if certificates are disabled, no TLS ports are offered', () => {
     expect(inputOf('shortlink/node:0.2.0', { mode: 'Disabled' }).offersTls).toBe(false);
   });
 
-  it('cause a restart when TLS becomes required, but not when TLS is merely offered', () => {
+  it('requiring TLS restarts the pods, but offering it does not', () => {
     const hashOf = (...given: Parameters<typeof inputOf>): string => podHash(inputOf(...given).pod);
     const [before, after] = [formed, { ...formed, level: { current: 2 } }];
     expect(hashOf(digest, {}, before)).toBe(hashOf(digest, {}, after));
@@ -55,7 +65,7 @@ describe('TLS ports on pods', () => {
     expect(hashOf(digest, { api: 'Required' }, after)).not.toBe(hashOf(digest, {}, after));
   });
 
-  it('are not offered by release 0.1, which keeps its plaintext ports even if TLS is required', () => {
+  it('release 0.1 has only plaintext ports, even if TLS is required', () => {
     const old = inputOf('shortlink/node:0.1.0', { api: 'Required' });
     expect([old.offersTls, old.pod.requiresTls]).toEqual([false, undefined]);
   });
@@ -64,13 +74,10 @@ describe('TLS ports on pods', () => {
     [undefined, '0.1.3'],
     [true, '0.2.0'],
     [true, undefined],
-  ])(
-    'follow the running version if the image has no version tag (requiresTls: %s, node version: %s)',
-    (expected, version) => {
-      const status = version === undefined ? formed : { ...formed, version };
-      expect(inputOf(digest, { api: 'Required' }, status).pod.requiresTls).toBe(expected);
-    },
-  );
+  ])('if the image has no version tag, requiresTls is %s when the reported node version is %s', (expected, version) => {
+    const status = version === undefined ? formed : { ...formed, version };
+    expect(inputOf(digest, { api: 'Required' }, status).pod.requiresTls).toBe(expected);
+  });
 });
 
 describe('the API Service', () => {
@@ -79,7 +86,7 @@ describe('the API Service', () => {
     return (spec['ports'] as readonly { readonly port: number }[]).map(({ port }) => port);
   };
 
-  it('has TLS ports, but if its type is LoadBalancer, it has them only when TLS is required', () => {
+  it('has TLS ports by default, except that a LoadBalancer Service has them only if TLS is required', () => {
     expect(portsOf({}, 'ClusterIP')).toEqual([80, 8082, 8084, 443, 8086, 8087]);
     expect(portsOf({}, 'LoadBalancer')).toEqual([80, 8082, 8084]);
     expect(portsOf({ api: 'Required' }, 'LoadBalancer')).toEqual([443, 8086, 8087, 80, 8082, 8084]);
@@ -95,7 +102,7 @@ describe('spec.services.api.resp', () => {
     [true, {}, [6379, 6380]],
     [true, { mode: 'Disabled' }, [6379]],
     [true, { api: 'Required' }, [6380]],
-  ])('set to %s, with the TLS settings %j, opens the ports %j', (resp, tls, expected) => {
+  ])('if the field is %s and the TLS settings are %j, the open RESP ports are %j', (resp, tls, expected) => {
     const input = inputOf(image, tls, undefined, { services: { api: { resp } } });
     for (const part of [containerPorts(input), portOptions(input), apiService(input), networkPolicy(input)])
       expect([6379, 6380].filter((port) => JSON.stringify(part).includes(String(port)))).toEqual(expected);

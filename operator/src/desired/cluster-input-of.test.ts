@@ -118,7 +118,7 @@ it("restoring in Adopt mode uses the cluster's own object store", () => {
   expect(inputOf(minimal()).rebuild).toBeUndefined();
 });
 
-it('the init container uses the options and credentials of spec.backup to restore a backup', () => {
+it('to restore a backup, the init container uses the options and credentials in spec.backup', () => {
   const backup = { url: 's3://backups/links', pathStyle: 'Never', credentialsSecretRef: { name: 'keys' } };
   const fromObjectStore = { url: backup.url, backup: 'latest', copy: true };
   const { spec } = podTemplate(inputOf(minimal({ backup, bootstrap: { fromObjectStore } })), { formed: false });

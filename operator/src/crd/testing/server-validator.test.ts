@@ -52,13 +52,13 @@ function invalid(message: string): KubeError {
 }
 
 describe('serverValidator', () => {
-  test('checks a new object with only a dry run', async () => {
+  test('checks a new object with a single dry run', async () => {
     const { problem, calls } = await request(created, invalid(created.message));
     expect(problem).toBeUndefined();
     expect(calls).toEqual(['dry run rules/links']);
   });
 
-  test('checks an update by creating the old object, making a dry run and deleting the object', async () => {
+  test('to check an update, creates the old object, applies the new one as a dry run, and cleans up', async () => {
     const { problem, calls } = await request(changed, invalid(changed.message));
     expect(problem).toBeUndefined();
     expect(calls).toEqual(['apply rules/links', 'dry run rules/links', 'delete rules/links']);

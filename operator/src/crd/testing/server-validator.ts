@@ -14,8 +14,8 @@ export const clusterResource: Resource = {
 const fieldManager = 'shortlink-rule-cases';
 
 /**
- * Validates objects against a real API server. It makes dry runs in a namespace that has no clusters. To check an
- * update, it briefly creates the old object, so no operator should be running.
+ * Validates objects with dry runs against a real API server. The namespace must contain no clusters. To check an
+ * update, the validator briefly creates the old object, so no operator should be running.
  */
 export function serverValidator(api: KubeApi, namespace: string, signal: AbortSignal): RuleValidator {
   const apply = async (object: Fields, dryRun: boolean): Promise<void> => {
