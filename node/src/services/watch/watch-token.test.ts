@@ -21,7 +21,7 @@ const position: fc.Arbitrary<ShardPosition> = fc.record({
   ),
 });
 
-describe('a token', () => {
+describe('a resume token', () => {
   it('round-trips every position', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 1, max: 2000 }), position), { maxLength: 50 }), (entries) => {
@@ -62,7 +62,7 @@ describe('a token', () => {
     expect(decodeWatchToken(hash, token)).toEqual(new Map([[1, { index: 7, listing: undefined }]]));
   });
 
-  it('is deliberately invalid if the listing position is too large to encode, which forces a reset', () => {
+  it('is made invalid to force a reset if the listing position is too large to encode', () => {
     const listing = { done: 1, after: new Uint8Array(3100) };
     const token = encodeWatchToken(hash, new Map([[1, { index: 7, listing }]]));
     expect(decodeWatchToken(hash, token)).toBeUndefined();

@@ -138,7 +138,7 @@ function setLink(code: string, at: number): Action {
     });
 }
 
-/** Changes the link and the key with the same name in one log entry. */
+/** In a single log entry, changes a link and a key that have the same name. */
 function setTogether({ key, value }: { readonly key: string; readonly value: number }): Action {
   return async ({ links, changes }) => {
     const before = await links.get(key, { timeoutMs: 1, consistency: 'linearizable' });

@@ -48,7 +48,7 @@ it('when a client moves to a lagging node, its bookmarks never go backwards (W-I
   expect(marks[1]).toBe(marks[0]);
 });
 
-it('resets a client whose position is beyond the log', async () => {
+it('a client is reset if its position is beyond the end of the log', async () => {
   const { time, put, hash, client, marks, newNode } = newWorld();
   await put('old');
   client.token = encodeWatchToken(hash, new Map([[1, { index: 1000, listing: undefined }]]));
@@ -95,7 +95,7 @@ it('a hung chunk read does not block other links or keys', async () => {
   other.close();
 });
 
-it("if a client receives a key before the first listing page and disconnects, it still learns of the key's deletion", async () => {
+it("if a key is sent before the listing starts, a reconnecting client still learns of the key's deletion", async () => {
   const { shards, time, put, remove, client, newNode } = newWorld();
   await put('old', 'cold');
   const unavailable = Promise.reject(new ServiceError('unavailable', 'the chunk is unavailable'));
@@ -172,7 +172,7 @@ it('one hung client among 1,000 does not delay the other clients or cause extra 
   expect(faulty.reads).toBe(healthy.reads);
 });
 
-it('if a resume token predates a shard split, the client is reset and drops the deleted keys', async () => {
+it('if a resume token predates a shard split, the client is reset and deleted keys disappear from its copy', async () => {
   const before = newWorld('m');
   const after = newWorld('g', 'm');
   const everything = { ...interest, keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
@@ -216,7 +216,7 @@ it('a bookmark immediately follows a reset, even with nothing to list', async ()
   expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
 });
 
-it('if a client kept receiving bookmarks during a long idle period, a burst of writes does not reset it', async () => {
+it('after a long idle period with regular bookmarks, a burst of writes does not reset the client', async () => {
   const { shards, time, put, client, newNode } = newWorld();
   shards.logOf(1).pageEntries = 2000;
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] });
@@ -250,7 +250,7 @@ it('the initial listing continues past a long run of deleted keys', { tags: ['sl
 });
 
 it.each([false, true])(
-  "if a client disconnects during a delayed shard's first page, it still learns of deletions (resumed: %s)",
+  "a client learns of deletions even if it disconnected during a delayed shard's first page (resumed: %s)",
   async (resumes) => {
     const { shards, time, put, remove, client, newNode } = newWorld('m');
     const all = { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };

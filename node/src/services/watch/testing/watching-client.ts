@@ -7,8 +7,10 @@ import type { Watch, WatchEvent } from '../watch.ts';
 import type { WatchService } from '../watches.ts';
 
 /**
- * A client's view of the data. Maps `/code` to a link's URL, `key` to the key's value, and `stream name` to the
- * stream's next message number.
+ * A client's copy of the watched data. The entries are:
+ * - for a link, `/<code>` and its URL;
+ * - for a key, `<key>` and its value;
+ * - for a stream, `stream <name>` and its next message number.
  */
 export type Known = Map<string, string>;
 
@@ -16,7 +18,7 @@ export type Known = Map<string, string>;
 export class WatchingClient {
   readonly known: Known = new Map();
   readonly events: WatchEvent[] = [];
-  /** Called at each bookmark with the client's view and the bookmark's token. */
+  /** Called at each bookmark with the client's copy of the data and the bookmark's token. */
   onMark: (known: Known, token: string) => void = () => {};
   token: string | undefined;
   error: unknown;
