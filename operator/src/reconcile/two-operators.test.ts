@@ -6,7 +6,7 @@ import { key, Scene } from './testing/scene.ts';
 
 describe('two operators that both act as the leader (K-I10)', () => {
   it(
-    'the cluster rejects the operator with the older epoch, and converges to the spec',
+    'the cluster rejects commands from the operator with the older epoch, and converges to the spec',
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();

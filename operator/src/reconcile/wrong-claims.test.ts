@@ -41,7 +41,7 @@ describe('a recreated cluster', () => {
     },
   );
 
-  it('gets volumes from the new storage class if no default class existed and the old claims stayed unbound', async () => {
+  it('gets volumes from the new storage class if the old claims stayed unbound for lack of a default class', async () => {
     const [standard] = (await scene.kubectl.list(storageClasses, {}, never)).items;
     const { apiVersion, kind } = storageClasses;
     await scene.kubectl.delete(storageClasses, { namespace: undefined, name: 'standard' }, {}, never);
@@ -55,7 +55,7 @@ describe('a recreated cluster', () => {
     expect(await classes()).toEqual(['ssd', 'ssd', 'ssd']);
   });
 
-  it('keeps its existing volumes, whatever their class', async () => {
+  it('keeps its existing volumes, even if the spec names another storage class', async () => {
     await scene.want({});
     await scene.settle();
     const before = await scene.kubectl.list(volumes, {}, never);
@@ -67,7 +67,7 @@ describe('a recreated cluster', () => {
   });
 });
 
-test('an unbound claim follows a size change in the spec', async () => {
+test('an unbound claim is resized when the size in the spec changes', async () => {
   await scene.want({ storage: { size: '60Ti', storageClassName: 'fast-ssd' } });
   await rounds(20);
   // The CRD validation rule compares a new size with `status.volumeSize`.

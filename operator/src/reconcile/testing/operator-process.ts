@@ -114,7 +114,7 @@ export class OperatorProcess {
   }
 
   end(): void {
-    this.#stopping.abort(new Error('the operator ends'));
+    this.#stopping.abort(new Error('the operator is exiting'));
   }
 }
 

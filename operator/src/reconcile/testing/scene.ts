@@ -100,7 +100,7 @@ export class Scene {
     }
     const { status } = await this.cluster();
     throw new Error(
-      `not settled: ${JSON.stringify(status?.plan)} ${String(this.errors.at(-1))} ${JSON.stringify(this.operator.reported)}`,
+      `the cluster did not settle; plan, last error and events: ${JSON.stringify(status?.plan)} ${String(this.errors.at(-1))} ${JSON.stringify(this.operator.reported)}`,
     );
   }
 }

@@ -34,15 +34,15 @@ const quiet = { requested: undefined, shards: undefined, nowMs };
 describe('an upload requested by annotation', () => {
   const wanted = '2026-01-02T00:00:00Z';
 
-  it('is due if it is newer than the last request', () => {
+  it('is due if its timestamp is later than that of the previous request', () => {
     expect(dueUpload(cluster({ wanted }), nowMs)).toMatchObject({ reason: 'Annotation', requestedAt: wanted });
     expect(dueUpload(cluster({ wanted, upload: { requestedAt: '2026-01-01T00:00:00Z' } }), nowMs)).toBeDefined();
     expect(dueUpload(cluster({ wanted, upload: { requestedAt: wanted } }), nowMs)).toBeUndefined();
   });
 
-  it('is due once per timestamp, with sub-second precision', () => {
+  it('is due only once for each timestamp, and timestamps are compared with sub-second precision', () => {
     for (const exact of ['2026-01-02T00:00:00.250Z', '2026-01-02T01:00:00.250123456+01:00']) {
-      const { requestedAt } = defined(dueUpload(cluster({ wanted: exact }), nowMs), 'due');
+      const { requestedAt } = defined(dueUpload(cluster({ wanted: exact }), nowMs), 'a due upload');
       expect(dueUpload(cluster({ wanted: exact, upload: { requestedAt } }), nowMs)).toBeUndefined();
       expect(dueUpload(cluster({ wanted: '2026-01-02T00:00:00.750Z', upload: { requestedAt } }), nowMs)).toBeDefined();
     }
@@ -56,7 +56,7 @@ describe('an upload requested by annotation', () => {
   });
 
   it('completes when no shard has pending generations', () => {
-    const requested = defined(dueUpload(cluster({ wanted: '2026-01-02T00:00:00+01:00' }), nowMs), 'due');
+    const requested = defined(dueUpload(cluster({ wanted: '2026-01-02T00:00:00+01:00' }), nowMs), 'a due upload');
     const taken = uploadStatus(cluster({}), { requested, shards: [report(1, 2)], nowMs });
     expect(taken).toEqual({ reason: 'Annotation', requestedAt: '2026-01-01T23:00:00Z' });
     const of = (upload: UploadStatus | undefined, shards: readonly UploadReport[] | undefined) =>
@@ -82,7 +82,7 @@ describe('an upload under continuous writes', () => {
     expect(of([report(1, 2, atMs + 120_000)])).toMatchObject({ pendingShards: 0, completedAt: '2026-01-03T12:00:00Z' });
   });
 
-  it('stays pending if clock skew or a missing start time could hide older data', () => {
+  it('stays pending if a generation may be older than the request because of clock skew or a missing start time', () => {
     expect(of([report(1, 1, atMs + 59_000)])).toEqual({ ...upload, pendingShards: 1 });
     expect(of([report(1, 1)])).toEqual({ ...upload, pendingShards: 1 });
   });
@@ -102,7 +102,7 @@ describe('a scheduled upload', () => {
   it('runs only once to catch up after the operator was down for several days', () => {
     const late = Date.parse('2026-01-09T12:00:00Z');
     const missed = cluster({ spec: daily, upload: { nextScheduleTime: first } });
-    const requested = defined(dueUpload(missed, late), 'due');
+    const requested = defined(dueUpload(missed, late), 'a due upload');
     // If the command fails, the upload stays due.
     expect(uploadStatus(missed, { requested: undefined, shards: [], nowMs: late })).toEqual({
       nextScheduleTime: first,
@@ -127,9 +127,9 @@ describe('a scheduled upload', () => {
     expect(uploadStatus(cluster({ upload }), quiet)).toBeUndefined();
   });
 
-  it('runs only once when daylight saving time ends, and never runs if it is scheduled for February 30', () => {
+  it('runs only once on the day when daylight saving time ends, and never runs on a February 30 schedule', () => {
     const schedule = uploadSchedule(cluster({ spec: daily }));
-    assert(schedule !== undefined && 'after' in schedule, 'a schedule');
+    assert(schedule !== undefined && 'after' in schedule, 'the schedule must be valid');
     const once = schedule.after(Date.parse('2026-10-24T22:00:00Z'));
     expect(once).toBe(Date.parse('2026-10-25T00:30:00Z'));
     expect(schedule.after(once ?? 0)).toBe(Date.parse('2026-10-26T01:30:00Z'));
@@ -140,7 +140,7 @@ describe('a scheduled upload', () => {
   it.each([
     ['99 * * * *', 'Etc/UTC', 'Invalid value for minute'],
     ['0 * * * *', 'Mars/Phobos', 'Mars/Phobos'],
-  ])('is not due with an invalid schedule: %s in %s', (pattern, uploadTimeZone, why) => {
+  ])('is never due if the schedule or time zone is invalid: "%s" in %s', (pattern, uploadTimeZone, why) => {
     const wrong = cluster({ spec: { ...objectStore, chunks: { uploadSchedule: pattern, uploadTimeZone } } });
     expect(uploadSchedule(wrong)).toMatchObject({ problem: expect.stringContaining(why) });
     expect(dueUpload(wrong, nowMs)).toBeUndefined();

@@ -42,7 +42,7 @@ test('counts successful reconciliations, and requeues a key only if the result s
   expect(metrics.value('controller_runtime_max_concurrent_reconciles{c}')).toBe(2);
 });
 
-test('retries a failure with backoff until it succeeds', async () => {
+test('retries a failed reconciliation with backoff until it succeeds', async () => {
   const at: number[] = [];
   const { clock, metrics, queue, logger } = start(async () => {
     at.push(clock.monotonicMs());
@@ -101,7 +101,7 @@ test('aborts and retries a reconciliation that times out', async () => {
   expect(String(logger.fields[0]?.['error'])).toMatch(/reconciling a took longer than 1000 ms/);
 });
 
-test('never reconciles a key concurrently, even if a timed-out reconciliation ignores its abort signal', async () => {
+test('never runs two reconciliations of a key at once, even if the first times out and ignores its abort signal', async () => {
   const open: (() => void)[] = [];
   let active = 0;
   const { clock, queue } = start(async (key) => {
@@ -123,7 +123,7 @@ test('never reconciles a key concurrently, even if a timed-out reconciliation ig
   expect(open).toHaveLength(2);
 });
 
-test('shutdown aborts running reconciliations, waits for them and starts no more', async () => {
+test('on shutdown, aborts and awaits the running reconciliations, and starts no new ones', async () => {
   const seen: string[] = [];
   const { metrics, queue, stopping, ended } = start(async (key, signal) => {
     seen.push(key);
