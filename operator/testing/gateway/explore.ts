@@ -24,7 +24,7 @@ export interface CrashScenario<World extends { connect(): KubeApi }> {
 }
 
 export interface Exploration {
-  /** The effects of a run without a crash, in their order. */
+  /** The effects of a run without a crash, in the order in which they occurred. */
   readonly effects: readonly string[];
   /** The number of runs that crashed, each at a different point. */
   readonly crashes: number;

@@ -14,7 +14,7 @@ export interface Call {
 
 export interface FaultOptions {
   readonly error: KubeError;
-  /** Undefined matches all calls; `write` matches all mutating calls. */
+  /** The verb to match. If it is undefined, every call matches. The value `write` matches all mutating calls. */
   readonly verb?: Verb | 'write' | undefined;
   readonly plural?: string | undefined;
   readonly name?: string | undefined;

@@ -70,7 +70,7 @@ describe('the write log', () => {
     expect(gateway.calls).toHaveLength(2);
   });
 
-  test('records a write that the server rejects as failed', async () => {
+  test('marks a write as failed if the server rejects it', async () => {
     const { gateway } = setUp();
     await gateway.create(configMaps, object('a'), signal);
     await expect(gateway.create(configMaps, object('a'), signal)).rejects.toMatchObject({ reason: 'AlreadyExists' });
@@ -148,7 +148,7 @@ describe('watches', () => {
     expect(watch.events).toHaveLength(1);
   });
 
-  test('fail when the API server goes down, and new calls are refused until the server is restored', async () => {
+  test('fail when the API server goes down, and new calls fail until the server is restored', async () => {
     const { gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
     await turn();

@@ -179,8 +179,8 @@ export class Gateway implements KubeApi {
   }
 
   /**
-   * Records a call and applies outages and faults. If a fault must be raised after the call has executed, returns that
-   * fault.
+   * Records a call and applies outages and faults. Returns a fault if that fault must be thrown after the call has
+   * executed.
    */
   async #enter(
     call: Call,

@@ -47,7 +47,7 @@ function admitSecret(object: JsonMap): JsonMap {
   return { ...without(object, ['stringData']), data: { ...mapIn(object, 'data'), ...Object.fromEntries(encoded) } };
 }
 
-/** The cluster IP is derived from the object's UID, so it is unique. */
+/** Assigns a cluster IP. The address is unique because it is derived from the object's UID. */
 function admitService(object: JsonMap, old: JsonMap | undefined): JsonMap {
   const spec = mapIn(object, 'spec');
   const number = Number(objectOf(object).metadata.uid?.slice(-12));
@@ -77,7 +77,7 @@ function plain(resource: Resource, schema: Schema = {}): Kind {
   return { resource, schema, hasStatus: false, hasGeneration: false };
 }
 
-/** Kinds that the simulated API server stores, but that need no simulated workload controller. */
+/** The simulated API server stores these kinds, which need no simulated workload controller. */
 export const plainKinds: readonly Kind[] = [
   plain(configMaps),
   { ...plain(secrets, fields({ type: { default: 'Opaque' } })), admit: admitSecret },
