@@ -28,7 +28,7 @@ beforeEach(() => {
 
 const attributes = { title: 'Café', tags: ['café', 'q3 plan'], notes: 'one\ntwo' };
 
-it('normalizes attributes, and returns them when a link is created, when the request is retried and on a read', async () => {
+it('returns the same normalized attributes from a create request, a retry and a read', async () => {
   const typed = { url, title: ' Café\r\n', tags: ['CAFÉ ', 'cafe\u0301', '', 'Q3 plan\r'], notes: 'one\r\ntwo' };
   const keyed = { ...options, idempotencyKey: 'k' };
   const link = await links.create(typed, keyed);
@@ -55,7 +55,7 @@ it.each([
   ['code', 'caf☕', 'letters, digits'],
   ['code', 'docs\r', 'U+000D'],
   ['creatorId', 'ada\r', 'U+000D'],
-])('rejects an invalid %s with an error that states the cause (case %#)', async (field, value, cause) => {
+])('rejects an invalid value of the %s field, and states the cause (case %#)', async (field, value, cause) => {
   await expect(links.create({ url, [field]: value }, options)).rejects.toMatchObject({
     kind: 'invalid',
     field,
@@ -85,23 +85,26 @@ it('below feature level 4, rejects requests that use attributes or ifCreator, an
   ).rejects.toMatchObject(error);
 });
 
-it.each(booleanOptionNames)('if the feature level is too low, rejects %s without writing to a shard', async (name) => {
-  const { level } = booleanOptions[name];
-  await links.create({ url, code: 'a' }, options);
-  shards.level = level - 1;
-  const write = vi.spyOn(shards, 'write');
-  const error = { kind: 'preconditionFailed', message: expect.stringContaining(`level ${level}`) };
-  const link = { url, code: 'b', title: 'x', [name]: true };
-  await expect(links.create(link, options)).rejects.toMatchObject(error);
-  expect(await links.createBatch([link], options)).toMatchObject([{ error }]);
-  await expect(changes.change([{ type: 'createLink', link }], options)).rejects.toMatchObject(error);
-  for (const change of [{ [name]: true }, { [name]: false }, { [name]: null }]) {
-    await expect(links.update('a', change, options)).rejects.toMatchObject(error);
-    const update = changes.change([{ type: 'updateLink', code: 'a', changes: change }], options);
-    await expect(update).rejects.toMatchObject(error);
-  }
-  expect(write).not.toHaveBeenCalled();
-});
+it.each(booleanOptionNames)(
+  'if the feature level is too low, rejects the option %s without writing to a shard',
+  async (name) => {
+    const { level } = booleanOptions[name];
+    await links.create({ url, code: 'a' }, options);
+    shards.level = level - 1;
+    const write = vi.spyOn(shards, 'write');
+    const error = { kind: 'preconditionFailed', message: expect.stringContaining(`level ${level}`) };
+    const link = { url, code: 'b', title: 'x', [name]: true };
+    await expect(links.create(link, options)).rejects.toMatchObject(error);
+    expect(await links.createBatch([link], options)).toMatchObject([{ error }]);
+    await expect(changes.change([{ type: 'createLink', link }], options)).rejects.toMatchObject(error);
+    for (const change of [{ [name]: true }, { [name]: false }, { [name]: null }]) {
+      await expect(links.update('a', change, options)).rejects.toMatchObject(error);
+      const update = changes.change([{ type: 'updateLink', code: 'a', changes: change }], options);
+      await expect(update).rejects.toMatchObject(error);
+    }
+    expect(write).not.toHaveBeenCalled();
+  },
+);
 
 it('rejects an imported row if the link or its history uses an option that needs a higher feature level', async () => {
   const importLinks = newImportLinks({ ...fakeDependencies(shards), policy });
@@ -122,7 +125,7 @@ it('rejects an imported row if the link or its history uses an option that needs
   expect(await links.get('a', options)).toMatchObject({ confirmVisit: true });
 });
 
-it('encodes commands for links without attributes with the same bytes and fingerprints as release 0.2', () => {
+it('if a link has no attributes, its commands have the same bytes and fingerprints as in release 0.2', () => {
   const context = { ...fakeDependencies(shards), policy };
   const keyed = { idempotencyKey: 'k' };
   const commands = [

@@ -49,7 +49,7 @@ test.each([
   expect(isRejected(blocking, url)).toBe(false);
 });
 
-test('an allowlist rejects all unlisted hosts, and the blocklist takes precedence over it', () => {
+test('an allowlist rejects all unlisted hosts, and the blocklist overrides the allowlist', () => {
   const lists = new HostLists({ allowed: ['*.corp.example'], blocked: ['uploads.corp.example'] });
   expect(lists.rejection('wiki.corp.example')).toBeUndefined();
   expect(lists.rejection('')).toBeUndefined();

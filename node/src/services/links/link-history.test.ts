@@ -52,7 +52,7 @@ it('records the actor and changed fields of each version, and restores a deleted
   expect(await trashed({ limit: 9 })).toEqual([]);
 });
 
-it('restores a chosen version or undoes the last change, and a retried undo takes effect only once', async () => {
+it('restores a chosen version or undoes the last change, and applies a retried undo only once', async () => {
   const first = await create('a');
   await expect(links.restore('a', options)).rejects.toMatchObject({ kind: 'notFound', field: 'revision' });
   for (const title of ['1', '2']) await links.update('a', { title }, options);
@@ -101,24 +101,30 @@ it('does not restore a URL that the policy no longer allows', async () => {
   await expect(strict.restore('a', options)).rejects.toMatchObject({ kind: 'invalid', field: 'url' });
 });
 
-it.each([1, 7, 1000])('lists the trash of all shards, latest first, with page size %i', async (limit) => {
-  const codes = Array.from({ length: limit === 1 ? 9 : 170 }, (_, i) => `${'aaaajz'[i % 6]}${i}`);
-  for (const [i, code] of codes.entries()) {
-    const expires = i % 5 === 0;
-    await create(code, { creatorId: i % 2 === 0 ? 'ada' : 'bo', expiresAtMs: expires ? shards.nowMs + 1 : undefined });
-    shards.nowMs++;
-    if (!expires) await links.delete(code, options);
-  }
-  expect(await trashed({ limit })).toEqual(codes.toReversed());
-  expect(await trashed({ limit, creatorId: 'ada' })).toEqual(codes.filter((_, i) => i % 2 === 0).toReversed());
-  await expect(trashed({ limit, cursor: 'not-a-cursor' })).rejects.toMatchObject({ field: 'cursor' });
-});
+it.each([1, 7, 1000])(
+  'with page size %i, lists the trash of all shards, most recently removed first',
+  async (limit) => {
+    const codes = Array.from({ length: limit === 1 ? 9 : 170 }, (_, i) => `${'aaaajz'[i % 6]}${i}`);
+    for (const [i, code] of codes.entries()) {
+      const expires = i % 5 === 0;
+      await create(code, {
+        creatorId: i % 2 === 0 ? 'ada' : 'bo',
+        expiresAtMs: expires ? shards.nowMs + 1 : undefined,
+      });
+      shards.nowMs++;
+      if (!expires) await links.delete(code, options);
+    }
+    expect(await trashed({ limit })).toEqual(codes.toReversed());
+    expect(await trashed({ limit, creatorId: 'ada' })).toEqual(codes.filter((_, i) => i % 2 === 0).toReversed());
+    await expect(trashed({ limit, cursor: 'not-a-cursor' })).rejects.toMatchObject({ field: 'cursor' });
+  },
+);
 
-it('when an expired link is restored, accepts a revision from before the link was garbage collected', async () => {
+it('restores an expired link even if ifRevision was read before the link was garbage collected', async () => {
   const expiresAtMs = shards.nowMs + 1;
   await create('a', { expiresAtMs });
   shards.nowMs++;
-  const { revision } = defined((await links.history('a', options))[0], 'expiry');
+  const { revision } = defined((await links.history('a', options))[0], 'the history entry of the expiration');
   await shards.write(1, [{ type: 'collectExpired', code: 'a', revision, expiresAtMs }], options);
   expect((await links.history('a', options))[0]?.revision).toBeGreaterThan(revision);
   await links.restore('a', { ...options, ifRevision: revision });

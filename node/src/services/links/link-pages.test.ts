@@ -73,7 +73,7 @@ test('a page ends at maxBytes, and the next page continues directly after it', a
   expect([...listed].sort()).toEqual([...codes].sort());
 });
 
-test('omits deleted links and continues past a page of only deleted links', async () => {
+test('omits deleted links, and continues past a page that contains only deleted links', async () => {
   const created = await createSome(90);
   for (const code of created.slice(0, 60)) await links.delete(code, options);
   expect((await listAll(3)).sort()).toEqual(created.slice(60).sort());
