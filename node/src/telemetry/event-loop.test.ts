@@ -6,7 +6,7 @@ import { watchEventLoop } from './event-loop.ts';
 import type { EventLoopWatch } from './event-loop.ts';
 import { LocalMetrics } from './local-metrics.ts';
 
-/** This exceeds the sampling interval of an idle thread, so at least one sample is late. */
+/** This duration exceeds the sampling interval of an idle thread, so at least one sample is delayed. */
 const blockedMs = 800;
 
 function block(): void {

@@ -35,7 +35,7 @@ test('histogram buckets are in ascending order', () => {
   }
 });
 
-test('merges the metrics of all threads: sums counters and histograms, and aggregates each gauge by its definition', async () => {
+test('merges the metrics of all threads by summing counters and histograms and aggregating each gauge as defined', async () => {
   const main = new LocalMetrics();
   const hub = new MetricsHub(main);
   const worker = new LocalMetrics();
@@ -63,7 +63,7 @@ test('merges the metrics of all threads: sums counters and histograms, and aggre
   expect(lines.some((line) => line.startsWith('process_start_time_seconds'))).toBe(true);
 });
 
-test('keeps the counters and drops the gauges of a thread that exits', async () => {
+test('when a thread exits, its counters are kept and its gauges are dropped', async () => {
   const hub = new MetricsHub(new LocalMetrics());
   const worker = new LocalMetrics();
   worker.add('shortlink_node_redirects_total', 3, { result: 'found' });

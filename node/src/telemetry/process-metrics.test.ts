@@ -17,7 +17,7 @@ test('metric names match those of prom-client', () => {
   expect(namesOf(processMetrics())).toEqual(namesOf(theirs));
 });
 
-test('the next scrape reports a blocked event loop as the maximum event loop lag', async () => {
+test('after the event loop is blocked, the next scrape reports the delay as the maximum lag', async () => {
   const registry = processMetrics();
   const longest = async (): Promise<number> => {
     const text = await registry.getSingleMetricAsString('nodejs_eventloop_lag_max_seconds');

@@ -94,7 +94,7 @@ async function newWebhook(receiver = url): Promise<string> {
   return (await webhooks.create({ url: receiver }, options)).id;
 }
 
-test('only the leader delivers new events of the selected types, each exactly once and in order', async () => {
+test('the leader delivers each new event of the selected types once and in order, and other nodes deliver nothing', async () => {
   await create('before');
   await webhooks.create({ url, types: ['link.created', 'link.deleted'] }, options);
   const codes = Array.from({ length: 150 }, (_, i) => `${'az'[i % 2]}${i}`);
@@ -121,7 +121,7 @@ test('writes nothing while idle, and makes no shard calls if events are disabled
   expect([...shards.calls, ...shards.adminRequests]).toEqual([]);
 });
 
-test('retries only the failed event, with backoff, and sends the same ID but a new signature each time', async () => {
+test('retries only the failed event, with backoff, and each retry has the same ID but a new signature', async () => {
   const id = await newWebhook();
   await create('a', 'b', 'c');
   respond = ({ body }) => (body?.includes('"subject":"b"') === true ? 500 : 200);
@@ -143,7 +143,7 @@ test('retries only the failed event, with backoff, and sends the same ID but a n
   expect([await webhooks.get(id, options), node.lags.get(id)]).toMatchObject([{ lagMs: 0, retryAtMs: undefined }, 0]);
 });
 
-test('a retry does not send a URL that was purged meanwhile', async () => {
+test("if a link is purged after a failed delivery, the retry does not contain the link's URL", async () => {
   await newWebhook();
   await create('a');
   respond = () => 500;
@@ -154,7 +154,7 @@ test('a retry does not send a URL that was purged meanwhile', async () => {
   expect(requests.map(({ body }) => body?.includes(url))).toEqual([true, false]);
 });
 
-test('a hanging receiver delays no other webhook', async () => {
+test('a hung receiver does not delay other webhooks', async () => {
   await Promise.all([newWebhook('https://hangs.example/'), newWebhook()]);
   respond = async (request) => (request.url === url ? 200 : new Promise<never>(() => undefined));
   const node = startNode();
@@ -182,7 +182,7 @@ test('a new leader resumes from the stored delivery position, which the former l
   expect([sent(), former.lags.size]).toEqual([['link.created b', 'link.created c'], 0]);
 });
 
-test('continues after a shard was unavailable', async () => {
+test('resumes delivery when an unavailable shard recovers', async () => {
   await newWebhook();
   await create('a');
   shards.failures.set(1, new ServiceError('unavailable', 'no quorum'));
@@ -229,7 +229,7 @@ test('sends events.missed once if undelivered events expired, but not if the web
   expect(sent()).toEqual(['events.missed', 'link.created kept']);
 });
 
-test('if an event is created after a pause, it is not sent, even if the deliverer has not yet noticed the pause', async () => {
+test('an event created after a pause is not sent, even if the deliverer has not yet detected the pause', async () => {
   const id = await newWebhook();
   await create('a', 'b');
   respond = async () => {
@@ -257,7 +257,7 @@ test("deleting a webhook during a delivery stops further deliveries and removes 
   expect([sent(), node.lags.size]).toEqual([['link.created a'], 0]);
 });
 
-test('does not resend events while the delivery position cannot be stored, and reports the lag', async () => {
+test('while the delivery position cannot be stored, reports the lag and does not resend events', async () => {
   const id = await newWebhook();
   await create('a');
   const write = vi

@@ -27,7 +27,7 @@ it("reports the disk cache's size and state, and logs why it was disabled", () =
   expect(lines).toHaveLength(1);
 });
 
-it('counts damaged parts, and counts and logs missing objects', () => {
+it('counts damaged cache entries and missing objects, and logs each missing object', () => {
   const { meters, valueOf, lines } = newMeters();
   meters.diskCache.damaged();
   meters.diskCache.damaged();
