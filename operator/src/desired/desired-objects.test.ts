@@ -49,12 +49,12 @@ describe('the objects of a cluster', () => {
     }
   });
 
-  it('include a fallback Service for proxies, which also publishes unready pods', () => {
+  it('include a fallback Service that lets proxies reach unready pods', () => {
     const { publishNotReadyAddresses, ports } = nodesService(minimalCluster).spec;
     expect([publishNotReadyAddresses, ports]).toMatchObject([true, [{ targetPort: 'redirect' }, {}, {}, {}, {}, {}]]);
   });
 
-  it('send port 443 to the plain redirect port if a load balancer terminates TLS', () => {
+  it('route port 443 to the plaintext redirect port if a load balancer terminates TLS', () => {
     const services = { ...minimalCluster.services, redirect: { type: 'LoadBalancer', tlsOffload: true } } as const;
     expect(redirectService({ ...minimalCluster, services }).spec['ports']).toMatchObject([
       { port: 80, targetPort: 'redirect' },
@@ -62,7 +62,7 @@ describe('the objects of a cluster', () => {
     ]);
   });
 
-  it('each have the apiVersion and kind that match their resource type', () => {
+  it('have the apiVersion and kind of their resource type', () => {
     for (const { resource, object } of desiredObjects(minimalCluster, newFacts).present)
       expect([object.apiVersion, object.kind]).toEqual([resource.apiVersion, resource.kind]);
   });
@@ -111,8 +111,8 @@ describe('the objects of a cluster', () => {
   });
 });
 
-describe('for compatibility with Kubernetes platforms, the desired objects', () => {
-  it('omit the user and group IDs if, according to the spec, the namespace assigns them', () => {
+describe('compatibility with Kubernetes platforms', () => {
+  it('if the spec says that the namespace assigns user and group IDs, the pod template omits them', () => {
     const context = (cluster: ClusterInput) => podTemplate(cluster, formedFacts).spec['securityContext'];
     expect(context(minimalCluster)).toMatchObject({ runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 });
     expect(context(withPod({ hasNamespaceIds: true }))).toEqual({
@@ -122,14 +122,14 @@ describe('for compatibility with Kubernetes platforms, the desired objects', () 
     });
   });
 
-  it('include ServiceAccount annotations in the pod hash, so that pods are replaced when the IAM role changes', () => {
+  it('the pod hash includes the ServiceAccount annotations, so that a new IAM role causes pod replacement', () => {
     const cluster = withPod({ accountAnnotations: { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::1:role/links' } });
     const account = desiredObjects(cluster, formedFacts).present.find(({ object }) => object.kind === 'ServiceAccount');
     expect(account?.object.metadata.annotations).toEqual(cluster.pod.accountAnnotations);
     expect(podHash(cluster.pod)).not.toBe(podHash(minimalCluster.pod));
   });
 
-  it("tell Argo CD not to prune orphaned pods or cert-manager's Secret", () => {
+  it("annotations prevent Argo CD from pruning orphaned pods and cert-manager's Secret", () => {
     const kept = { 'argocd.argoproj.io/sync-options': 'Prune=false' };
     expect(podTemplate(minimalCluster, formedFacts).metadata.annotations).toMatchObject(kept);
     const tls = { certManager: { issuerRef: { name: 'ca' } }, duration: '2160h', renewBefore: '720h' };
@@ -261,7 +261,7 @@ describe('the pod hash', () => {
   const hashOf = (cluster: ClusterInput): string | undefined =>
     podTemplate(cluster, newFacts).metadata.annotations['shortlink.dev/pod-hash'];
 
-  it('changes with the image, an option, the resources or the pod template', () => {
+  it('changes when the image, an option, the resources or the pod template changes', () => {
     const changes: Partial<PodInput>[] = [
       { image: 'shortlink/node:2' },
       { options: { 'redirect.threads': 2 } },
@@ -273,7 +273,7 @@ describe('the pod hash', () => {
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it('does not change with settings that do not affect pods, or with empty values', () => {
+  it('ignores empty values and settings that do not affect pods', () => {
     const others = [
       { ...minimalCluster, suspend: true },
       { ...minimalCluster, storage: { size: '9Gi' } },
@@ -302,13 +302,13 @@ describe('node.yaml', () => {
     expect(optionsOf(minimalCluster, formedFacts)['cluster.initialNodes']).toEqual([]);
   });
 
-  it('keeps the same initial nodes if the cluster is scaled before it forms, and lists all pods as join addresses', () => {
+  it('keeps the same initial nodes if the cluster is scaled before it forms', () => {
     const options = optionsOf(minimalCluster, { ...newFacts, replicas: 5 });
     expect(options['cluster.initialNodes']).toHaveLength(3);
     expect(options['cluster.join']).toHaveLength(5);
   });
 
-  it('lists no more initial nodes or join addresses than a node accepts', () => {
+  it('limits the numbers of initial nodes and join addresses to what a node accepts', () => {
     const options = optionsOf(minimalCluster, {
       replicas: 64,
       initialReplicas: 64,

@@ -10,7 +10,7 @@ it('merges maps by key and removes null values', () => {
   });
 });
 
-it('merges containers by name, but replaces an environment variable or volume entirely if the names match', () => {
+it('merges containers by name, but replaces environment variables and volumes that have the same name', () => {
   const base = {
     containers: [{ name: 'node', image: 'a', env: [{ name: 'A', value: '1' }], securityContext: { x: 1 } }],
     volumes: [{ name: 'v', configMap: { name: 'c' } }],
@@ -31,7 +31,7 @@ it('merges containers by name, but replaces an environment variable or volume en
   });
 });
 
-it('uses the last of two items with the same key', () => {
+it('if two list items have the same merge key, uses the last item', () => {
   const over = {
     volumes: [
       { name: 'v', emptyDir: {} },
@@ -42,7 +42,7 @@ it('uses the last of two items with the same key', () => {
     expect(mergePod({ volumes }, over)).toEqual({ volumes: [{ name: 'v', hostPath: {} }] });
 });
 
-it('replaces lists that have no key', () => {
+it('replaces lists that have no merge key', () => {
   expect(mergePod({ tolerations: [{ key: 'a' }], args: ['a'] }, { tolerations: [{ key: 'b' }], args: [] })).toEqual({
     tolerations: [{ key: 'b' }],
     args: [],

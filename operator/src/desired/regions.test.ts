@@ -31,13 +31,13 @@ function clusterWith(fields: object): ShortLinkCluster {
 const inputWith = (fields: object): ClusterInput => clusterInputOf(clusterWith(fields), 'shortlink/node:dev');
 
 describe('the objects of a region', () => {
-  it('make an additional region join the first region instead of forming its own cluster', () => {
+  it('an additional region joins the first region instead of forming its own cluster', () => {
     const config = nodeConfig(inputWith({ region: us }), facts);
     expect(config).toContain('cluster.initialNodes: []\ncluster.join: ["links-0.eu.example.com:8083"]\n');
     expect(nodeConfig(inputWith({ region: { name: 'eu' } }), facts)).toContain('cluster.initialNodes: ["links-us-0=');
   });
 
-  it("advertise the peer host, and include it in the certificate's DNS names", () => {
+  it("pods advertise the peer host, and the certificate's DNS names include it", () => {
     const input = inputWith({ region: us });
     const pod = JSON.stringify(podTemplate(input, facts));
     expect(pod).toContain('"--peer.advertise=$(POD_NAME).us.example.com:8083"');
@@ -46,7 +46,7 @@ describe('the objects of a region', () => {
     expect(dnsNames).toEqual(expect.arrayContaining(['*.us.example.com', '*.links-us-nodes.web.svc']));
   });
 
-  it('require a certificate that covers the peer host', () => {
+  it('the certificate must cover the peer host', () => {
     const tls = tlsIntentOf(clusterWith({ region: us }));
     const problemWith = (...dnsNames: readonly string[]): string | undefined => {
       const certificates = { nodes: { kind: 'whole', content: { dnsNames } } } as CertificatesState;
@@ -56,14 +56,14 @@ describe('the objects of a region', () => {
     expect(problemWith('*.us.example.com')).toBeUndefined();
   });
 
-  it('allow other regions to reach only the peer port', () => {
+  it('the NetworkPolicy allows other regions to reach only the peer port', () => {
     const { ingress } = networkPolicy(inputWith({ region: { ...us, peerCIDRs: ['10.20.0.0/16'] } })).spec;
     expect((ingress as readonly object[]).filter((rule) => JSON.stringify(rule).includes('ipBlock'))).toEqual([
       { ports: [{ protocol: 'TCP', port: 8083 }], from: [expect.anything(), { ipBlock: { cidr: '10.20.0.0/16' } }] },
     ]);
   });
 
-  it('get a new pod hash only if nodes read the changed region field at startup', () => {
+  it('a region field affects the pod hash only if nodes read the field at startup', () => {
     const hash = (region: object, regions?: object): string =>
       podHash(inputWith({ region, ...(regions && { regions }) }).pod);
     expect(hash({ ...us, peerCIDRs: ['10.20.0.0/16'], leave: true })).toBe(hash(us));

@@ -47,22 +47,19 @@ function optionsOf(written: Fields): string[] {
 }
 
 describe('pods of release 0.1', () => {
-  it.each(['minimal', 'full'])(
-    'get only options that 0.1 supports when the spec is the %s fixture of that release',
-    (name) => {
-      const options = optionsOf(readFixture(release, `${name}.yaml`));
-      expect(options).toContain('peer.advertise');
-      expect(options.filter((option) => !known.has(option))).toEqual([]);
-    },
-  );
+  it.each(['minimal', 'full'])('for the %s fixture of release 0.1, pods get only options that 0.1 supports', (name) => {
+    const options = optionsOf(readFixture(release, `${name}.yaml`));
+    expect(options).toContain('peer.advertise');
+    expect(options.filter((option) => !known.has(option))).toEqual([]);
+  });
 
-  it('get only options that 0.1 supports, for any spec that was valid in 0.1', () => {
+  it('for any spec that was valid in 0.1, pods get only options that 0.1 supports', () => {
     const accepted = readRuleCases(release).filter(({ isAccepted }) => isAccepted);
     const options = new Set(accepted.flatMap(({ after }) => optionsOf(after)));
     expect([...options].filter((option) => !known.has(option))).toEqual([]);
   });
 
-  it('get newer options only as environment variables, which 0.1 ignores', () => {
+  it('newer options are passed only as environment variables, which 0.1 ignores', () => {
     const newer = [
       ...Object.values(nodeOptions),
       'redirect.countryFile',
@@ -79,19 +76,22 @@ describe('pods of release 0.1', () => {
     });
   });
 
-  it.each(['minimal', 'full'])('keep their pod hash for the %s fixture, and so are not outdated', (name) => {
-    const text = readFileSync(join(import.meta.dirname, 'testdata', 'release-0.1', `${name}.yaml`), 'utf8');
-    const objects = parseAllDocuments(text).map((document) => document.toJS() as Fields | null);
-    const set = objects.find((object) => object?.['kind'] === 'StatefulSet');
-    const { annotations } = podTemplate(inputOf(readFixture(release, `${name}.yaml`)), formedFacts).metadata;
-    const hash = annotations['shortlink.dev/pod-hash'];
-    expect(hash).toMatch(/^[0-9a-f]{16}$/);
-    expect(set).toMatchObject({
-      spec: { template: { metadata: { annotations: { 'shortlink.dev/pod-hash': hash } } } },
-    });
-  });
+  it.each(['minimal', 'full'])(
+    'the pod hash of the %s fixture is the same as in 0.1, so the pods are not outdated',
+    (name) => {
+      const text = readFileSync(join(import.meta.dirname, 'testdata', 'release-0.1', `${name}.yaml`), 'utf8');
+      const objects = parseAllDocuments(text).map((document) => document.toJS() as Fields | null);
+      const set = objects.find((object) => object?.['kind'] === 'StatefulSet');
+      const { annotations } = podTemplate(inputOf(readFixture(release, `${name}.yaml`)), formedFacts).metadata;
+      const hash = annotations['shortlink.dev/pod-hash'];
+      expect(hash).toMatch(/^[0-9a-f]{16}$/);
+      expect(set).toMatchObject({
+        spec: { template: { metadata: { annotations: { 'shortlink.dev/pod-hash': hash } } } },
+      });
+    },
+  );
 
-  it('are not outdated if the pod template has null values', () => {
+  it('if the pod template has null values, the pod hash is the same as in 0.1', () => {
     const spec = {
       dnsConfig: { options: [{ name: 'ndots', value: null }] },
       containers: [{ name: 'node', command: null, args: null, env: [{ name: 'NODE_OPTIONS', value: null }] }],
