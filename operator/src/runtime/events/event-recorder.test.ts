@@ -82,7 +82,7 @@ test('a repeated event keeps its original `regarding` field, because the API ser
   expect(api.objects(events)).toMatchObject([{ regarding: { resourceVersion: '5' }, series: { count: 2 } }]);
 });
 
-test('merges repeats into one event series, written at most every 30 s', async () => {
+test('merges repeated events into one event series, and writes the series at most every 30 s', async () => {
   for (let second = 0; second < 100; second++) {
     recorder.record(input());
     await clock.advance(1000);
@@ -104,7 +104,7 @@ test('creates a separate event if the note differs, or if the repeat comes more 
   expect(api.objects(events)).toHaveLength(3);
 });
 
-test('rate-limits events per object without affecting other objects', async () => {
+test('rate-limits the events of each object separately', async () => {
   for (let i = 0; i < 100; i++) recorder.record(input({ note: `change ${i}` }));
   recorder.record(input({ regarding: widget('other', { uid: 'uid-10' }) }));
   await clock.advance(60_000);

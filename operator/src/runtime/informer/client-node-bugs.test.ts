@@ -4,8 +4,9 @@ import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
 import { expired } from '../testing/memory-kube-api.ts';
 
-// Regression tests for known bugs in other informer implementations. If a title starts with `#`, it cites an issue in
-// kubernetes-client/javascript. If it starts with a label such as `0.1(b)`, it describes a bug that this project found.
+// Regression tests for known bugs in other informer implementations. A title that starts with `#` cites an issue in
+// kubernetes-client/javascript. A title that starts with a label such as `0.1(b)` describes a bug that this project
+// found.
 let rig: InformerRig;
 afterEach(async () => {
   await rig.stop();

@@ -18,7 +18,7 @@ const step = fc.oneof(
 );
 const fault = fc.constantFrom('none', 'none', 'none', 'refused', 'expired', 'hangs' as const);
 
-test('after any sequence of faults, the cache and its change events converge to the state of the server', async () => {
+test("after any sequence of faults, the cache and its observers converge to the server's state", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { maxLength: 60, size: 'max' }),

@@ -135,7 +135,7 @@ describe('watching', () => {
     expect(count('list')).toBe(1);
   });
 
-  test('relists if two consecutive watches receive no data, because changes may have been missed', async () => {
+  test('relists after two consecutive watches receive no data, because changes may have been missed', async () => {
     rig = informerRig();
     await rig.start();
     await rig.clock.advance(205_000);
@@ -186,7 +186,7 @@ describe('watching', () => {
 });
 
 describe('deleted objects', () => {
-  test('are reported after a relist, even if they have been recreated with the same name', async () => {
+  test('are reported after a relist, even if a new object with the same name exists', async () => {
     rig = informerRig();
     for (const name of ['a', 'b', 'c']) rig.api.put(widgets, widget(name));
     await rig.start();
