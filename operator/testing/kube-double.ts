@@ -75,7 +75,7 @@ export class KubeDouble {
     this.#populate(options);
   }
 
-  /** Returns a new client. Its lists and watches can lag independently of other clients. */
+  /** Returns a new client. Its lists and watches can lag without affecting other clients. */
   connect(): ApiServer {
     return new ApiServer(this.core, this.clock);
   }

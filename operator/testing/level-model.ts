@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LevelReport } from '../src/ports/cluster-api.ts';
 
-/** A cluster member. Only members that are not OUT determine the feature level. */
+/** A cluster member. Members that are OUT do not affect the feature level. */
 interface LevelNode {
   readonly id: string;
   readonly liveness: 'alive' | 'down' | 'out';

@@ -57,7 +57,7 @@ export class ManualClock implements Clock, Timers {
     this.#wallMs += ms;
   }
 
-  /** Time until the next timer; undefined when there is none. */
+  /** Returns the time until the next timer fires, or undefined if no timer is pending. */
   nextTimerMs(): number | undefined {
     const next = this.#next();
     return next === undefined ? undefined : next.atMs - this.#monotonicMs;

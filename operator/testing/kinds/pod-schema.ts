@@ -36,7 +36,7 @@ const containers: Schema = mapList(['name'], {
   terminationMessagePolicy: { default: 'File' },
 });
 
-/** List keys and default values for the spec of a pod or pod template. */
+/** Defines the list merge keys and the default values for the spec of a pod or pod template. */
 export const podSpecSchema: Schema = fields({
   containers: withDefaultResources(containers),
   initContainers: withDefaultResources(containers),
