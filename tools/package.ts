@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the npm package. By default it writes only `lib`, which is needed to install the package from Git. `--pack`
-// writes archives to `dist`, and `--into` writes the unpacked package to a directory.
-//
-// Usage: package.ts [--pack | --into DIR] [--platforms linux-x64,linux-arm64] [--bindings DIR]
+// Builds the npm package. By default, it writes only the `lib` directory, which an installation from Git needs.
+// `--pack` writes archives to `dist`, and `--into` writes the unpacked package to a directory. Usage: package.ts
+// [--pack | --into DIR] [--platforms linux-x64,linux-arm64] [--bindings DIR]
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packClient } from './package/client.ts';

@@ -60,5 +60,5 @@ async function check(): Promise<void> {
   const version = versionOf(root);
   const { problems, isRelease } = await checkRelease(join(root, 'dist'), version);
   if (problems.length > 0) throw new Error(`dist is not complete:\n  ${problems.join('\n  ')}`);
-  process.stdout.write(`dist has all files of ${isRelease ? 'release' : 'a local build of'} ${version}.\n`);
+  process.stdout.write(`dist contains all the files for ${isRelease ? 'release' : 'a local build of'} ${version}.\n`);
 }

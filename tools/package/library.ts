@@ -13,15 +13,15 @@ export interface NativeParts {
    */
   readonly bindings: string;
   /**
-   * If true, a platform without a binding is skipped and the build does not fail. Only the client commands then work on
-   * that platform.
+   * If true, a platform without a RocksDB binding is skipped instead of failing the build. On such a platform, only the
+   * client commands work.
    */
   readonly isPartial: boolean;
 }
 
 /**
- * Builds the package's `lib` directory, which contains the bundles, the RocksDB binding and Node.js. It is built under
- * a temporary name and renamed when complete.
+ * Builds the package's `lib` directory, which contains the bundles, the RocksDB binding and Node.js. The directory has
+ * a temporary name until it is complete.
  */
 export async function buildLibrary(
   root: string,
@@ -34,7 +34,9 @@ export async function buildLibrary(
   for (const platform of platforms) {
     if (!existsSync(join(part, 'rocksdb', 'prebuilds', platform))) {
       if (isPartial) continue;
-      throw new Error(`RocksDB has no binding for ${platform}: build one, and name its directory with --bindings`);
+      throw new Error(
+        `RocksDB has no binding for ${platform}: build the binding and pass its directory with --bindings`,
+      );
     }
     copyNode(root, platform, join(part, 'runtime', platform));
   }

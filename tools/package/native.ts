@@ -39,12 +39,14 @@ function pinnedVersion(root: string, name: string): string {
   };
   const version = optionalDependencies[name];
   if (version !== undefined) return version;
-  throw new Error(`there is no pinned Node.js ${name}: choose from ${Object.keys(optionalDependencies).join(', ')}`);
+  throw new Error(
+    `${name} is not a pinned Node.js package: choose from ${Object.keys(optionalDependencies).join(', ')}`,
+  );
 }
 
 /**
- * Downloads a package with `npm pack`, because npm does not install packages for other platforms. Verifies it against
- * the checksum in the lock file.
+ * Downloads a package and verifies it against the checksum in the lock file. The download uses `npm pack`, because npm
+ * does not install packages for other platforms.
  */
 function withFetched(root: string, name: string, use: (directory: string) => void): void {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-node-'));

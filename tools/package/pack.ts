@@ -12,12 +12,12 @@ interface Packed {
 }
 
 /**
- * The package.json fields that npm needs to install the archive. `scripts` is omitted, because the installed package
- * needs no scripts, and running a script would require the user's approval.
+ * The package.json fields that npm needs to install the archive. `scripts` is omitted: the installed package needs no
+ * scripts, and the user would have to approve them.
  */
 const kept = ['name', 'version', 'description', 'license', 'bin', 'type', 'engines'];
 
-/** Writes the package's files to `directory`. In that directory, `bin/shortlink` runs the bundles. */
+/** Writes the unpacked package to `directory`. Its `bin/shortlink` runs the bundled code. */
 export async function writePackage(root: string, directory: string, parts: NativeParts): Promise<void> {
   await buildLibrary(root, join(directory, 'lib'), parts);
   for (const name of ['bin', 'LICENSE']) cpSync(join(root, name), join(directory, name), { recursive: true });
@@ -26,7 +26,9 @@ export async function writePackage(root: string, directory: string, parts: Nativ
   writeFileSync(join(directory, 'package.json'), `${JSON.stringify(published, undefined, 2)}\n`);
 }
 
-/** Packs the npm package into `dist`, and returns a line with its path and its packed and unpacked sizes. */
+/**
+ * Packs the npm package into `dist`. Returns a summary line with the archive's path and the packed and unpacked sizes.
+ */
 export async function pack(root: string, parts: NativeParts): Promise<string> {
   const dist = join(root, 'dist');
   const directory = join(dist, 'package');
@@ -47,7 +49,7 @@ export async function pack(root: string, parts: NativeParts): Promise<string> {
 /** Summarizes the output of `npm pack --json`, which is an object in npm 12 and an array in earlier versions. */
 function summaryOf(output: string): string {
   const [packed] = Object.values(JSON.parse(output) as Record<string, Packed>);
-  if (packed === undefined) throw new Error('npm pack made no archive');
+  if (packed === undefined) throw new Error('npm pack did not produce an archive');
   const { filename, size, unpackedSize } = packed;
   return `dist/${filename}: ${megabytes(size)}, installed ${megabytes(unpackedSize)}`;
 }

@@ -16,13 +16,13 @@ import { versionOf } from './set-version.ts';
 
 export interface Sources extends BaseImages {
   /**
-   * An output directory of tools/binding/build.sh. It must contain the RocksDB binding for both architectures. If this
-   * field is undefined, the bindings are compiled.
+   * A directory written by tools/binding/build.sh, with the RocksDB bindings for both architectures. If this field is
+   * undefined, the release build compiles the bindings.
    */
   readonly bindings: string | undefined;
 }
 
-/** The builds of the package and the images read the binding from this directory. */
+/** The package build and the image builds read the RocksDB binding from this directory. */
 const bindingDirectory = '.binding';
 
 /**
@@ -49,7 +49,7 @@ export async function buildRelease(root: string, { bindings, ...bases }: Sources
     for (const program of programs) {
       const file = join(dist, imageFile(program, version, architecture));
       run(root, 'docker', 'save', '--output', file, `shortlink/${program}:${version}`);
-      // Docker creates the file so that only its owner can read it.
+      // Docker creates the file with owner-only permissions.
       chmodSync(file, 0o644);
     }
   }
@@ -85,7 +85,7 @@ function releasedImages(dist: string, version: string): ReleasedImage[] {
       const release = /^VERSION_ID="?(\d+)/m.exec(image.read('etc/os-release') ?? '')?.[1];
       const status = image.read('var/lib/dpkg/status');
       if (release === undefined || status === undefined)
-        throw new Error(`${program} does not list its Debian packages`);
+        throw new Error(`cannot read the Debian release or package list from the ${program} image`);
       return { program, architecture, debian: debianPackages(status, release) };
     }),
   );

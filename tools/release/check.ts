@@ -23,7 +23,7 @@ const licensesInPackage = [
 export interface Findings {
   /** The reasons why the files are not a complete release of this version. */
   readonly problems: readonly string[];
-  /** Whether the images are labelled as a release and not as a local build. */
+  /** True if the images are labelled as a release, and false if they are labelled as a local build. */
   readonly isRelease: boolean;
 }
 
@@ -54,7 +54,7 @@ function billProblems(bill: Bill, version: string): string[] {
   const names = new Set(bill.components.map(({ name }) => name));
   return requiredComponents
     .filter((name) => !names.has(name))
-    .map((name) => `${billFile(version)} does not name ${name}`);
+    .map((name) => `${billFile(version)} does not list the component ${name}`);
 }
 
 function packageProblems(directory: string, version: string): string[] {

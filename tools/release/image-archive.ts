@@ -14,7 +14,7 @@ interface Config {
   readonly config: { readonly Labels?: Readonly<Record<string, string>> | null };
 }
 
-/** The location of a file's content: the last layer that wrote the file, and its name in that layer. */
+/** The location of a file's content: the last layer that wrote the file, and the file's name in that layer. */
 interface FileLocation {
   readonly layer: string;
   readonly name: string;
@@ -36,7 +36,7 @@ export class ImageArchive implements Disposable {
   constructor(path: string) {
     tar('-xf', path, '-C', this.#folder);
     const [image, ...others] = this.#json('manifest.json') as readonly Manifest[];
-    if (image === undefined || others.length > 0) throw new Error(`${path} is not the archive of one image`);
+    if (image === undefined || others.length > 0) throw new Error(`${path} must contain exactly one image`);
     const { architecture, config } = this.#json(image.Config) as Config;
     this.architecture = architecture;
     this.labels = config.Labels ?? {};
@@ -61,9 +61,7 @@ export class ImageArchive implements Disposable {
     return JSON.parse(readFileSync(join(this.#folder, file), 'utf8'));
   }
 
-  /**
-   * Applies a layer. A layer contains the files that it changed, plus a whiteout entry for each path that it deleted.
-   */
+  /** Applies a layer. A layer contains the changed files, plus a whiteout entry for each deleted path. */
   #addLayer(layer: string): void {
     const names = tar('-tf', layer)
       .split('\n')

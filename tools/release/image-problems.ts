@@ -18,9 +18,9 @@ export interface Expected {
 export function imageProblems(image: ImageArchive, { version, architecture }: Expected): string[] {
   const labelled = image.labels['org.opencontainers.image.version'] ?? 'no version';
   return [
-    ...(image.architecture === architecture ? [] : [`is for ${image.architecture}`]),
+    ...(image.architecture === architecture ? [] : [`has the wrong architecture: ${image.architecture}`]),
     // Builds between releases append `+COMMIT` to the version.
-    ...(labelled.split('+')[0] === version ? [] : [`is labelled with ${labelled}`]),
+    ...(labelled.split('+')[0] === version ? [] : [`has the wrong version label: ${labelled}`]),
     ...(image.files.includes(sbomFile) ? [] : [`has no ${sbomFile}`]),
     ...softwareWithoutLicense(image).map((name) => `has no licence text of ${name}`),
   ];
@@ -29,7 +29,7 @@ export function imageProblems(image: ImageArchive, { version, architecture }: Ex
 function softwareWithoutLicense(image: ImageArchive): string[] {
   const files = new Set(image.files);
   const debian = debianPackages(image.read('var/lib/dpkg/status') ?? '', '').map(({ name }) => name);
-  // A package's doc directory may be a symlink to that of another package.
+  // A package's doc directory may be a symlink to another package's doc directory.
   const isCovered = (name: string): boolean =>
     files.has(`usr/share/doc/${name}/copyright`) || files.has(`usr/share/doc/${name}`);
   return [
@@ -46,7 +46,7 @@ function packagesWithoutLicense(image: ImageArchive): string[] {
   );
 }
 
-/** Returns the npm packages that the bundler has recorded in the image. */
+/** Returns the npm packages listed in the image's SBOM, which the bundler writes. */
 export function bundledPackages(image: ImageArchive): readonly Component[] {
   const sbom = JSON.parse(image.read(sbomFile) ?? '{}') as { readonly components?: readonly Component[] };
   return sbom.components ?? [];

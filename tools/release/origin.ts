@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { versionOf } from './set-version.ts';
 
 /**
- * The base images for the build. If an image is undefined, the Dockerfile's default tag is used, and that tag may refer
- * to any local image.
+ * The base images for the build. An undefined field selects the Dockerfile's default tag, which could refer to any
+ * local image.
  */
 export interface BaseImages {
   readonly buildImage: string | undefined;
@@ -14,8 +14,8 @@ export interface BaseImages {
 const digest = /@sha256:[\da-f]{64}$/;
 
 /**
- * Returns the reasons why a build from this tree does not qualify as a release. The inputs of a release must be
- * identifiable later.
+ * Returns the reasons why a build from this working tree does not qualify as a release. A release must be traceable to
+ * its exact sources and base images.
  */
 export function reasonsToBeLocal(root: string, { buildImage = '', runtimeImage = '' }: BaseImages): string[] {
   const version = versionOf(root);
@@ -28,7 +28,7 @@ export function reasonsToBeLocal(root: string, { buildImage = '', runtimeImage =
   ];
 }
 
-/** Returns the flags for `docker build`, which label the image as either a release or a local build. */
+/** Returns the `docker build` flags that select the base images and label the image as a release or a local build. */
 export function imageArguments({ buildImage, runtimeImage }: BaseImages, isRelease: boolean): string {
   const values = { BUILD: isRelease ? 'release' : 'local', BUILD_IMAGE: buildImage, RUNTIME_IMAGE: runtimeImage };
   return Object.entries(values)

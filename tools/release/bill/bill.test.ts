@@ -37,14 +37,14 @@ test('lists every npm package that a workspace needs at run time, and omits dev 
   expect(names).not.toContain('vitest');
 });
 
-test('lists each installed Debian package under a package URL that scanners recognize', () => {
+test('lists each installed Debian package with a package URL (purl) that scanners recognize', () => {
   const [libc, ...others] = debianPackages(status, '12');
   expect(others).toEqual([]);
   expect(libc).toMatchObject({ name: 'libc6', version: '2.36-9+deb12u10' });
   expect(libc?.purl).toBe('pkg:deb/debian/libc6@2.36-9%2Bdeb12u10?arch=arm64&distro=debian-12');
 });
 
-test('the SBOM lists the packages and images of a release, and all of their contents', () => {
+test('the SBOM of a release lists its packages, its images and every component inside them', () => {
   const directory = mkdtempSync(join(tmpdir(), 'bill-'));
   const parts = [{ name: 'zstd', version: '1.5.7+dfsg-1', license: 'BSD-3-Clause' }];
   writeFileSync(join(directory, 'components.json'), JSON.stringify(parts));

@@ -22,14 +22,14 @@ export interface ReleasedImage {
 export interface Materials {
   readonly version: string;
   readonly npm: Bill;
-  /** The Node.js runtime, which is the same version in the npm package, the plugin and the images. */
+  /** The Node.js runtime. The npm package, the plugin and the images all use the same version. */
   readonly node: Component;
   /** The libraries that are compiled into the RocksDB binding. */
   readonly binding: readonly Component[];
   readonly images: readonly ReleasedImage[];
 }
 
-/** The workspaces whose dependencies each program bundles. */
+/** For each program, the workspaces whose dependencies are in its bundle. */
 export const bundledWorkspaces: Readonly<Record<string, readonly string[]>> = {
   node: ['api', 'console', 'node', 'proto'],
   operator: ['operator', 'proto'],

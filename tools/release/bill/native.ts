@@ -11,7 +11,7 @@ interface BindingPart {
 
 /** The GitHub repositories of the libraries in the binding. */
 const repositories: Readonly<Record<string, string>> = { rocksdb: 'facebook/rocksdb', zstd: 'facebook/zstd' };
-/** Keys of `process.versions` that are not bundled libraries. */
+/** The keys of `process.versions` that do not refer to a bundled library. */
 const interfaces: ReadonlySet<string> = new Set(['node', 'modules', 'napi', 'unicode', 'cldr', 'tz']);
 
 /**
