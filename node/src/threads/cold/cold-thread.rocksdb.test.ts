@@ -103,8 +103,8 @@ async function makeCopy(files: DiskChunkFiles, content: Uint8Array): Promise<voi
 
 it('the cold thread responds even while chunk building blocks another thread', { tags: ['slow'] }, async () => {
   await makeCopy(await DiskChunkFiles.open(dataDirPaths(directory).chunks), bytes);
-  // Because a chunk copy exists, the cold thread starts immediately. A later start would be impossible, because the
-  // test's thread is then blocked.
+  // Because a chunk copy exists, the cold thread starts immediately. It could not start later, while the test's thread
+  // is blocked.
   openCold();
   const port = cold.connect();
   const wanted = rowAt(777);

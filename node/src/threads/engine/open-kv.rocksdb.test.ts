@@ -8,7 +8,7 @@ import { openKv } from './open-kv.ts';
 
 let directory: string;
 beforeEach(() => {
-  // The name contains "lock", which must not make other failures look like lock errors.
+  // The directory name contains "lock", to check that unrelated failures are not mistaken for lock errors.
   directory = mkdtempSync(join(tmpdir(), 'shortlink-blockstore-'));
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));

@@ -6,8 +6,8 @@ const tickMs = 100;
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {
-  // Restore the mocks first. Otherwise, Vitest would remove the setTimeout spy after this file has finished. That
-  // removal would reinstall the fake setTimeout for later files.
+  // Restore the mocks first. Otherwise, Vitest would remove the setTimeout spy at the end of this file, and thereby
+  // reinstall the fake setTimeout for later files.
   vi.restoreAllMocks();
   vi.useRealTimers();
 });
@@ -23,7 +23,7 @@ function start() {
   return { engine, ticker: new Ticker(engine, { checkIdle: () => engine.isIdle }, tickMs) };
 }
 
-test('batches two ticks for an idle engine and sends single ticks to an active one', () => {
+test('delivers ticks in pairs to an idle engine, and one at a time to an active engine', () => {
   const { engine, ticker } = start();
   vi.advanceTimersByTime(200);
   engine.isIdle = true;

@@ -30,7 +30,7 @@ function open(): ZoneFile {
 /** A timeout that is longer than any test. */
 const longMs = 60_000;
 
-test('reads an existing zone immediately', async () => {
+test('if the file already contains a zone, reads the zone immediately', async () => {
   writeFileSync(path, 'eu-central-1a\n');
   const file = open();
   await file.wait(longMs, () => expect.fail('there is nothing to wait for'));
@@ -45,9 +45,9 @@ test('stops waiting when a zone is written', async () => {
 });
 
 test.each([
-  ['from the start', ['-\n', '-']],
-  ['while the node waits', ['', '-']],
-])('if the file states "no zone" %s, stops waiting but still accepts a later zone', async (_when, texts) => {
+  ['before startup', ['-\n', '-']],
+  ['while the node is waiting', ['', '-']],
+])('if "no zone" is written %s, the wait ends, but a later zone is still accepted', async (_when, texts) => {
   const [before = '', after = ''] = texts;
   writeFileSync(path, before);
   const file = open();

@@ -46,7 +46,7 @@ test('accepts tokens from both files', () => {
   ]);
 });
 
-test('files may be UTF-16, as PowerShell writes them', () => {
+test('accepts token files in UTF-16, the encoding that PowerShell writes', () => {
   writeFileSync(join(directory, 'tokensFile'), `\uFEFF${line('one')}`, 'utf16le');
   writeFileSync(join(directory, 'adminTokenFile'), '\uFEFFtwo\r\n', 'utf16le');
   const access = open('tokensFile', 'adminTokenFile');
@@ -61,7 +61,7 @@ test('if an admin token is configured, the tokens file may be missing at startup
   await vi.waitUntil(() => kindOf(access, 'one') === 'granted', { timeout: 10_000 });
 });
 
-test('fails if the admin token file is missing, or if the tokens file is missing and there is no admin token', () => {
+test('startup fails if the admin token file is missing, or if the tokens file is missing and no admin token is set', () => {
   expect(() => open('tokensFile')).toThrow('tokensFile not found');
   writeFileSync(join(directory, 'tokensFile'), '');
   expect(() => open('tokensFile', 'adminTokenFile')).toThrow('adminTokenFile not found');

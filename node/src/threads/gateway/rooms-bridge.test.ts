@@ -52,7 +52,7 @@ it('limits the event queue of a stalled thread, and sends "interrupted" to subsc
   await expect.poll(() => seen.map((types) => types.at(-1))).toEqual(['message', 'message']);
 });
 
-it('also limits the queue if the events are small but have many recipients', async () => {
+it('limits the event queue even if the events are small but have many recipients', async () => {
   const { rooms, remote, thread } = start();
   const subscribe = async () => remote.subscribe({ rooms: ['r'], patterns: [] }, () => {});
   await Promise.all(Array.from({ length: 2000 }, subscribe));
