@@ -65,7 +65,7 @@ const file = join(
   'urls/wpt-urltestdata.json',
 );
 
-describe.skipIf(!existsSync(file))(`Web Platform Tests (skipped if${'urls/wpt-urltestdata.json'} is missing)`, () => {
+describe.skipIf(!existsSync(file))(`Web Platform Tests (skipped if ${'urls/wpt-urltestdata.json'} is missing)`, () => {
   const cases = existsSync(file)
     ? (JSON.parse(readFileSync(file, 'utf8')) as (UrlCase | string)[]).filter((entry) => typeof entry !== 'string')
     : [];

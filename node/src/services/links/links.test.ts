@@ -109,7 +109,7 @@ describe('create', () => {
     };
     expect(await kindOf(links.create({ url }, options))).toBe('unavailable');
     expect(calls).toBe(9);
-    // The shard remembers that the previous attempt created nothing, so each retry must generate a new idempotency key.
+    // The shard records the failed attempt under its idempotency key, so each retry must generate a new key.
     expect(keys.size).toBe(9);
     expect(await kindOf(links.create({ url }, { ...options, idempotencyKey: 'mine' }))).toBe('unavailable');
     expect(calls).toBe(18);
@@ -164,7 +164,7 @@ describe('idempotency', () => {
     expect(await links.createBatch(rows, withKey)).toEqual(outcomes);
   });
 
-  test('keys and fingerprints match released versions, so retries survive an upgrade', async () => {
+  test('stored keys and fingerprints match those of released versions, so retries work across an upgrade', async () => {
     const remembered: Record<string, string> = {};
     const write = shards.write.bind(shards);
     shards.write = async (shard, commands, callOptions) => {
@@ -268,7 +268,7 @@ describe('batch', () => {
         const command = commands[i];
         if (command?.type !== 'createLinks' || result.kind !== 'linksCreated') return result;
         counts.push(command.count);
-        // Simulates that another proposal has taken the code of every second row.
+        // Simulates a conflict in which another proposal has taken the code of every second row.
         if (command.count === 1) return result;
         const { created } = result;
         const lost = Array.from({ length: command.count }, (_, row) => row).filter((row) => row % 2 === 1);
@@ -288,7 +288,7 @@ describe('batch', () => {
     expect([revisions[0], revisions[2]]).toEqual([1, 2]);
   });
 
-  test('rejects 0 and 1,001 rows', async () => {
+  test('rejects an empty batch and a batch of 1,001 rows', async () => {
     expect(await kindOf(links.createBatch([], options))).toBe('invalid links');
     expect(
       await kindOf(
@@ -322,7 +322,7 @@ describe('update and delete', () => {
     );
   });
 
-  test('returns the right error for unknown codes, impossible codes and empty changes', async () => {
+  test('returns the right error for unknown or malformed codes, empty updates and invalid URLs', async () => {
     expect(await kindOf(links.update('none', { disabled: true }, options))).toBe('notFound');
     expect(await kindOf(links.get('no such code', query))).toBe('notFound');
     expect(await kindOf(links.delete('none', options))).toBe('notFound');
@@ -330,7 +330,7 @@ describe('update and delete', () => {
     expect(await kindOf(links.update('none', { url: 'mailto:a@b' }, options))).toBe('invalid url');
   });
 
-  test('an expired link is gone', async () => {
+  test('reading or updating an expired link fails with "gone"', async () => {
     await links.create({ url, code: 'e1', expiresAtMs: shards.nowMs + 1000 }, options);
     shards.nowMs += 1000;
     expect(await kindOf(links.get('e1', query))).toBe('gone');

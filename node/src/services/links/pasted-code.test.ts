@@ -24,7 +24,7 @@ it.each(['/hello', '//hello)', ' hello', 'hel\u00ADlo', 'hel\r\nlo'])('repairs %
   expect(candidates(path)).toEqual(['hello']);
 });
 
-it('tries a code with its trailing period first, and then without the period', () => {
+it('tries the code with its trailing period first, and then without the period', () => {
   expect(candidates('etc.)')).toEqual(['etc.', 'etc']);
 });
 
@@ -35,7 +35,7 @@ it.each(['hello', 'hello-', 'café', 'cafe\u0301', 'c++', 'c#', 'q&a', 'a b', 'a
   },
 );
 
-it('does not strip the replacement character of invalid UTF-8 as if it were a trailing symbol', () => {
+it('does not strip a trailing U+FFFD, which stands for invalid UTF-8', () => {
   expect(pastedCode('caf\uFFFD')).toBeUndefined();
 });
 

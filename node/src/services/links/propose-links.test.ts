@@ -65,7 +65,7 @@ test("if links are created together, they share one command, which records each 
   expect([0, 1, 2, 3].map((place) => command && actorAt(command, place))).toEqual(['ann', 'ann', 'bo', undefined]);
 });
 
-test('if a single create is retried as part of a batch, its idempotency key returns the original result', async () => {
+test('if a single create request is retried inside a batch, it returns the original result', async () => {
   const links = newLinksService(fakeDependencies(shards), policy);
   const first = await links.create({ url }, { ...options, idempotencyKey: 'k' });
   const other = { link: { url: 'https://example.org/b' }, idempotencyKey: 'k' };
@@ -128,7 +128,7 @@ test.each([
   { level: 4, commands: 12 },
   { level: 5, commands: 2 },
 ])(
-  '12 creates with idempotency keys need $commands commands at level $level; a retry may use different batches',
+  '12 idempotent requests use $commands commands at level $level, and can be retried in different batches',
   async (one) => {
     shards.level = one.level;
     const first = await outcomesOf(keyedRows);
@@ -149,7 +149,7 @@ test('an idempotency key that occurs several times in one batch creates one link
   expect(rest).toEqual(['idempotencyMismatch', code]);
 });
 
-test('batched creates with idempotency keys keep their attributes, actors and routing hints', async () => {
+test('batched rows with idempotency keys keep their attributes, actors and routing hints', async () => {
   const write = vi.spyOn(shards, 'write');
   const rows = keyedRows.map((one, i) => ({ ...one, near: 'ff000000', actor: { name: `actor ${i}` } }));
   const titled = ['t', 'u'].map((title) => ({ link: { url, title }, idempotencyKey: title, near: 'ff000000' }));
@@ -162,7 +162,7 @@ test('batched creates with idempotency keys keep their attributes, actors and ro
   expect(rows.map((_, i) => batch && actorAt(batch, i))).toEqual(rows.map(({ actor }) => actor.name));
 });
 
-test('creates with idempotency keys are rerouted if a split moves the keys of one batch to different shards', async () => {
+test('if a split spreads a batch across shards, rows with idempotency keys are rerouted', async () => {
   const [map, write] = [shards.map.bind(shards), shards.write.bind(shards)];
   shards.map = () => new FakeShards().map();
   shards.write = async () => {
@@ -175,7 +175,7 @@ test('creates with idempotency keys are rerouted if a split moves the keys of on
   expect(await settled(keyedRows)).toEqual(codes);
 });
 
-test('creates without idempotency keys share commands of at most 256 rows, with separate outcomes', async () => {
+test('rows without idempotency keys share commands of at most 256 rows, but have independent outcomes', async () => {
   const bad = { link: { url: 'no' }, idempotencyKey: undefined };
   const rows = [...Array.from({ length: 600 }, () => row(undefined)), bad];
   const codes = [...(await settled(rows))];
