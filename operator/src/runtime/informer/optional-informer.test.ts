@@ -18,10 +18,10 @@ afterEach(async () => {
   rig.stopping.abort(new Error('stopped'));
   await rig.running;
   rig.clock.checkNoTimers();
-  if (rig.api.watchers > 0) throw new Error(`${rig.api.watchers} watches are left`);
+  if (rig.api.watchers > 0) throw new Error(`${rig.api.watchers} watches are still open`);
 });
 
-/** `serves` returns whether the server currently serves widgets. */
+/** The `serves` callback returns whether the API server currently serves the Widget kind. */
 function optionalRig(serves: () => boolean) {
   const [api, clock, logger] = [new MemoryKubeApi(), new ManualClock(), new RecordingLogger()];
   const notified: Informer[] = [];

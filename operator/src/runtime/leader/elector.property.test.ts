@@ -21,7 +21,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('join' as const), ms: fc.constant(1) }),
 );
 
-test('two processes never believe that they lead at the same time', async () => {
+test('two processes never consider themselves the leader at the same time', async () => {
   let leaderships = 0;
   await fc.assert(
     fc.asyncProperty(

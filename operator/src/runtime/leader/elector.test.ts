@@ -19,7 +19,7 @@ afterEach(async () => {
 const unavailable = () => new KubeError('unavailable', { status: 503, reason: 'ServiceUnavailable' });
 
 describe('a candidate', () => {
-  test('creates the lease and leads', async () => {
+  test('creates the lease and becomes the leader', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     expect(one.elector.isLeader()).toBe(true);
@@ -51,7 +51,7 @@ describe('a candidate', () => {
     expect(one.elected[0]?.transitions).toBe(5);
   });
 
-  test("respects a holder's longer lease duration", async () => {
+  test('waits longer to take over if the holder has a longer lease duration', async () => {
     const record = { holder: 'slow', durationSeconds: 60, acquireTime: '', renewTime: '', transitions: 0 };
     rig.api.put(leases, leaseObject(leaseKey, record, undefined));
     const one = rig.join('one');
@@ -106,7 +106,7 @@ describe('a leader', () => {
     expect(one.lost).toEqual(['the lease could not be renewed in time']);
   });
 
-  test('keeps leading if a renewal request hangs, because it retries before the deadline', async () => {
+  test('remains the leader if a renewal request hangs, by retrying before the deadline', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     let hangs = true;
@@ -132,7 +132,7 @@ describe('a leader', () => {
     expect([one.elector.isLeader(), rig.lease?.transitions]).toEqual([true, 0]);
   });
 
-  test('reports the loss of leadership at once if its event loop was blocked until after the renewal deadline', async () => {
+  test('reports at once that it is no longer the leader if its event loop was blocked past the renewal deadline', async () => {
     const one = rig.join('one');
     await rig.clock.advance(0);
     const [leadership] = one.elected;
@@ -153,7 +153,7 @@ describe('a leader', () => {
     expect(one.lost).toEqual(['the lease is now held by thief']);
   });
 
-  test('recreates a deleted lease and continues its transition count', async () => {
+  test("recreates a deleted lease and preserves the lease's transition count", async () => {
     const record = { holder: '', durationSeconds: 1, acquireTime: '', renewTime: '', transitions: 7 };
     rig.api.put(leases, leaseObject(leaseKey, record, undefined));
     const one = rig.join('one');

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { watchEventLoop } from './event-loop-watchdog.ts';
 
-test('reports every block of the event loop that lasts longer than the limit', async () => {
+test('reports each time that the event loop is blocked for longer than the limit', async () => {
   const clock = new ManualClock();
   const seen: number[] = [];
   const stop = watchEventLoop(clock, 10_000, (blockedMs) => seen.push(blockedMs));

@@ -143,7 +143,7 @@ test('drain() lets workers take queued and requeued keys, but ignores newly adde
   expect([await end, await drained]).toEqual([undefined, 'drained']);
 });
 
-test('metrics have the names and units of client-go', async () => {
+test('metrics have the same names and units as in client-go', async () => {
   const { clock, metrics, queue } = newQueue();
   queue.add('a');
   queue.add('b');

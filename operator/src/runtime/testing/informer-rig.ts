@@ -68,7 +68,7 @@ export function informerRig(options: RigOptions = {}): InformerRig {
     stopping.abort(new Error('stopped'));
     await running;
     clock.checkNoTimers();
-    if (api.watchers > 0) throw new Error(`${api.watchers} watches are left`);
+    if (api.watchers > 0) throw new Error(`${api.watchers} watches are still open`);
   };
   return { api, clock, metrics, logger, informer, changes, start, stop };
 }
