@@ -3,7 +3,9 @@ import type { Pod } from './kinds/workloads.ts';
 
 export type StartResult =
   | { readonly outcome: 'started'; readonly podIp?: string }
-  /** Reason of a waiting container, such as `ErrImagePull`, `ImagePullBackOff` or `CreateContainerConfigError`. */
+  /**
+   * The reason why a container is waiting, such as `ErrImagePull`, `ImagePullBackOff` or `CreateContainerConfigError`.
+   */
   | { readonly outcome: 'waiting'; readonly reason: string; readonly message: string };
 
 export type ProbeResult =
@@ -11,8 +13,8 @@ export type ProbeResult =
   | { readonly state: 'exited'; readonly exitCode: number };
 
 /**
- * Simulates the processes in pods. The fake kubelet calls it repeatedly, and treats each pod as one unit regardless of
- * its containers.
+ * Simulates the processes in pods. The simulated kubelet calls these methods repeatedly. Each pod is treated as one
+ * unit, regardless of how many containers it has.
  */
 export interface PodRuntime {
   /** Starts the pod once its volumes exist. Called repeatedly until the pod has started, and again after each exit. */
@@ -36,7 +38,7 @@ export function unavailable({ image, imagePullPolicy }: Pod['spec']['containers'
     : { outcome: 'waiting', reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` };
 }
 
-/** A runtime whose pods start and become ready immediately, unless a test overrides this by pod name. */
+/** A runtime whose pods start and become ready immediately. A test can override this behaviour for individual pods. */
 export class ScriptedRuntime implements PodRuntime {
   readonly unready = new Set<string>();
   readonly badImages = new Set<string>();

@@ -26,7 +26,7 @@ const namespace = `helm-${Date.now().toString(36)}`;
 const { signal } = new AbortController();
 const crd = parse(readFileSync(join(root, 'crds', 'shortlink.dev_shortlinkclusters.yaml'), 'utf8')) as Crd;
 
-describe.skipIf(missing.length > 0)('after kubectl scale changes the replica count of a Helm release', () => {
+describe.skipIf(missing.length > 0)('a Helm release that was scaled with kubectl', () => {
   let removeDefinitions: (() => Promise<void>) | undefined;
   let kube: ReturnType<typeof connectTestKube>;
 
@@ -60,7 +60,7 @@ describe.skipIf(missing.length > 0)('after kubectl scale changes the replica cou
     return cluster?.spec.replicas;
   };
 
-  test('a Helm 3 upgrade keeps the new count, and a Helm 4 upgrade fails unless --force-conflicts is set', async () => {
+  test('keeps its replica count in a Helm 3 upgrade, but needs --force-conflicts for a Helm 4 upgrade', async () => {
     await upgrade();
     await run('kubectl', ['-n', namespace, 'scale', 'slc/links', '--replicas=5']);
     expect(await replicas()).toBe(5);

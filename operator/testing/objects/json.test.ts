@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { canonicalText, isEqual, plainCopy } from './json.ts';
 import { bytesOf } from './quantity.ts';
 
-test('a plain copy is deep and frozen, and has no fields that are null or undefined', () => {
+test('plainCopy() returns a deep, frozen copy without null or undefined fields', () => {
   const inner = { list: [{ b: 1, gone: null }], nothing: undefined };
   const copy = plainCopy({ inner });
   inner.list.push({ b: 2, gone: null });

@@ -36,7 +36,7 @@ export function textIn(fields: JsonMap, field: string): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Results of `plainCopy`. They are frozen, so copies can share them. */
+/** The objects that `plainCopy` has returned. They are frozen, so later copies can reuse them. */
 const plain = new WeakSet();
 
 /**
@@ -68,7 +68,7 @@ export function isEqual(a: unknown, b: unknown): boolean {
   return [...names].every((name) => isEqual(a[name], b[name]));
 }
 
-/** Returns JSON with sorted fields, so that equal values give equal texts. */
+/** Serializes a value as JSON with sorted fields, so that equal values produce the same text. */
 export function canonicalText(value: Json): string {
   return JSON.stringify(value, (_field, one: unknown) =>
     isMap(one) ? Object.fromEntries(Object.entries(one).toSorted(([a], [b]) => (a < b ? -1 : 1))) : one,
