@@ -19,7 +19,7 @@ import type { KeyedCertificate } from './ports/pki.ts';
 const { signal } = new AbortController();
 const hourMs = 3_600_000;
 const identity = { name: 'links', namespace: 'web' };
-/** An address with the TLS port. No certificate contains a node's IP address. */
+/** A node address that has the TLS port. Certificates never contain a node's IP address. */
 const overTls = '10.0.0.1:8086';
 const validity = { notBeforeMs: Date.now() - hourMs, notAfterMs: Date.now() + hourMs };
 const newAuthority = (): KeyedCertificate => nodePki.newAuthority('links CA', validity);
@@ -29,7 +29,10 @@ afterEach(() => {
   for (const close of closing.splice(0)) close();
 });
 
-/** Starts a node with a certificate signed by `authority`. Returns its address and the tokens that it receives. */
+/**
+ * Starts a node with a certificate signed by `authority`. Returns the node's address and a list of the tokens that it
+ * receives.
+ */
 async function startNode(authority: KeyedCertificate, names = certificateNames(identity), port = 0) {
   const { certificate, key } = nodePki.issue(authority, 'links nodes', names, validity);
   const server = new Server();
@@ -104,7 +107,7 @@ describe('a node whose pod has a TLS port', () => {
     }
   });
 
-  it("is never contacted in plaintext, even if the cluster's CA is unknown or the node responds in plaintext", async () => {
+  it('is never contacted in plaintext, even if the CA is unknown or the node responds in plaintext', async () => {
     const { received, target } = await startEavesdropper();
     await expect(connect(target, () => ({})).report(overTls, signal)).rejects.toThrow('status.caBundle');
     expect(received).toEqual([]);
@@ -115,7 +118,7 @@ describe('a node whose pod has a TLS port', () => {
     expect(received.length).toBeGreaterThan(0);
   });
 
-  it('is reached again after its CA was replaced', async () => {
+  it('is reachable again after its CA has been replaced', async () => {
     const [old, next] = [newAuthority(), newAuthority()];
     let caBundle = old.certificate;
     const before = await startNode(old);
@@ -129,7 +132,7 @@ describe('a node whose pod has a TLS port', () => {
   });
 });
 
-it('a pod without a TLS port is reached in plaintext, as release 0.1 requires', async () => {
+it('a pod without a TLS port is contacted in plaintext, as release 0.1 requires', async () => {
   const { received, target } = await startEavesdropper();
   await expect(connect(target, () => ({})).report('10.0.0.1:8082', signal)).rejects.toThrow('10.0.0.1:8082');
   expect(received[0]).toMatch(/^PRI \* HTTP\/2\.0/);

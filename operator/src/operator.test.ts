@@ -14,11 +14,11 @@ function rig(responses: (resource: string) => boolean) {
   api.before = async ({ verb, resource }, signal) => {
     if (verb !== 'list' || responses(resource)) return;
     await new Promise<never>((_resolve, reject) => {
-      signal.addEventListener('abort', () => reject(new Error('cut off')), { once: true });
+      signal.addEventListener('abort', () => reject(new Error('the request was aborted')), { once: true });
     });
   };
   const read = readOptions(['--pod.name=operator-0', '--node.image=shortlink/node:dev'], {});
-  assert('options' in read, 'the options are right');
+  assert('options' in read, 'the options must be valid');
   const parts = { clock: new ManualClock(), random: new SeededRandom(1), metrics: new RecordingMetrics() };
   const discovery = { serves: async () => true };
   const operator = new Operator({ ...parts, logger: new RecordingLogger(), options: read.options, api, discovery });
@@ -44,8 +44,8 @@ describe('an operator that becomes leader before its caches have synced', () => 
   afterEach(async () => operator.stop());
 
   describe.each([
-    ['nothing is listed', () => false],
-    ['an optional kind is not listed', (resource: string) => resource !== 'podmonitors'],
+    ['all list requests are pending', () => false],
+    ['the list request for an optional resource is pending', (resource: string) => resource !== 'podmonitors'],
   ] as const)('while %s', (_, responses) => {
     beforeEach(async () => {
       operator = rig(responses);

@@ -92,7 +92,7 @@ describe('the CA and the certificate of a cluster', () => {
     expect(steps.map(({ action }) => action.kind)).toEqual(['renewCertificate', 'setReplicas']);
   });
 
-  it('are left alone while they are valid', () => {
+  it('are not changed while they are valid', () => {
     expect(plan({})).toEqual([]);
     expect(plan({ nodes: whole({ ...leaf, notBeforeMs: nowMs }) })).toEqual([]);
     expect(plan({ nodes: whole({ ...leaf, notAfterMs: nowMs + 30 * dayMs + 1 }) })).toEqual([]);
@@ -107,7 +107,7 @@ describe('the CA and the certificate of a cluster', () => {
     ],
     ['the certificate has expired', { nodes: whole({ ...leaf, notAfterMs: nowMs - 1 }) }, {}, ['issue']],
     ['the certificate is not valid yet', { nodes: whole({ ...leaf, notBeforeMs: nowMs + 1 }) }, {}, ['issue']],
-    ['the certificate lacks a name', {}, { dnsNames: ['links-api.web.svc'] }, ['issue']],
+    ['the certificate lacks a DNS name', {}, { dnsNames: ['links-api.web.svc'] }, ['issue']],
     ['the certificate cannot be read', { nodes: damaged }, {}, ['issue']],
     [
       'only a third of the CA lifetime remains',
@@ -116,7 +116,7 @@ describe('the CA and the certificate of a cluster', () => {
       ['renewAuthority'],
     ],
     [
-      'the CA would expire before a new certificate',
+      'a new certificate would outlive the CA',
       { authority: whole({ ...authority, notAfterMs: nowMs + 2000 * dayMs }) },
       { durationMs: 2001 * dayMs },
       ['renewAuthority'],
@@ -129,7 +129,7 @@ describe('the CA and the certificate of a cluster', () => {
   it.each([
     ['authority', 'links-ca'],
     ['nodes', 'links-nodes-tls'],
-  ])('are left alone, and no pod starts, if the %s Secret has another owner', (which, secret) => {
+  ])('if the %s Secret has another owner, the Secret is not changed and no pod starts', (which, secret) => {
     const observed = seen({ [which]: { kind: 'foreign', owner: undefined } });
     const { steps, waitingFor } = makePlan(observed, intent);
     expect(steps).toEqual([]);
@@ -141,19 +141,19 @@ describe('the CA and the certificate of a cluster', () => {
   });
 });
 
-describe('during CA rotation (K-I11), the new CA', () => {
+describe('CA rotation (K-I11)', () => {
   const next = whole({ ...authority, fingerprint: 'B', notBeforeMs: nowMs });
   const trusting = { ...leaf, trusted: ['B', 'A'], trustedSinceMs: nowMs };
   const shown = { ...trusting, issuer: 'B', issuedAtMs: nowMs };
 
-  it('is added to the trusted CAs before it signs a certificate', () => {
+  it('the new CA is added to the trusted CAs before it signs a certificate', () => {
     expect(plan({ authority: next })).toEqual(['trust']);
-    // This also applies if the certificate is due for renewal. The old CA cannot sign a new certificate, because its
-    // key no longer exists.
+    // The new CA is added first even if the certificate is due for renewal. The old CA cannot sign a new certificate,
+    // because its key no longer exists.
     expect(plan({ authority: next, nodes: whole({ ...leaf, notAfterMs: nowMs + dayMs }) })).toEqual(['trust']);
   });
 
-  it('signs a certificate only after all nodes have had time to load the new CA', () => {
+  it('the new CA signs a certificate only after all nodes have had time to load that CA', () => {
     const early = { ...trusting, trustedSinceMs: nowMs - propagationMs + 1 };
     expect(plan({ authority: next, nodes: whole(early) })).toEqual([
       'wait: all nodes to load the new CA, which may take 10 minutes',
@@ -163,12 +163,12 @@ describe('during CA rotation (K-I11), the new CA', () => {
     ]);
   });
 
-  it('signs a certificate immediately if the current certificate is missing or about to expire', () => {
+  it('if the current certificate is missing or about to expire, the new CA signs one immediately', () => {
     expect(plan({ authority: next, nodes: whole({ ...trusting, notAfterMs: nowMs + 1000 }) })).toEqual(['issue']);
     expect(plan({ authority: next, nodes: missing })).toEqual(['issue']);
   });
 
-  it('becomes the only trusted CA once it has signed the certificate that every node presents', () => {
+  it('the old CA is removed only after all nodes have had time to load the new certificate', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: nowMs - propagationMs + 1 }) })).toEqual([
       'wait: all nodes to use a certificate signed by the new CA, which may take 10 minutes',
     ]);
@@ -178,7 +178,7 @@ describe('during CA rotation (K-I11), the new CA', () => {
     expect(plan({ authority: next, nodes: whole({ ...shown, trusted: ['B'] }) })).toEqual([]);
   });
 
-  it('is introduced in the same steps if the node certificate is not yet valid', () => {
+  it('the steps are the same if the node certificate is not yet valid', () => {
     const early = { notBeforeMs: nowMs + hourMs };
     expect(plan({ authority: next, nodes: whole({ ...leaf, ...early }) })).toEqual(['trust']);
     expect(plan({ authority: next, nodes: whole({ ...trusting, ...early }) })).toEqual([
@@ -189,7 +189,7 @@ describe('during CA rotation (K-I11), the new CA', () => {
     ]);
   });
 
-  it('restarts its propagation delay if the time of the previous rotation step is unknown', () => {
+  it('if the time of the previous step is unknown, the propagation delay restarts', () => {
     expect(plan({ authority: next, nodes: whole({ ...trusting, trustedSinceMs: undefined }) })).toEqual(['trust']);
     expect(plan({ authority: next, nodes: whole({ ...shown, issuedAtMs: undefined }) })).toEqual(['trust']);
   });
@@ -199,7 +199,7 @@ describe('externally managed certificates', () => {
   it.each([
     ['CertManager', 'Secret links-nodes-tls, which cert-manager creates'],
     ['Secret', 'Secret links-nodes-tls, which spec.tls.secretRef refers to'],
-  ] as const)('must be provided externally in mode %s, and must exist before pods are created', (mode, what) => {
+  ] as const)('in mode %s, pods are not created until a valid certificate has been provided', (mode, what) => {
     const wanted = { ...intent, tls: { ...tls, mode } };
     expect(certificatesProblem(seen({ nodes: whole(leaf) }), wanted)).toBeUndefined();
     expect(certificatesProblem(seen({ nodes: damaged }), wanted)).toContain(
@@ -209,18 +209,18 @@ describe('externally managed certificates', () => {
     expect([steps, waitingFor]).toEqual([[], what]);
   });
 
-  it('block pod creation if cert-manager is not installed', () => {
+  it('if cert-manager is not installed, pods are not created', () => {
     const certManagerProblem = 'cert-manager, which is not installed';
     const wanted = { ...intent, tls: { ...tls, mode: 'CertManager' } } as const;
     const observed = seen({ authority: missing, nodes: missing, certManagerProblem });
     expect(makePlan(observed, wanted)).toMatchObject({ steps: [], waitingFor: certManagerProblem });
   });
 
-  it('are not overwritten by the operator while a cert-manager Certificate still requests them', () => {
+  it('while a cert-manager Certificate exists, the operator does not overwrite its Secret', () => {
     expect(plan({ authority: missing, isRequested: true })).toEqual([]);
   });
 
-  it('are not needed if TLS is disabled', () => {
+  it('if TLS is disabled, no certificate is needed', () => {
     const { steps } = makePlan({ ...seen({}), certificates: undefined }, { ...intent, tls: undefined });
     expect(steps.map(({ action }) => action.kind)).toEqual(['setReplicas']);
   });

@@ -15,7 +15,7 @@ function twoLost(liveness: Liveness, pods = [3, 4].map((i) => old(i)), shards = 
 const plan = (observed: Observed) => planWith(observed, { replicas: 5 });
 
 describe('a rolling update with several nodes down', () => {
-  it.each(['down', 'out'] as const)('first replaces the ready pods if their nodes are %s', (liveness) => {
+  it.each(['down', 'out'] as const)('if the nodes of some ready pods are %s, replaces those pods first', (liveness) => {
     expect(actions(plan(twoLost(liveness))).at(-1)).toBe('deletePod links-4');
     expect(actions(plan(twoLost(liveness, [old(3), pod(4)]))).at(-1)).toBe('deletePod links-3');
   });
@@ -34,7 +34,7 @@ describe('a rolling update with several nodes down', () => {
     expect(made.waitingFor).toContain('shard 1 to have a quorum without node links-4');
   });
 
-  it('leaves healthy pods alone, and reports all lost nodes and the rebalancing brake', () => {
+  it('does not replace healthy pods, and reports all lost nodes and the rebalancing brake', () => {
     const made = plan(twoLost('down', [pod(3), pod(4)]));
     expect(made.steps).toEqual([]);
     expect(made.waitingFor).toMatch(/links-3.*links-4.*the rebalancing brake.*2 of 5 nodes are DOWN/);
@@ -44,7 +44,7 @@ describe('a rolling update with several nodes down', () => {
     expect(actions(plan(twoLost('down')))).toEqual(['deletePod links-4']);
   });
 
-  it('does not place a hold on a node if its machine is unreachable, even before the node is DOWN', () => {
+  it('does not place a hold on a node whose machine is unreachable, even before the node is DOWN', () => {
     const pods = [3, 4].map((i) => old(i, { isReady: false, kubeNode: 'm3' }));
     const observed = { ...twoLost('suspect', pods), kubeNodes: [{ name: 'm3', isReady: false, zone: 'z' }] };
     expect(actions(plan(observed))).toEqual(['deletePod links-4']);

@@ -5,7 +5,7 @@ import { actions, node, observe, plan, pod } from './testing/examples.ts';
 describe('nodes in spec.drainedNodes', () => {
   const four = { replicas: 4, drainedPods: ['links-1'] };
 
-  it('are removed one at a time, and their pods remain', () => {
+  it('are removed from the cluster one at a time, but their pods are not deleted', () => {
     expect(actions(plan(observe(4), four))).toEqual(['removeNode n1']);
     const draining = observe(4, {}, { nodes: [node(0), node(1, { isDraining: true }), node(2), node(3)] });
     expect(plan(draining, { ...four, drainedPods: ['links-1', 'links-2'] })).toMatchObject({
@@ -26,7 +26,7 @@ describe('nodes in spec.drainedNodes', () => {
     expect(plan(highest, { ...four, drainedPods: ['links-3'] })).toMatchObject({ steps: [], waitingFor: undefined });
   });
 
-  it('are not removed without enough redundancy or disk space', () => {
+  it('are not removed if too little redundancy or disk space would remain', () => {
     const rejected = plan(observe(3), { drainedPods: ['links-1'] });
     expect(rejected.steps).toEqual([]);
     expect(rejected.rejections).toEqual([
@@ -38,14 +38,14 @@ describe('nodes in spec.drainedNodes', () => {
     expect(plan(unhealthy, four)).toMatchObject({ steps: [], waitingFor: expect.stringContaining('links-0') });
   });
 
-  it('keep their data if the drain is cancelled before removal, and otherwise rejoin with an empty volume', () => {
+  it('if a drain is cancelled, the node keeps its data, unless it has already been removed', () => {
     const draining = observe(4, {}, { nodes: [node(0), node(1, { isDraining: true }), node(2), node(3)] });
     expect(actions(plan(draining, { replicas: 4 }))).toEqual(['cancelRemoveNode n1']);
     const left = observe(4, {}, { nodes: [node(0), node(2), node(3)] });
     expect(actions(plan(left, { replicas: 4 }))).toEqual(['deleteClaim data-links-1', 'deletePod links-1']);
   });
 
-  it('do not block a rolling update or the next drain once they have left the cluster', () => {
+  it('after a drained node has left the cluster, it does not block a rolling update or the next drain', () => {
     const nodes = [node(0), node(2), node(3)];
     const pods = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old', isReady: false }), pod(2), pod(3)];
     expect(actions(plan(observe(4, { pods }, { nodes }), four))).toContain('deletePod links-0');
