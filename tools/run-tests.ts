@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Usage: run-tests.ts TIER [STAGE]. Runs a tier's stages, optionally only those whose names begin with STAGE.
+// Usage: run-tests.ts TIER [STAGE]. Runs the stages of a test tier. If STAGE is given, runs only the stages whose names
+// begin with that prefix.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { runStages } from './ci/run-stages.ts';
@@ -14,7 +15,8 @@ const tiers: Readonly<Record<string, () => Stage[]>> = {
 };
 
 process.chdir(dirname(import.meta.dirname));
-// Programs in node_modules start with `env node`, and the system's Node.js may be too old for them.
+// Put this Node.js first in PATH. The programs in node_modules run through `env node`, and the system's Node.js may be
+// too old for them.
 process.env['PATH'] = [dirname(process.execPath), process.env['PATH'] ?? ''].join(delimiter);
 mkdirSync('.reports', { recursive: true });
 

@@ -15,8 +15,8 @@ const location = new RegExp(String.raw`^${host}(?:/[a-z\d]+(?:(?:\.|__?|-+)[a-z\
 const loopback = /^(?:localhost|127\.0\.0\.1)(?:[:/]|$)/;
 
 /**
- * In the charts' definitions of their default images, these patterns match the `shortlink` prefix of `shortlink/node`
- * and `shortlink/operator`.
+ * For each chart file, a pattern that matches the `shortlink` prefix of the default images (`shortlink/node` and
+ * `shortlink/operator`).
  */
 const defaultImages: Readonly<Record<string, RegExp>> = {
   'shortlink-operator/values.yaml': /(?<=^ {2}repository: )shortlink(?=\/)/gm,
@@ -25,8 +25,8 @@ const defaultImages: Readonly<Record<string, RegExp>> = {
 };
 
 /**
- * Normalizes a registry location to `HOST[:PORT][/PATH]`. The result is in lower case, because Git hosts allow capitals
- * in names but registries do not.
+ * Normalizes a registry location to `HOST[:PORT][/PATH]`. The result is in lower case, because Git hosts allow
+ * uppercase letters in names but registries do not.
  * @throws Error if `text` is not a valid location
  */
 export function parseRegistry(text: string): string {
@@ -39,7 +39,7 @@ export function parseRegistry(text: string): string {
 }
 
 /**
- * Changes the charts in `directory` so that their default images are those in `registry`.
+ * Edits the charts in `directory` so that their default images point to `registry`.
  * @throws Error if a chart file contains no default image
  */
 export function setDefaultImages(directory: string, registry: string): void {

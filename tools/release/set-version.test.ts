@@ -53,7 +53,7 @@ test('rejects an invalid version without changing any file', () => {
 });
 
 test.each(['common/package.json', 'package-lock.json', 'Dockerfile', 'charts/shortlink-operator/Chart.yaml'])(
-  'fails without changing any file if %s has a different version than the root package.json',
+  'if the version in %s differs from the root package.json, fails without changing any file',
   (path) => {
     const file = join(copy, path);
     writeFileSync(file, readFileSync(file, 'utf8').replace(current, '0.0.1'));

@@ -20,8 +20,8 @@ const versionPatterns: Readonly<Record<string, RegExp>> = {
 
 const lockFile = 'package-lock.json';
 /**
- * The rendered charts. These files also contain the versions of other programs and of earlier releases, and those
- * versions must not change.
+ * The rendered charts. Only the current version is replaced in these files, because they also contain the versions of
+ * other programs and of earlier releases.
  */
 const rendered = 'e2e/charts/testdata/*.yaml';
 const renderedVersionPattern =

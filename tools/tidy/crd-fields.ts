@@ -2,8 +2,8 @@
 import type { DescribedSchema } from '../../operator/src/crd/schema.ts';
 
 /**
- * Returns whether the schema has a field such as `spec.chunks.sealAfter`. If a field preserves unknown fields, every
- * path below it counts as existing.
+ * Returns whether the schema has a field at the given path, such as `spec.chunks.sealAfter`. Any path below a field
+ * with `x-kubernetes-preserve-unknown-fields` is accepted.
  */
 export function hasField(schema: DescribedSchema | undefined, [name, ...rest]: readonly string[]): boolean {
   if (schema === undefined) return false;

@@ -98,25 +98,25 @@ function invariantsOf(page: string): Invariant[] {
 }
 
 describe('invariants', () => {
-  test('are all written in the format that this test file parses', () => {
+  test('every invariant in the docs uses the expected format', () => {
     const mentions = pages.flatMap((page) => withoutCode(readSource(page)).match(/\*\*Invariant\b/g) ?? []);
     expect(invariants.length).toBeGreaterThan(0);
     expect(invariants).toHaveLength(mentions.length);
   });
 
-  test('have unique IDs', () => {
+  test('every invariant has a unique ID', () => {
     const ids = invariants.map(({ id }) => id);
     expect(ids.filter((id, i) => ids.indexOf(id) !== i)).toEqual([]);
   });
 
-  test('name a check that enforces them, and refer only to existing files', () => {
+  test('every invariant names the check that enforces it, and refers only to existing files', () => {
     const scripts = readSource('package.json');
     const isMissing = (name: string): boolean => /^[\w.-]+\/\S*\.\w+$/.test(name) && !existsSync(join(root, name));
     expect(invariants.filter(({ names }) => !names.some((name) => isCheck(name, scripts)))).toEqual([]);
     expect(invariants.flatMap(({ id, names }) => names.filter(isMissing).map((name) => `${id}: ${name}`))).toEqual([]);
   });
 
-  test('are documented if their ID is cited in code or tests', () => {
+  test('every invariant ID cited in code or tests is documented', () => {
     const known = new Set(invariants.map(({ id }) => id));
     const cited = sourceFiles()
       .filter((path) => path.endsWith('.ts') && path !== 'tools/tidy/docs.test.ts')

@@ -7,7 +7,7 @@ import { readSource, root, sourceFiles } from './tree.ts';
 
 const pages = sourceFiles().filter((path) => path.endsWith('.md') && !path.startsWith('docs/reference/'));
 
-/** Returns the flags of each command on a reference page, such as `--output` and `-o` for `ring status`. */
+/** Maps each command on a reference page to its flags. For example, `ring status` maps to `--output` and `-o`. */
 function flagsByCommand(page: string): ReadonlyMap<string, ReadonlySet<string>> {
   const sections = readSource(page).split(/^## /m).slice(1);
   return new Map(
@@ -31,7 +31,7 @@ function commandsOf(page: string, program: string): string[] {
 test.each([
   ['npx shortlink', 'docs/reference/cli.md'],
   ['kubectl shortlink', 'docs/reference/kubectl-plugin.md'],
-])('the %s commands and flags in the docs exist', (program, reference) => {
+])('every "%s" command and flag mentioned in the docs exists', (program, reference) => {
   const known = flagsByCommand(reference);
   const problems = pages.flatMap((page) =>
     commandsOf(page, program).flatMap((command) => {
@@ -47,7 +47,7 @@ test.each([
   expect(problems).toEqual([]);
 });
 
-test('the ShortLinkCluster fields in the docs exist', () => {
+test('every ShortLinkCluster field mentioned in the docs exists', () => {
   const crd = readCrd(root);
   const problems = pages.flatMap((page) => {
     const fields = [...readSource(page).matchAll(/`((?:spec|status)(?:\.[A-Za-z]+)+)/g)].map(([, field = '']) => field);

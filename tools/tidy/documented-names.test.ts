@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that the make targets, npm scripts, options and metrics mentioned in the docs exist, and that the example
-// resources are valid.
+// Checks two things about the docs: every make target, npm script, option and metric that they mention exists, and
+// their example resources are valid.
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readCluster } from '../../operator/src/crd/read-cluster.ts';
@@ -27,26 +27,26 @@ function namesIn(path: string, pattern: RegExp): ReadonlySet<string> {
 }
 
 /**
- * Returns the mentions whose name is not in `known`. It also asserts that `found` has more than two mentions, to detect
- * a pattern that no longer matches anything.
+ * Returns the mentions whose name is not in `known`. Fails if `found` has fewer than three mentions, which suggests
+ * that the search pattern is out of date.
  */
 function unknown(found: readonly Mention[], known: ReadonlySet<string>): string[] {
   expect(found.length).toBeGreaterThan(2);
   return found.filter(({ name }) => !known.has(name)).map(({ page, name }) => `${page}: ${name}`);
 }
 
-describe('the docs', () => {
-  it('mention only existing make targets', () => {
+describe('names in the docs', () => {
+  it('every make target mentioned exists', () => {
     const targets = namesIn('Makefile', /^([a-z0-9-]+):/gm);
     expect(unknown(mentions(/(?:^|`)make ([a-z0-9-]+)/gm), targets)).toEqual([]);
   });
 
-  it('mention only existing npm scripts', () => {
+  it('every npm script mentioned exists', () => {
     const scripts = namesIn('package.json', /^ {4}"([\w:-]+)": "tools/gm);
     expect(unknown(mentions(/npm run\s+(?:-s\s+)?([\w:-]+)/g), scripts)).toEqual([]);
   });
 
-  it('mention only existing node options or spec fields', () => {
+  it('every setting mentioned is a node option or a spec field', () => {
     const options = namesIn('docs/reference/configuration.md', /^\| `([\w.]+)`/gm);
     const groups = [...namesIn('docs/reference/configuration.md', /^## (\w+)$/gm)].join('|');
     const found = mentions(new RegExp(`\`((?:${groups})(?:\\.[a-z][A-Za-z]+)+)(?=[\`= ])`, 'g'));
@@ -58,7 +58,7 @@ describe('the docs', () => {
     expect(unknown(others, options)).toEqual([]);
   });
 
-  it('mention only existing metrics', () => {
+  it('every metric mentioned exists', () => {
     const metrics = new Set(
       ['metrics', 'operator-metrics'].flatMap((page) => [
         ...namesIn(`docs/reference/${page}.md`, /^\| `(shortlink_\w+)`/gm),

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import { importsOf } from './imports.ts';
 
 /**
- * Returns the pairs of directories that import each other, with an example import in each direction. Type imports are
- * included, and a subdirectory is distinct from its parent.
+ * Returns the pairs of directories that import each other, with an example import in each direction. Type imports count
+ * too. A subdirectory and its parent are treated as separate directories.
  */
 export function directoryCycles(files: ReadonlyMap<string, string>): string[] {
   const examples = new Map<string, string>();

@@ -23,7 +23,7 @@ it('the image build copies only existing files', () => {
     expect(sourceFiles().some((file) => file === path || file.startsWith(`${path}/`))).toBe(true);
 });
 
-it("the image build has RUN steps only in stages that use the builder's own architecture", () => {
+it("only Dockerfile stages that use the build machine's architecture have RUN steps", () => {
   const stages = dockerfile.split(/^FROM /m).slice(1);
   expect(stages.filter((stage) => /^RUN /m.test(stage)).length).toBeGreaterThan(3);
   const native = new Set<string>();

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 export interface SavedImage {
   readonly architecture: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** The contents of each layer's files, keyed by their names in the layer's archive. */
+  /** One record per layer, which maps each file name in the layer's archive to the file's content. */
   readonly layers: readonly Readonly<Record<string, string>>[];
 }
 
