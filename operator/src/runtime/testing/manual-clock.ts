@@ -34,7 +34,7 @@ export class ManualClock implements Clock, Timers {
 
   /** Throws if any timer is still pending. */
   checkNoTimers(): void {
-    if (this.#timers.size > 0) throw new Error(`${this.#timers.size} timers are left`);
+    if (this.#timers.size > 0) throw new Error(`${this.#timers.size} timers are still pending`);
   }
 
   after(delayMs: number, run: () => void): CancelTimer {

@@ -43,9 +43,9 @@ interface Watcher {
  */
 export class MemoryKubeApi implements KubeApi {
   readonly calls: Call[] = [];
-  /** Runs before each call. If it throws, the call fails with that error. */
+  /** Runs before each call. If the hook throws, the call fails with that error. */
   before: (call: Call, signal: AbortSignal) => Promise<void> | void = () => {};
-  /** Runs after each successful write. If it throws, the write persists but the caller gets the error. */
+  /** Runs after each successful write. If the hook throws, the write persists but the caller gets the error. */
   after: (call: Call) => Promise<void> | void = () => {};
   readonly #objects = new Map<string, KubeObject>();
   readonly #history: Recorded[] = [];
@@ -69,8 +69,8 @@ export class MemoryKubeApi implements KubeApi {
   }
 
   /**
-   * Discards all history. Afterwards, a request fails if it watches from an older version or lists with a continue
-   * token.
+   * Discards all history. Afterwards, a watch from an older resource version fails, and so does a list request with an
+   * earlier continue token.
    */
   compact(): void {
     this.#oldest = this.#version;
@@ -205,8 +205,8 @@ export class MemoryKubeApi implements KubeApi {
   }
 
   /**
-   * Sets the object's top-level fields, labels and annotations. Like a real server, it keeps the resource version if
-   * nothing changes.
+   * Sets the object's top-level fields, labels and annotations. As on a real server, the resource version stays the
+   * same if nothing changes.
    */
   async apply(resource: Resource, object: KubeObject, options: ApplyOptions, signal: AbortSignal): Promise<KubeObject> {
     const call = await this.#begin({ verb: 'apply', resource, name: object.metadata.name, object, options }, signal);

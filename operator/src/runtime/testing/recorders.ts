@@ -29,7 +29,7 @@ export class RecordingLogger implements Logger {
   }
 }
 
-/** Records metrics: the value of counters and gauges, and all values of histograms. */
+/** Records the current value of each counter and gauge, and every observation of each histogram. */
 export class RecordingMetrics implements RuntimeMetrics {
   readonly #values = new Map<string, number>();
   readonly #observed = new Map<string, number[]>();

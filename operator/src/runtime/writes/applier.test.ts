@@ -71,7 +71,7 @@ test('applies the desired object again when it changes, even if the change only 
   expect(await reconcile(applier, sized(2))).toBeUndefined();
 });
 
-test('restores the fields that another client changed, and keeps the fields that another client added', async () => {
+test('restores fields that another client changed, but keeps fields that the client added', async () => {
   const applier = newApplier();
   await reconcile(applier, sized(1));
   const applied = rig.informer.get(key);
@@ -134,7 +134,7 @@ describe('when the server normalizes values', () => {
 describe('a status', () => {
   async function writeStatus(applier: Applier, status: Readonly<Record<string, unknown>>): Promise<boolean> {
     const observed = rig.informer.get(key);
-    if (observed === undefined) throw new Error('nothing to give a status');
+    if (observed === undefined) throw new Error('the object is not in the cache, so its status cannot be written');
     const written = await applier.applyStatus('owner', widgets, { object: { ...sized(1), status }, observed }, never);
     await rig.clock.advance(0);
     return written !== undefined;
