@@ -105,7 +105,7 @@ const components: Readonly<Record<string, Component>> = {
       expect(store.property('rocksdb.block-cache-capacity')).toBe(config.rocksdb.cacheBytes);
     },
   },
-  'each cache on the heap of a thread': {
+  'on-heap caches': {
     takes: ['redirect.cacheBytes', 'chunks.blockCacheBytes'],
     use: async (config) => {
       // Use a small heap with the usual proportions, because filling gigabytes would take too long.
@@ -116,7 +116,7 @@ const components: Readonly<Record<string, Component>> = {
       await worker.terminate();
     },
   },
-  'each cache outside the heap': {
+  'off-heap caches': {
     takes: ['chunks.tailCacheBytes', 'chunks.diskCacheBytes'],
     use: async ({ chunks }) => {
       const tails = new ByteCache<Uint8Array>(chunks.tailCacheBytes, (tail) => tail.length);
@@ -197,7 +197,7 @@ const components: Readonly<Record<string, Component>> = {
       expect(codes[0]).toHaveLength(config.links.codeLength);
     },
   },
-  'the work on chunks': {
+  'chunk maintenance': {
     takes: [
       'chunks.sealAfterBytes',
       'chunks.sealAfterMs',
@@ -309,10 +309,10 @@ const components: Readonly<Record<string, Component>> = {
       expect(headers.get('cache-control')).toContain(age === 0 ? 'no-store' : `max-age=${age}`);
     },
   },
-  'the limit on misses': {
+  'the rate limiter for redirect misses': {
     takes: ['redirect.missesPerMinute'],
     use: async ({ redirect: { missesPerMinute: perMinute } }) => {
-      // For the value 0, the redirect thread creates no limiter, so this test uses 1 instead.
+      // The redirect thread creates no limiter if the option is 0, so this test uses 1 instead.
       const misses = new MissLimiter({ perMinute: perMinute || 1, clientAddress: () => '::1', monotonicMs: () => 0 });
       const head = { bytes: Buffer.alloc(0), start: 0, end: 0 };
       misses.countMiss('code', {}, head);
@@ -336,7 +336,7 @@ const components: Readonly<Record<string, Component>> = {
         expect((await api.request('GET', path)).status).toBe(200);
     },
   },
-  'timers of Node.js': {
+  'Node.js timers': {
     takes: [
       'node.zoneWaitMs',
       'cluster.removalNoticeMs',
@@ -370,5 +370,5 @@ describe.each(Object.entries(components))('%s', (_name, { use }) => {
   it.each([
     ['smallest', 'min'],
     ['largest', 'max'],
-  ] as const)('works with the %s values of its options', async (_words, extreme) => use(configAt(extreme), extreme));
+  ] as const)('can run with the %s allowed option values', async (_words, extreme) => use(configAt(extreme), extreme));
 });

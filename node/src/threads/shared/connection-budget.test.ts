@@ -33,7 +33,7 @@ async function visit(port: number): Promise<{ readonly socket: Socket; readonly 
   return { socket, outcome: await Promise.race([served, once(socket, 'close').then(() => 'closed' as const)]) };
 }
 
-it("enforces one connection limit across a thread's servers, except the exempt port", async () => {
+it('all servers of a thread share one connection limit, except for the server on the exempt port', async () => {
   const [redirects, api, probes] = [await listen(), await listen(), await listen()];
   const rejections: number[] = [];
   closers.push(
@@ -63,7 +63,7 @@ it('closes new connections while the pool shared between threads is full', async
   expect(pool.open[0]).toBe(2);
 });
 
-it('counts every rejected peer connection and logs each address once an hour', async () => {
+it('counts every rejected peer connection, but logs each address at most once an hour', async () => {
   const port = await listen();
   const observer = new RecordingObserver();
   let nowMs = 0;

@@ -14,8 +14,12 @@ async function collections(): Promise<number> {
   return count;
 }
 
-test('limitHeapGrowth makes V8 collect a large heap far more often than by default', { tags: ['slow'] }, async () => {
-  const byDefault = await collections();
-  limitHeapGrowth();
-  expect(await collections()).toBeGreaterThan(1.5 * byDefault);
-});
+test(
+  'with limitHeapGrowth, V8 runs garbage collection on a large heap far more often than by default',
+  { tags: ['slow'] },
+  async () => {
+    const byDefault = await collections();
+    limitHeapGrowth();
+    expect(await collections()).toBeGreaterThan(1.5 * byDefault);
+  },
+);

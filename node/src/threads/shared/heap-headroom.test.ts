@@ -14,7 +14,7 @@ async function collections(worker: Worker): Promise<number> {
 
 describe('a thread started with heap headroom', () => {
   it(
-    'runs no full garbage collection while it has headroom, and does not pass the headroom on to later threads',
+    'runs no full garbage collection while it has headroom, and later threads do not inherit the headroom',
     { tags: ['slow'] },
     async () => {
       const generous = await collections(startWithHeapHeadroom(1024, start));

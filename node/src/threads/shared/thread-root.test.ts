@@ -23,7 +23,7 @@ class PausedThread {
 }
 
 test(
-  'when idle, the cold thread collects garbage repeatedly, but the redirect thread collects only once',
+  'an idle cold thread collects garbage repeatedly, but an idle redirect thread does so only once',
   { tags: ['slow'] },
   async () => {
     const threads = { cold: new PausedThread('cold'), redirect: new PausedThread('redirect') };

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { boundAddress } from '../../servers/shared/listen.ts';
 import { watchTls } from './tls-files.ts';
 
-describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
+describe.skipIf(!hasOpenssl())('watchTls (needs openssl)', () => {
   let directory: string;
   const at = (name: string): string => join(directory, name);
 
@@ -21,7 +21,7 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  it('are applied atomically', async () => {
+  it('applies a new certificate and its key atomically', async () => {
     const files = { ca: at('ca'), cert: at('cert'), key: at('key') };
     const errors: unknown[] = [];
     const events = {
@@ -50,7 +50,7 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
   type Contents = Partial<Record<'ca' | 'cert' | 'key', string | Buffer>>;
   const text = (name: string): string => readFileSync(at(name), 'utf8');
 
-  /** Writes the files of the `new` pair, with overrides from `contents`. */
+  /** Writes the `new` CA, certificate and key files. `contents` overrides individual files. */
   function write(contents: Contents): void {
     const all = { ca: text('new.pem'), cert: text('new.pem'), key: text('new.key'), ...contents };
     for (const [name, content] of Object.entries(all)) writeFileSync(at(name), content);
@@ -76,7 +76,7 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
     ['a CA in UTF-16', () => ({ ca: Buffer.from(`\uFEFF${text('new.pem')}`, 'utf16le') })],
     ['an indented CA', () => ({ ca: text('new.pem').replaceAll(/^/gm, '  ') })],
     ['a key of the wrong type', () => ({ key: rsaKey() })],
-  ])('with %s are rejected on reload and reported at startup', async (_mistake, contents) => {
+  ])('reports %s at startup, and rejects it on reload', async (_mistake, contents) => {
     const problem = expect.objectContaining({
       message: expect.stringContaining('are not a CA, a certificate and its key'),
     });
@@ -87,14 +87,14 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
     expect(followed.value).toBe(before);
   });
 
-  it('are renewed even if the current CA file is damaged', async () => {
+  it('loads a renewed certificate even if the current CA file is damaged', async () => {
     const ca = text('old.pem') + text('new.pem').slice(0, 300);
     const { followed } = follow({ ca });
     write({ ca, cert: text('old.pem'), key: text('old.key') });
     await vi.waitFor(() => expect(String(followed.value.cert)).toBe(text('old.pem')), { timeout: 15_000 });
   });
 
-  it('reject all client certificates when the CA file is emptied', async () => {
+  it('with allowEmptyCa, trusts no client certificates once the CA file is emptied', async () => {
     const { followed } = follow({}, { allowEmptyCa: true });
     write({ ca: '' });
     await vi.waitFor(() => expect(followed.value.ca).toHaveLength(0), { timeout: 15_000 });
@@ -105,20 +105,20 @@ describe.skipIf(!hasOpenssl())('reloaded certificates (needs openssl)', () => {
     ['a comment directly after a CA', () => ({ ca: `${text('old.pem').trim()}# new\n${text('new.pem')}` })],
     ['comments', () => ({ ca: `${text('old.pem').replaceAll(/^/gm, '# ')}\n${text('new.pem')}the end` })],
     ['byte-order marks', () => ({ ca: `\uFEFF${text('old.pem')}\n\uFEFF${text('new.pem')}` })],
-    ['CRLF', () => ({ ca: (text('old.pem') + text('new.pem')).replaceAll('\n', '\r\n') })],
+    ['CRLF line endings', () => ({ ca: (text('old.pem') + text('new.pem')).replaceAll('\n', '\r\n') })],
     [
-      'a trusted certificate',
+      'a certificate with OpenSSL trust settings',
       () => ({ ca: execFileSync('openssl', ['x509', '-in', at('new.pem'), '-addtrust', 'serverAuth']) }),
     ],
     ['a certificate chain', () => ({ cert: text('new.pem') + text('old.pem') })],
     [
-      'a combined PEM file',
+      'both the key and the certificate',
       () => {
         const [keyFirst, keyLast] = [text('new.key') + text('new.pem'), text('new.pem') + text('new.key')];
         return { ca: keyFirst, cert: keyFirst, key: keyLast };
       },
     ],
-  ])('allow a connection with %s', async (_form, contents) => {
+  ])('a TLS connection succeeds if the files contain %s', async (_form, contents) => {
     const { followed, onProblem } = follow(contents());
     const tls = followed.value;
     expect(onProblem).not.toHaveBeenCalled();
