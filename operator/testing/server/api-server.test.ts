@@ -56,7 +56,7 @@ describe('watches', () => {
     expect(seen.texts).toEqual(['BOOKMARK', 'BOOKMARK']);
   });
 
-  test('throw the abort reason of their signal when they are aborted', async () => {
+  test("throw the signal's abort reason when they are aborted", async () => {
     const api = new KubeDouble().connect();
     const seen = watch(api, { resourceVersion: await newest(api) });
     await turn();
@@ -80,7 +80,7 @@ describe('watches', () => {
 });
 
 describe('a lagging cache', () => {
-  test('returns stale state from lists and watches, while gets return the current state', async () => {
+  test('makes lists and watches stale, but get() still returns the current state', async () => {
     const double = new KubeDouble();
     const api = double.connect();
     const seen = watch(api, { resourceVersion: await newest(api) });
@@ -131,13 +131,13 @@ test('resource versions are not in lexicographic order, so a client cannot compa
   expect(versions.toSorted()).not.toEqual(versions);
 });
 
-test('an unknown resource is not found', async () => {
+test('a request for an unknown resource type fails with 404', async () => {
   const api = new KubeDouble().connect();
   const unknown: Resource = { apiVersion: 'x.dev/v1', kind: 'X', plural: 'xs', namespaced: true };
   await expect(api.list(unknown, {}, signal)).rejects.toMatchObject({ status: 404 });
 });
 
-test('rejects an object with an invalid name, a missing namespace or the wrong kind', async () => {
+test('an object is rejected if its name is invalid, it has no namespace, or its kind is wrong', async () => {
   const api = new KubeDouble().connect();
   await expect(api.create(configMaps, object('Not_A_Name'), signal)).rejects.toMatchObject({ status: 422 });
   await expect(api.create(configMaps, configMap('a'), signal)).rejects.toMatchObject({ status: 400 });

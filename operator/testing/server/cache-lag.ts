@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * How far one client's lists and watches lag behind the writes. This simulates a watch cache that has not caught up.
+ * The number of events by which one client's lists and watches lag behind the writes. It simulates a watch cache that
+ * has not caught up.
  */
 export class CacheLag {
   #events = 0;

@@ -28,8 +28,8 @@ function finalizersAfter(object: KubeObject, propagation: DeleteOptions['propaga
 }
 
 /**
- * Returns whether an object can be removed. This is the case once it is marked for deletion and has neither finalizers
- * nor a grace period left.
+ * Returns whether an object can be removed. It must be marked for deletion, with no finalizers and no remaining grace
+ * period.
  */
 export function isReleased(object: KubeObject): boolean {
   const specFinalizers = mapIn(fieldsOf(object), 'spec')['finalizers'];
@@ -52,7 +52,7 @@ export function markedForDeletion(object: KubeObject, kind: Kind, options: Delet
     finalizers: finalizers.length === 0 ? undefined : finalizers,
     deletionGracePeriodSeconds: graceSeconds,
     deletionTimestamp: isShortened ? timestamp(nowMs + graceSeconds * 1000) : object.metadata.deletionTimestamp,
-    // Setting the deletion timestamp increments the generation, as a change of the spec does.
+    // Like a change to the spec, setting the deletion timestamp increments the generation.
     generation: generation === undefined || isMarked ? generation : generation + 1,
   };
   return objectOf({ ...fields, metadata });
