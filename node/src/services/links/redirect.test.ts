@@ -75,7 +75,7 @@ test('groups codes by shard', () => {
   expect(service.groupOf('a')).not.toBe(service.groupOf('z'));
 });
 
-test('returns slow lookups as promises, which resolve to "unavailable" if the lookup fails', async () => {
+test('returns a promise for each slow lookup, and the promise resolves to "unavailable" if the lookup fails', async () => {
   const gone = { kind: 'gone' } as const;
   shards.resolve = async () => [Promise.resolve(gone), gone, Promise.resolve(undefined)];
   const [first, second, third] = await newRedirectService(shards, policy).resolve(['a', 'b', 'c']);
@@ -140,7 +140,7 @@ describe('without quorum', () => {
     throw new ServiceError('unavailable', 'no quorum');
   };
 
-  test('serves live links from stale data as soon as a read is rejected, and reports other codes as unavailable', async () => {
+  test('as soon as a read is rejected, serves live links from stale data and reports other codes as unavailable', async () => {
     expect(await outage(reject).follow('a', 'off', 'dead', 'none')).toEqual([
       stale,
       unavailable,
@@ -151,7 +151,7 @@ describe('without quorum', () => {
 
   test.each([
     ['the shard', async () => never],
-    ['the release of a change', async () => [never]],
+    ['a pending change to the link to become visible', async () => [never]],
   ])(
     'if a lookup is stuck waiting for %s, serves a stale redirect after exactly staleAfterMs',
     async (_what, fault) => {
@@ -164,7 +164,7 @@ describe('without quorum', () => {
     },
   );
 
-  test('if a lookup is slow but the shard has a quorum, reports "unavailable" rather than a stale miss', async () => {
+  test('if a lookup is slow but the shard has a quorum, reports an unknown code as unavailable, not as missing', async () => {
     const responded = outage(async () => [never]).follow('none');
     await vi.advanceTimersByTimeAsync(3000);
     expect(await responded).toEqual([unavailable]);

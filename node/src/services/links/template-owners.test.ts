@@ -23,7 +23,7 @@ async function withTemplates(goLinkDomains: readonly string[] = []) {
   return { links, importLinks, changes: newChangeService(dependencies, policy) };
 }
 
-it('a code beneath another owner’s template link is rejected, regardless of how the link is created', async () => {
+it('rejects a code under the path of another owner’s template link, regardless of how the code is created', async () => {
   const { links, changes, importLinks } = await withTemplates();
   const [link, other, bob] = [{ url, code: 'jira/a/b' }, { url, code: 'plain/a' }, asOwner('bob')];
   await expect(links.create(link, bob)).rejects.toMatchObject(forbidden);
@@ -36,14 +36,14 @@ it('a code beneath another owner’s template link is rejected, regardless of ho
   expect(results[0]?.message).toContain('"jira" has another owner');
 });
 
-it('allows a code beneath a template link if the caller owns the template or may change any link', async () => {
+it('allows a code under the path of a template link if the caller owns the template or may change any link', async () => {
   const { links } = await withTemplates();
   await expect(links.create({ url, code: 'jira/a' }, asOwner('ann'))).resolves.toBeDefined();
   await expect(links.create({ url, code: 'jira/b' }, { timeoutMs, actor: { name: 'eve' } })).resolves.toBeDefined();
 });
 
 it.each(['JIRA/a', 'Jira'])(
-  'rejects %s only on go-link domains, where it matches another owner’s template case-insensitively',
+  'rejects %s only on go-link domains, which match another owner’s template regardless of case',
   async (code) => {
     const [plain, go] = [await withTemplates(), await withTemplates(['default'])];
     await expect(plain.links.create({ url, code }, asOwner('bob'))).resolves.toMatchObject({ code });

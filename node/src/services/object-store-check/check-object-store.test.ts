@@ -215,7 +215,7 @@ const abortsNothing: Break = ({ store }) => changedUpload(store, () => ({ abort:
 
 const hidesUploads: Break = ({ store }) => changed(store, { abortUploads: async () => [] });
 
-describe('the check detects a violated guarantee:', () => {
+describe('a store that violates a guarantee', () => {
   it.each<[string, Break, string]>([
     ['the store overwrites objects', overwrites, 'no-overwrite'],
     ['all concurrent creates succeed', acceptsAllWriters, 'create-once'],
@@ -223,16 +223,16 @@ describe('the check detects a violated guarantee:', () => {
     ['a rejected write still replaces the object', lastWriterReplaces, 'create-once'],
     ['uploads overwrite objects', completionReplaces, 'upload-no-overwrite'],
     ['all concurrent uploads succeed', completionAlwaysSucceeds, 'upload-once'],
-    ['parts are mixed up', mixesUpParts, 'upload-whole'],
-    ['parts are visible before completion', showsPartsEarly, 'upload-whole'],
-    ['ranges are off by one', rangesAreOffByOne, 'ranges'],
-    ['ranges are ignored', ignoresRanges, 'ranges'],
+    ['a multipart upload is assembled incorrectly', mixesUpParts, 'upload-whole'],
+    ['parts are visible before their upload completes', showsPartsEarly, 'upload-whole'],
+    ['range reads are off by one byte', rangesAreOffByOne, 'ranges'],
+    ['range reads return the whole object', ignoresRanges, 'ranges'],
     ['a cache keeps reporting a new object as missing', remembersAbsence, 'read-after-write'],
     ['a cache returns outdated objects', remembersObjects, 'read-after-write'],
     ['listings are stale', listsArePast, 'list-after-write'],
     ['pagination skips an object', pagesLoseTheirLast, 'pages'],
     ['object names are converted to lowercase', foldsLetters, 'names'],
-  ])('%s', async (_, breakIt, id) => {
+  ])('the full check reports "unsafe" if %s', async (_, breakIt, id) => {
     const setting = conforming();
     const report = await check(breakIt(setting));
     expect(brokenIds(report)).toContain(id);
@@ -241,11 +241,11 @@ describe('the check detects a violated guarantee:', () => {
   });
 
   it.each<[string, Break, string]>([
-    ['it accepts bodies with wrong checksums', ignoresChecksums, 'checksums'],
-    ['it accepts parts with wrong checksums', ignoresPartChecksums, 'checksums'],
-    ['aborting does nothing', abortsNothing, 'abort'],
+    ['the store accepts bodies with wrong checksums', ignoresChecksums, 'checksums'],
+    ['the store accepts parts with wrong checksums', ignoresPartChecksums, 'checksums'],
+    ['aborting an upload has no effect', abortsNothing, 'abort'],
     ['incomplete uploads are not listed', hidesUploads, 'stale-uploads'],
-  ])('%s, but the store is still rated safe', async (_, breakIt, id) => {
+  ])('if %s, the check lists the violation but reports "safe"', async (_, breakIt, id) => {
     const report = await check(breakIt(conforming()));
     expect(brokenIds(report)).toEqual([id]);
     expect(report.verdict).toBe('safe');
@@ -256,15 +256,15 @@ describe('the check detects a violated guarantee:', () => {
     ['all concurrent creates succeed', acceptsAllWriters],
     ['a rejected write still replaces the object', lastWriterReplaces],
     ['uploads overwrite objects', completionReplaces],
-    ['ranges are off by one', rangesAreOffByOne],
+    ['range reads are off by one byte', rangesAreOffByOne],
     ['a cache keeps reporting a new object as missing', remembersAbsence],
     ['listings are stale', listsArePast],
-  ])('%s (short check)', async (_, breakIt) => {
+  ])('the short check reports "unsafe" if %s', async (_, breakIt) => {
     expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });
 });
 
-it('if a multipart upload loses a race and the store discards the upload, the store is still rated safe', async () => {
+it('rates a store as safe even if it discards a multipart upload that has lost a race', async () => {
   const store = changedUpload(conforming().store, (upload) => ({
     complete: async (options) => {
       const outcome = await upload.complete(options);
@@ -288,7 +288,7 @@ describe('a store with failing requests', () => {
     await expect(check(changed(conforming().store, { list: unavailable }))).rejects.toThrow('it is unavailable');
   });
 
-  it('is rated "unknown" if a required guarantee could not be checked, and "safe" if the guarantee is optional', async () => {
+  it('is rated "unknown" if a required guarantee cannot be checked, but "safe" if only an optional one cannot', async () => {
     const ranges = await check(changed(conforming().store, { getRange: unavailable }));
     expect(ranges.verdict).toBe('unknown');
     expect(ranges.promises.find(({ id }) => id === 'ranges')).toMatchObject({

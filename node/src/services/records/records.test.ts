@@ -18,7 +18,7 @@ beforeEach(() => {
   sessions = newRecordStore(dependencies, { kind: 'session', encode: utf8, decode: fromUtf8 });
 });
 
-it('lets one of two concurrent compare-and-sets succeed', async () => {
+it('lets exactly one of two concurrent compare-and-set writes succeed', async () => {
   const ifRevision = await keys.put('a', 'first', { ...options, ifRevision: 0 });
   const results = await Promise.allSettled(
     ['x', 'y'].map(async (value) => keys.put('a', value, { ...options, ifRevision })),
@@ -60,7 +60,7 @@ it('rejects an oversized ID or value', async () => {
 });
 
 it.each([4, 5])(
-  "does not contact the shards if a record kind needs feature level %i and the cluster's level is lower",
+  'does not contact the shards if the cluster is below feature level %i, which the record kind requires',
   async (level) => {
     const spy = vi.spyOn(recordKindLevels, 'apiKey', 'get').mockReturnValue(level);
     onTestFinished(() => spy.mockRestore());
