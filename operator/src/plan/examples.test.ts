@@ -39,7 +39,7 @@ describe('a plan', () => {
 });
 
 describe('pod annotations', () => {
-  it('set the zone and the fenced flag together', () => {
+  it('the zone and the fenced flag are set in one step', () => {
     const pods = [pod(0, { zone: 'other', isFenced: true }), pod(1, { zone: undefined }), pod(2)];
     const observed = observe(3, { pods });
     const planWith = (change: Partial<Intent>) =>
@@ -59,13 +59,13 @@ describe('pod annotations', () => {
     ]);
   });
 
-  it('keep the existing zone if the operator can no longer read Kubernetes Nodes', () => {
+  it('if the operator can no longer read Kubernetes Nodes, the existing zone is kept', () => {
     const observed = observe(1, { pods: [pod(0)], kubeNodes: [] });
     const { steps } = plan(observed, { replicas: 1, fencedPods: ['links-0'] });
     expect(steps.map(({ action }) => action)).toMatchObject([{ kind: 'annotatePod', zone: 'z', isFenced: true }]);
   });
 
-  it('are not set on a terminating pod', () => {
+  it('a terminating pod is not annotated', () => {
     const observed = observe(3, { pods: [pod(0), pod(1), pod(2, { isDeleting: true })] });
     expect(actions(plan(observed, { fencedPods: ['links-2'] }))).toEqual([]);
   });
@@ -75,7 +75,7 @@ describe('a fenced pod', () => {
   const fenced = { fencedPods: ['links-1'] };
   const standing = pod(1, { isFenced: true, isReady: false, problem: 'it is fenced' });
 
-  it('counts as being in its desired state, so the plan does not wait for it', () => {
+  it('is already in its desired state, so the plan does not wait for it', () => {
     expect(plan(observe(3, { pods: [pod(0), standing, pod(2)] }), fenced)).toMatchObject({
       steps: [],
       waitingFor: undefined,
@@ -95,7 +95,7 @@ describe('a fenced pod', () => {
 describe('a rolling update', () => {
   const outdated = [0, 1, 2].map((i) => pod(i, { templateHash: 'old' }));
 
-  it('picks the pod that leads the fewest shards, holds its node, transfers its leaderships and then replaces it', () => {
+  it('starts with the pod that leads the fewest shards, and transfers leadership before deleting it', () => {
     expect(actions(plan(observe(3, { pods: outdated })))).toEqual(['holdNode n2', 'deletePod links-2']);
     const onlyLeaders = [pod(0, { templateHash: 'old' }), pod(1, { templateHash: 'old' }), pod(2)];
     const handOver = ['holdNode n1', 'transferLeadership 1 n2', 'deletePod links-1'];
@@ -168,7 +168,7 @@ describe('a rolling update', () => {
     expect(actions(reverted)).toEqual(['holdNode n2', 'deletePod links-2']);
   });
 
-  it('replaces a pod that serves no requests, even if the cluster has other problems', () => {
+  it('replaces a pod that is not serving requests, even if the cluster has other problems', () => {
     const stopped = { isReady: false, isStopped: true, problem: 'CrashLoopBackOff' };
     const old = { templateHash: 'old', ...stopped };
     const broken = [0, 1, 2].map((i) => pod(i, old));
@@ -187,7 +187,7 @@ describe('a rolling update', () => {
     expect(actions(plan(observe(3, { pods: reverted }, lost)))).toEqual(['deletePod links-2']);
   });
 
-  it('rolls a fix out to other pods while an updated pod waits for its volume', () => {
+  it('rolls out a fix to other pods while an updated pod waits for its volume', () => {
     const crashed = pod(1, { templateHash: 'old', isReady: false, isStopped: true, problem: 'ImagePullBackOff' });
     const problem = 'FailedAttachVolume: Multi-Attach error';
     const attaching = pod(2, { isReady: false, isWaiting: true, problem });
@@ -211,7 +211,7 @@ describe('a rolling update', () => {
     expect(actions(plan(observe(3, { pods: both, clusterState: undefined })))).toEqual([]);
   });
 
-  it('leaves an unready pod alone while the cluster may need its node', () => {
+  it('does not replace an unready pod while the cluster may need its node', () => {
     const starting = [
       pod(0, { templateHash: 'old' }),
       pod(1, { isReady: false }),
@@ -221,7 +221,7 @@ describe('a rolling update', () => {
     expect(actions(plan(observe(3, { pods: starting, clusterState: undefined })))).toEqual([]);
   });
 
-  it('releases the hold on a node once its pod is ready again', () => {
+  it("releases the hold on a node once the node's pod is ready again", () => {
     expect(actions(plan(observe(3, {}, { nodes: [node(0), node(1), node(2, { isHeld: true })] })))).toEqual([
       'releaseNode n2',
     ]);
@@ -243,7 +243,7 @@ describe('scaling down', () => {
     expect(plan(behind)).toMatchObject({ steps: [], waitingFor: '2 chunks to be fully replicated on other nodes' });
   });
 
-  it('is rejected if it would leave fewer nodes than shard replicas, or too little disk space', () => {
+  it('is rejected if the remaining nodes could not hold all shard replicas or all data', () => {
     expect(plan(observe(3), { replicas: 2 }).rejections[0]).toContain('less than the 3 replicas of each shard');
     const full = [0, 1, 2, 3].map((i) => node(i, { chunkBytes: 5000, diskFreeBytes: 1000 }));
     const made = plan(observe(4, {}, { nodes: full }));
@@ -251,7 +251,7 @@ describe('scaling down', () => {
     expect(made.rejections[0]).toContain('need 5.9 KiB on other nodes, where only 2.9 KiB are free');
   });
 
-  it('is rejected if too few nodes would remain because drained nodes have already left', () => {
+  it('is rejected if an earlier drain has left too few nodes', () => {
     const pods = [pod(0), pod(1, { isReady: false }), pod(2), pod(3)];
     const left = observe(4, { pods }, { nodes: [node(0), node(2), node(3)] });
     const made = plan(left, { replicas: 3, drainedPods: ['links-1'] });
@@ -275,7 +275,7 @@ describe('scaling down', () => {
     expect(actions(plan(recreated))).toEqual(['setReplicas 3']);
   });
 
-  it('is cancelled if the replica count is restored, but a replaced node keeps draining', () => {
+  it('is cancelled if the original replica count is restored', () => {
     const draining = [node(0), node(1), node(2), node(3, { isDraining: true })];
     expect(actions(plan(observe(4, {}, { nodes: draining }), { replicas: 4 }))).toEqual(['cancelRemoveNode n3']);
     const replaced = [node(0), node(1), node(2), node(2, { id: 'old', isDraining: true })];
@@ -285,7 +285,7 @@ describe('scaling down', () => {
     });
   });
 
-  it('removes a node from the cluster even if the node joined just before its pod was deleted', () => {
+  it('if a node joined just before its pod was deleted, removes the node from the cluster', () => {
     const late = observe(3, {}, { nodes: [node(0), node(1), node(2), node(3, { liveness: 'down' })] });
     expect(actions(plan(late))).toEqual(['markNodeOut n3', 'removeNode n3']);
     const unseen = { claims: [claim(0), claim(1), claim(2), claim(3, { nodeId: undefined })] };
@@ -331,7 +331,7 @@ describe('when the first step fails', () => {
 });
 
 describe('a lost node', () => {
-  it('is marked OUT only if its volume no longer exists', () => {
+  it('a node is marked OUT only if its volume no longer exists', () => {
     const nodes = [node(0), node(1), node(2, { liveness: 'down' })];
     const pods = [pod(0), pod(1), pod(2, { isReady: false })];
     expect(actions(plan(observe(3, { pods, claims: [claim(0), claim(1)] }, { nodes })))).toEqual(['markNodeOut n2']);
@@ -340,7 +340,7 @@ describe('a lost node', () => {
     expect(actions(plan(observe(3, { pods, claims: unseen }, { nodes })))).toEqual([]);
   });
 
-  it('causes no steps if its machine is unreachable, and the plan names the machine', () => {
+  it("if a node's machine is unreachable, the plan has no steps and names the machine", () => {
     const kubeNodes = [{ name: 'm2', isReady: false, zone: 'z' }];
     const pods = [pod(0), pod(1), pod(2, { isReady: false, isDeleting: true })];
     const made = plan(observe(3, { pods, kubeNodes }));
@@ -348,14 +348,14 @@ describe('a lost node', () => {
     expect(made.waitingFor).toContain('machine m2 of pod links-2 is unreachable');
   });
 
-  it('gets a new volume and pod after its removal if a scale-up needs its ordinal again', () => {
+  it('if a scale-up reuses the ordinal of a removed node, the volume and the pod are recreated', () => {
     const observed = observe(4, {}, { nodes: [node(0), node(1), node(2)] });
     expect(actions(plan(observed, { replicas: 4 }))).toEqual(['deleteClaim data-links-3', 'deletePod links-3']);
   });
 });
 
 describe('an upload', () => {
-  it('is planned on request, even if other steps wait', () => {
+  it('is planned when it is requested', () => {
     expect(actions(plan(observe(3), { uploadReason: 'the schedule says so' }))).toEqual(['upload']);
   });
 });

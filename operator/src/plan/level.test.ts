@@ -17,7 +17,7 @@ describe('the feature level', () => {
     expect(due).toMatchObject({ progress: undefined, later: undefined });
   });
 
-  it('is raised to spec.level immediately, and never beyond it', () => {
+  it('is raised to spec.level immediately, but never higher', () => {
     const possible = { possible: 3, newest: 3, possibleForMs: 0 };
     expect(actions(plan(at(possible), { level: 2 }))).toEqual(['raiseLevel 2']);
     const reached = plan(at({ ...possible, current: 2, possibleForMs: 99 * hourMs }), { level: 2 });
@@ -26,7 +26,7 @@ describe('the feature level', () => {
     expect(above).toMatchObject({ steps: [], later: 'spec.level is 1, but the feature level cannot be lowered.' });
   });
 
-  it('is not raised while some nodes lack support for the next level, and this wait is not reported as Progressing', () => {
+  it('is not raised while some nodes do not support the next level', () => {
     const behind = [
       { nodeId: 'n0', level: 1 },
       { nodeId: 'n2', level: undefined },
@@ -46,7 +46,7 @@ describe('the feature level', () => {
     expect(made.later).toBe('Level 2 will be enabled when these pods are replaced: links-0.');
   });
 
-  it('is unchanged if it is already the newest level, or if the leader runs 0.1 and reports no level', () => {
+  it('is unchanged if it is already the newest level, or if a 0.1 leader reports no level', () => {
     expect(plan(at({ current: 2 }))).toMatchObject({ steps: [], later: undefined });
     expect(plan(observe(3), { level: 2 })).toMatchObject({ steps: [], later: undefined });
     expect(plan(observe(3, { clusterState: undefined }), { level: 2 }).later).toBeUndefined();

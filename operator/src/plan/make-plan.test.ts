@@ -55,7 +55,7 @@ function nextStep({ steps, fallbacks }: Plan, chance: () => number): Step | unde
   return fallbacks.length > 0 && chance() < 0.2 ? fallbacks[Math.floor(chance() * fallbacks.length)] : first;
 }
 
-/** For `rounds` rounds, randomly executes either a plan step or a change in the simulated world. */
+/** Runs `rounds` iterations. Each iteration randomly executes either a plan step or a change in the simulated world. */
 function wander(
   world: World,
   intent: Intent,
@@ -79,7 +79,7 @@ function settle(world: World, intent: Intent, chance: () => number): Plan {
     else world.step();
   }
   const { steps, waitingFor } = makePlan(world.observe(), intent);
-  throw new Error(`still ${JSON.stringify(steps)}, waiting for ${waitingFor}`);
+  throw new Error(`the plan did not converge: it has the steps ${JSON.stringify(steps)} and waits for ${waitingFor}`);
 }
 
 function expectConverged(world: World, { replicas, templateHash }: Intent): void {
@@ -96,7 +96,7 @@ function expectConverged(world: World, { replicas, templateHash }: Intent): void
 describe('plans executed to completion', { tags: ['slow'] }, () => {
   const seeds = Array.from({ length: 150 }, (_, i) => i + 1);
 
-  it.each(seeds)('converge to a healthy cluster after arbitrary spec changes: seed %i', (seed) => {
+  it.each(seeds)('the cluster becomes healthy after arbitrary spec changes: seed %i', (seed) => {
     const chance = generator(seed);
     const world = new World(base, chance);
     let intent = base;
@@ -114,7 +114,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     expectConverged(world, intent);
   });
 
-  it.each(seeds)('converge after nodes are drained and undrained at any time: seed %i', (seed) => {
+  it.each(seeds)('the cluster converges after nodes are drained and undrained at random times: seed %i', (seed) => {
     const chance = generator(seed);
     const world = new World(base, chance);
     let intent: Intent = { ...base, replicas: 5 };
@@ -139,14 +139,14 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     expect(new Map([...world.claims].map(([ordinal, { uid }]) => [ordinal, uid]))).toEqual(volumes);
   });
 
-  it.each(seeds.slice(0, 40))('replace a lost volume with a new node: seed %i', (seed) => {
+  it.each(seeds.slice(0, 40))('a node that loses its volume is replaced by a new node: seed %i', (seed) => {
     const chance = generator(seed);
     const world = new World(base, chance);
     const intent = { ...base, replicas: 4 };
     settle(world, intent, chance);
     settle(world, { ...intent, templateHash: 'b' }, chance);
     const claim = world.claims.get(Math.floor(chance() * 4));
-    assert(claim !== undefined, 'claim');
+    assert(claim !== undefined, 'the chosen ordinal must have a volume claim');
     claim.isLost = true;
     const lost = claim.data;
     settle(world, { ...intent, templateHash: 'b' }, chance);
@@ -154,7 +154,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     expect(world.cluster.nodes.some(({ id }) => id === lost)).toBe(false);
   });
 
-  it.each(seeds)('never break a quorum while containers crash and restart: seed %i', (seed) => {
+  it.each(seeds)('no step breaks a quorum while containers crash and restart: seed %i', (seed) => {
     const chance = generator(seed);
     const world = new World(base, chance);
     settle(world, base, chance);
@@ -176,7 +176,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
   });
 
   it.each(seeds.slice(0, 40))(
-    'delete all pods but keep the volumes when suspended, and resume with the same nodes: seed %i',
+    'a suspended cluster keeps its volumes and resumes with the same nodes: seed %i',
     (seed) => {
       const chance = generator(seed);
       const world = new World(base, chance);
@@ -190,23 +190,26 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
     },
   );
 
-  it.each(seeds.slice(0, 40))('repair a cluster once the bad template from its creation is fixed: seed %i', (seed) => {
-    const chance = generator(seed);
-    const world = new World(base, chance);
-    world.bad.add('bad');
-    world.template = 'bad';
-    for (let i = 0; i < 200; i++) {
-      const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
-      if (first !== undefined) checkAndAct(world, first);
-      world.step();
-    }
-    expect(world.pods.size).toBe(3);
-    settle(world, base, chance);
-    expectConverged(world, base);
-  });
+  it.each(seeds.slice(0, 40))(
+    'a cluster that was created with a bad template recovers once the template is fixed: seed %i',
+    (seed) => {
+      const chance = generator(seed);
+      const world = new World(base, chance);
+      world.bad.add('bad');
+      world.template = 'bad';
+      for (let i = 0; i < 200; i++) {
+        const [first] = makePlan(world.observe(), { ...base, templateHash: 'bad' }).steps;
+        if (first !== undefined) checkAndAct(world, first);
+        world.step();
+      }
+      expect(world.pods.size).toBe(3);
+      settle(world, base, chance);
+      expectConverged(world, base);
+    },
+  );
 
   it.each(seeds.slice(0, 40))(
-    'stop the rollout of a bad template at the first pod, and recover on rollback: seed %i',
+    'the rollout of a bad template stops at the first pod, and a rollback repairs the cluster: seed %i',
     (seed) => {
       const chance = generator(seed);
       const world = new World(base, chance);
