@@ -18,7 +18,10 @@ export interface Member {
   readonly schema: Schema | undefined;
 }
 
-/** Returns the members of a value that can have different owners; undefined when the value is owned as a whole. */
+/**
+ * Returns the members of a value, each of which can have a different owner. Returns undefined if the value is owned as
+ * a whole.
+ */
 export function members(value: Json | undefined, schema: Schema | undefined): readonly Member[] | undefined {
   const kind = membersOf(value, schema);
   if (kind === 'fields' && isMap(value)) {
@@ -47,7 +50,7 @@ export function fieldSetOf(value: Json, schema: Schema | undefined): FieldSet {
   );
 }
 
-/** Returns the fields that are new or different in `after`; undefined when there are none. */
+/** Returns the fields that are new or different in `after`, or undefined if there are none. */
 export function changedFields(before: Json | undefined, after: Json, schema: Schema | undefined): FieldSet | undefined {
   if (before === undefined) return fieldSetOf(after, schema);
   const old = members(before, schema);
@@ -74,8 +77,8 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 }
 
 /**
- * Returns the fields that are in both sets, or undefined if there are none. If a path ends at a field, it also includes
- * all fields that are nested in that field.
+ * Returns the fields that are in both sets, or undefined if there are none. A path that ends at a field includes all
+ * fields nested in that field.
  */
 export function overlap(a: FieldSet, b: FieldSet): FieldSet | undefined {
   if (isEnd(a)) return b;

@@ -37,7 +37,7 @@ function update(live: JsonMap, spec: JsonMap): JsonMap {
 }
 
 describe('apply', () => {
-  test('merges list items by key, fills in default key values, and keeps the order of the applied list', () => {
+  test('merges list items by key, using default values for missing key fields, and keeps the applied order', () => {
     const live = apply(undefined, 'a', { ports: [{ port: 1 }, { port: 2, name: 'two' }] });
     const after = apply(live, 'b', { ports: [{ port: 3 }, { port: 2, protocol: 'TCP', extra: 'x' }] });
     expect(after['spec']).toEqual({
@@ -57,7 +57,7 @@ describe('apply', () => {
     expect(() => apply(live, 'b', { whole: { p: '1' } })).toThrow('.spec.whole');
   });
 
-  test('removes a list item that is no longer applied, but keeps any of its fields that another manager owns', () => {
+  test("removes a list item that is no longer applied, except for the item's fields that another manager owns", () => {
     const live = update(apply(undefined, 'a', { ports: [{ port: 1, name: 'one' }] }), {
       ports: [{ port: 1, name: 'one', node: 7 }],
     });

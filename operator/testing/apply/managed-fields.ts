@@ -6,7 +6,7 @@ import type { FieldSet } from './field-set.ts';
 import { merge, prune } from './merge.ts';
 import type { Schema } from './schema.ts';
 
-/** A field manager and its operation. The same name counts as two managers if it both applies and updates. */
+/** A field manager and its operation. A name that is used for both Apply and Update counts as two managers. */
 export interface Manager {
   readonly manager: string;
   readonly operation: 'Apply' | 'Update';
@@ -22,7 +22,7 @@ export interface Conflict {
   readonly paths: readonly string[];
 }
 
-/** Metadata that the server sets and that has no owner. */
+/** The metadata fields that the server sets. They have no owner. */
 const systemMetadata = [
   'name',
   'namespace',

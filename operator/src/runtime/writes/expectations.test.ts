@@ -68,12 +68,12 @@ function disconnect(): { readonly back: () => void } {
   };
 }
 
-test('a reconcile key does not wait for the cache if it has written nothing', () => {
+test('a reconciler that has written nothing does not wait for the cache', () => {
   expect(expectations.awaited('owner')).toBeUndefined();
 });
 
 describe('waiting for the cache after a write', () => {
-  test('the reconcile key waits until the cache contains its write, but other keys do not wait', async () => {
+  test('only the reconcile key that made the write is delayed, until the cache contains the write', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -85,13 +85,13 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('the key does not wait if the write changed nothing', async () => {
+  test('there is no wait if the write changed nothing', async () => {
     disconnect();
     await applySize(1);
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('the key does not wait if the cache saw a newer version before the response arrived', async () => {
+  test("there is no wait if the cache received a newer version before the write's response arrived", async () => {
     rig.api.after = async () => {
       rig.api.put(widgets, widget('a', { size: 3 }));
       await rig.clock.advance(0);
@@ -101,7 +101,7 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('if a list starts after the write, it ends the wait even if it returns a newer version of the object', async () => {
+  test('a list request that starts after the write ends the wait, even if it returns a newer version', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await applySize(2);
@@ -113,7 +113,7 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('if a list started before the write, it does not end the wait', async () => {
+  test('a list request that started before the write does not end the wait', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const list = rig.api.list.bind(rig.api);
     rig.api.list = async (...call) => {
@@ -133,7 +133,7 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')?.what).toBe('widgets ns/a');
   });
 
-  test('a list of another namespace does not end the wait', async () => {
+  test('a list request for another namespace does not end the wait', async () => {
     rig.api.before = (call) => {
       const { namespace } = { namespace: undefined, ...call.options };
       if (namespace === 'ns') throw new Error('ECONNREFUSED');
@@ -147,14 +147,14 @@ describe('waiting for the cache after a write', () => {
     expect(expectations.awaited('owner')?.what).toBe('widgets ns/a');
   });
 
-  test('the key does not wait if the object has since been deleted', async () => {
+  test('there is no wait if the object was deleted after the write', async () => {
     await applySize(2);
     rig.api.remove(widgets, key);
     await rig.clock.advance(0);
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
-  test('the key does not wait if the request failed', async () => {
+  test('there is no wait if the write request failed', async () => {
     rig.api.after = () => {
       throw new Error('ECONNRESET');
     };
@@ -175,7 +175,7 @@ describe('waiting for the cache after a write', () => {
 });
 
 describe('waiting for the cache after a deletion', () => {
-  test('the key waits until the object has left the cache', async () => {
+  test('the wait lasts until the object has been removed from the cache', async () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await deleteIt();
@@ -207,7 +207,7 @@ describe('waiting for the cache after a deletion', () => {
   });
 });
 
-test('a reconcile key no longer waits for the cache after forget()', async () => {
+test("forget() ends the wait for a reconcile key's writes", async () => {
   disconnect();
   await applySize(2);
   expectations.forget('owner');

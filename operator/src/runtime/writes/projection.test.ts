@@ -7,7 +7,7 @@ describe('covers()', () => {
   test.each([
     ['with additional default fields', { spec: { a: 1 } }, { spec: { a: 1, b: 2 }, status: {} }],
     [
-      'that omits the empty and false values of the intent',
+      'that omits fields whose desired values are empty or false',
       { spec: { a: 1, flag: false, list: [], text: '', map: {} } },
       { spec: { a: 1 } },
     ],
@@ -29,7 +29,7 @@ describe('covers()', () => {
   test.each([
     ['with a different value', { spec: { a: 1 } }, { spec: { a: 2 } }],
     ['with a missing field', { spec: { a: 1 } }, { spec: {} }],
-    ['that lacks a container of the intent', { c: [{ name: 'node' }] }, { c: [{ name: 'other' }] }],
+    ['that lacks a desired container', { c: [{ name: 'node' }] }, { c: [{ name: 'other' }] }],
     ['with an extra argument', { args: ['a'] }, { args: ['a', 'b'] }],
     [
       'in which one of two mounts of the same volume differs',
