@@ -199,7 +199,7 @@ describe("the operator's admin service client", () => {
     expect(calls[0]?.token).toBe('Bearer secret');
   });
 
-  it('counts the generations that await upload, and returns the oldest start time', async () => {
+  it('counts the generations that await upload, and returns the start time of the oldest one', async () => {
     expect(await clusterApi.uploads(address, signal)).toEqual([
       { shard: 1, waiting: 2, oldestStartMs: 7005, chunkCount: 3, chunkBytes: 300 },
       { shard: 2, waiting: 0, oldestStartMs: undefined, chunkCount: 0, chunkBytes: 0 },
@@ -229,7 +229,7 @@ describe("the operator's admin service client", () => {
     ]);
   });
 
-  it('acquires an epoch and sends it with each command that needs one', async () => {
+  it('acquires an operator epoch and sends it with each command that requires it', async () => {
     expect(await clusterApi.takeEpoch(address, signal)).toBe(8);
     const commands: readonly ClusterCommand[] = [
       { kind: 'holdNode', nodeId: 'n', durationMs: 5 },

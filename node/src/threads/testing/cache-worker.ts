@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes twice its capacity to each cache of JavaScript objects. Posts a message if the heap was not exhausted.
+// Fills each on-heap cache with twice as much data as it can hold. Posts a message if the heap was not exhausted.
 import { parentPort, workerData } from 'node:worker_threads';
 import { fitToComponents, heapCacheBytes } from '../../config/component-limits.ts';
 import type { Config } from '../../config/options.ts';
@@ -10,7 +10,10 @@ import { measureLimits } from '../shared/measure-limits.ts';
 
 const limits = measureLimits();
 
-/** Matches how IndexBlock (core/chunk/blocks) stores and sizes rows. */
+/**
+ * The estimated size of a row. It matches the way that IndexBlock (core/chunk/blocks) stores rows and computes their
+ * size.
+ */
 const rowBytes = 500;
 const rowsOfBlock = 1000;
 

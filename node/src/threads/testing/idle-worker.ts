@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fills the heap, drops the data and goes idle, then repeats this once. Reports how far and how soon the heap shrank
-// each time.
+// Runs two rounds of filling the heap, releasing the data and idling. For each round, reports how much the heap shrank
+// and how many polls that took.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { parentPort } from 'node:worker_threads';

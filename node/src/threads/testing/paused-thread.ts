@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A node thread that is mostly idle. It allocates one burst of objects after its first garbage collection. After each
-// metrics report, it tells the test how many collections IdleHeap has triggered.
+// A mostly idle node thread. It allocates one burst of objects after its first garbage collection. After each metrics
+// report, it sends the test the number of collections that IdleHeap has triggered.
 import { mock } from 'node:test';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Config } from '../../config/options.ts';
@@ -26,8 +26,9 @@ const keptRows = 500_000;
 const { thread } = workerData as PausedThreadData;
 const kept: object[] = [];
 let reports = 0;
-// When IdleHeap triggers a collection, V8 does not mark it as forced. This thread therefore counts the `poll` calls
-// that trigger a collection. idle-heap.test.ts checks that the collections actually run.
+// V8 does not mark IdleHeap's collections as forced, so they cannot be distinguished from other collections. This
+// thread therefore counts the `poll` calls that trigger a collection. idle-heap.test.ts checks that the collections
+// actually run.
 const poll = mock.method(IdleHeap.prototype, 'poll');
 
 const root = new ThreadRoot<PausedThreadData, never>(thread);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Exercises click counting and sign-in with a given configuration. The tests of minimum and maximum option values use
-// these functions.
+// Helpers that exercise click counting and sign-in with a given configuration, for the tests in
+// option-limits.rocksdb.test.ts.
 import { expect } from 'vitest';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { Config } from '../../config/options.ts';

@@ -20,7 +20,7 @@ function connect(cluster: object, user: object): KubeConnection {
   return new KubeConnection(config);
 }
 
-test('connections are reused while the credentials are the same, and replaced when they change', async () => {
+test('connections are reused until the credentials change', async () => {
   const caFile = join(directory, 'ca.crt');
   writeFileSync(caFile, 'one');
   const connection = connect({ caFile }, { token: 't' });

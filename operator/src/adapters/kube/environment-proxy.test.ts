@@ -4,7 +4,7 @@ import { environmentProxy } from './environment-proxy.ts';
 
 const proxy = 'http://proxy.example:3128';
 
-describe('the proxy from environment variables', () => {
+describe('environmentProxy', () => {
   it.each([
     ['HTTPS_PROXY', 'https://api.example', proxy],
     ['https_proxy', 'https://api.example', proxy],
@@ -17,7 +17,7 @@ describe('the proxy from environment variables', () => {
     expect(environmentProxy(server, { [name]: proxy })).toBe(expected);
   });
 
-  it('may omit its scheme', () => {
+  it('accepts a proxy URL without a scheme', () => {
     expect(environmentProxy('https://api.example', { HTTPS_PROXY: 'proxy.example:3128' })).toBe(proxy);
   });
 
@@ -40,7 +40,7 @@ describe('the proxy from environment variables', () => {
     ['[2001:db8::1]:443', 'https://[2001:db8::1]:6443', false],
     ['1', 'https://10.0.0.1', false],
     [',', 'https://api.example', false],
-  ])('is bypassed by NO_PROXY=%s for %s: %s', (exceptions, server, isLeftOut) => {
+  ])('with NO_PROXY=%s, decides whether %s bypasses the proxy (expected: %s)', (exceptions, server, isLeftOut) => {
     const env = { HTTPS_PROXY: proxy, NO_PROXY: exceptions };
     expect(environmentProxy(server, env)).toBe(isLeftOut ? undefined : proxy);
   });
