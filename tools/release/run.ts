@@ -10,6 +10,6 @@ export function run(directory: string, program: string, ...args: readonly string
     cwd: directory,
     stdio: ['ignore', 'inherit', 'inherit'],
   });
-  if (error !== undefined) throw new Error(`${program} does not start: ${error.message}`);
-  if (status !== 0) throw new Error(`'${[program, ...args].join(' ')}' ended with ${signal ?? `exit code ${status}`}`);
+  if (error !== undefined) throw new Error(`cannot start ${program}: ${error.message}`);
+  if (status !== 0) throw new Error(`'${[program, ...args].join(' ')}' failed with ${signal ?? `exit code ${status}`}`);
 }

@@ -11,28 +11,28 @@ function problemsOf(file: string, text: string): string[] {
   return importsOf(file, text).flatMap((one) => layerProblem(file, one) ?? []);
 }
 
-describe('the project', () => {
-  test('has only the imports that the layer table allows, including type imports', () => {
+describe('layering', () => {
+  test('the layer table allows every import in non-test code, including type imports', () => {
     const problems = sources
       .filter((path) => !isTest(path))
       .flatMap((path) => problemsOf(path, readSource(path)).map((problem) => `${path} ${problem}`));
     expect(problems).toEqual([]);
   });
 
-  test('has a layering rule for every source directory', () => {
+  test('every source directory has a layering rule', () => {
     const layers = new Set(sources.flatMap((path) => layerOf(path) ?? []));
     expect([...layers].filter((layer) => allowed[layer] === undefined)).toEqual([]);
   });
 });
 
-describe('directories', () => {
-  test('never import each other', () => {
+describe('directory cycles', () => {
+  test('no two directories import each other', () => {
     // Tests and their helpers are exempt, because they may import anything that they test.
     const code = sources.filter((path) => !/\.(?:test|e2e|k8s)\.ts$|\/testing\//.test(path));
     expect(directoryCycles(new Map(code.map((path) => [path, readSource(path)])))).toEqual([]);
   });
 
-  test("are reported if they import each other, even if one is the other's parent and an import is type-only", () => {
+  test('a cycle between a directory and its parent is reported, even if one import is type-only', () => {
     const files = new Map([
       ['a/x.ts', `import { y } from './b/y.ts';\nimport { z } from '../c/z.ts';`],
       ['a/b/y.ts', `import type { X } from '../x.ts';`],

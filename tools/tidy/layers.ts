@@ -2,11 +2,9 @@
 import type { Import } from './imports.ts';
 
 /**
- * The layers that each layer may import. A layer may always import itself. Layers listed under `types` may be imported
- * only with `import type`.
- *
- * The node's layers are named after their directories in node/src, and `main` stands for the files directly in
- * node/src.
+ * For each layer, the other layers that it may import. Imports within a layer are always allowed. Layers listed under
+ * `types` may be imported only with `import type`. The node's layers are named after their directories in node/src, and
+ * `main` stands for the files directly in node/src.
  */
 export const allowed: Readonly<
   Record<string, { readonly values: readonly string[]; readonly types?: readonly string[] }>
@@ -147,7 +145,8 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'node/src/cli/commands/dev.ts',
     to: 'node/src/threads/engine/formation-guard.ts',
-    reason: 'the dev command runs the same check as the nodes, so it can fail at once instead of leaving them waiting',
+    reason:
+      'the dev command runs the same check as the nodes, so that it can fail immediately instead of leaving the nodes waiting',
   },
   {
     from: 'node/src/adapters/peers/raft-message-codec.ts',
@@ -157,12 +156,12 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   {
     from: 'bench/src/shortlink/history-cost.ts',
     to: 'node/src/services/testing/fake-shards.ts',
-    reason: 'it measures the CPU time of the read path alone, over rows in memory',
+    reason: 'the benchmark uses in-memory rows, so that it measures only the CPU time of the read path',
   },
   {
     from: 'e2e/harness/s3-server.ts',
     to: 'tools/ci/s3-servers.ts',
-    reason: 'the tests start the S3 servers, and must compile them first if no build stage has done so',
+    reason: 'the tests start the S3 servers, and must first compile them unless a build stage already has',
   },
   {
     from: 'node/sim/process/sim-codec.ts',
@@ -171,7 +170,7 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
   },
 ];
 
-/** Returns a file's layer, or undefined if it has none, as with tool configuration files. */
+/** Returns a file's layer, or undefined for a file outside every layer, such as a tool's configuration file. */
 export function layerOf(path: string): string | undefined {
   const parts = path.split('/');
   if (parts[0] === 'operator')
@@ -181,17 +180,17 @@ export function layerOf(path: string): string | undefined {
   return parts[1] === 'src' && parts.length > 3 ? parts[2] : 'main';
 }
 
-/** Returns why the import is not allowed, or undefined when it is. */
+/** Returns the reason why an import is forbidden, or undefined if the import is allowed. */
 export function layerProblem(file: string, target: Import): string | undefined {
   const from = layerOf(file);
   if (from === undefined || !target.isInside) return undefined;
   const to = layerOf(target.target);
   if (exceptions.some((one) => one.from === file && one.to === target.target)) return undefined;
-  if (/\.test\.ts$|\/testing\//.test(target.target)) return `imports ${target.target}, which only tests may`;
+  if (/\.test\.ts$|\/testing\//.test(target.target)) return `imports ${target.target}, which only tests may import`;
   const rules = allowed[from];
   if (rules === undefined) return `is in ${from}, which is not a layer in tools/tidy/layers.ts`;
   if (to === from || (to !== undefined && rules.values.includes(to))) return undefined;
   if (to !== undefined && target.isTypeOnly && rules.types?.includes(to) === true) return undefined;
-  const only = to !== undefined && rules.types?.includes(to) === true ? ' other than by "import type"' : '';
+  const only = to !== undefined && rules.types?.includes(to) === true ? ' except with "import type"' : '';
   return `imports ${target.target}: ${from} must not import ${to ?? 'that'}${only}`;
 }

@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { root } from './tree.ts';
 
-// The linter runs on a temporary project with deliberate violations, because a rule that never fires would otherwise go
-// unnoticed.
+// These tests run the linter on deliberate violations in a temporary project. Without them, a lint rule that never
+// fires would go unnoticed.
 const directory = mkdtempSync(join(tmpdir(), 'lint-rules-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 

@@ -36,8 +36,8 @@ function minutes(duration: string): number {
   return Number(duration.slice(0, -1)) * (duration.endsWith('h') ? 60 : 1);
 }
 
-describe('each alert', () => {
-  test('has a unique name, a severity, a description and a runbook URL', () => {
+describe('alerts', () => {
+  test('every alert has a unique name, a severity, a description and a runbook URL', () => {
     expect(new Set(names).size).toBe(names.length);
     for (const { alert, labels, annotations = {} } of alerts) {
       expect(alert).toMatch(/^ShortLink[A-Z]/);
@@ -47,14 +47,14 @@ describe('each alert', () => {
     }
   });
 
-  test('has a runbook that is listed in the index, and every runbook has an alert', () => {
+  test('alerts and runbooks match one to one, and the index lists every runbook', () => {
     const pages = globSync(`${runbooks}/ShortLink*.md`, { cwd: root }).map((path) => basename(path, '.md'));
     expect(pages.toSorted()).toEqual(names);
     const list = readSource(`${runbooks}/README.md`);
     expect(names.filter((name) => !list.includes(`(${name}.md)`))).toEqual([]);
   });
 
-  test('has a runbook with all standard sections and example commands', () => {
+  test('every runbook has the standard sections and example commands', () => {
     for (const name of names) {
       const page = readSource(`${runbooks}/${name}.md`);
       const titles = [...page.matchAll(/^#+ (.*)$/gm)].map(([, title]) => title);
@@ -63,7 +63,7 @@ describe('each alert', () => {
     }
   });
 
-  test('has a rate window of at most half its "for" duration, so that a brief burst cannot trigger the alert', () => {
+  test('an alert\'s rate window is at most half its "for" duration, so that a brief burst cannot trigger it', () => {
     const tooWide = alerts.filter(({ expr, for: pending }) => {
       // Burn-rate alerts are exempt. They are meant to fire if a burst has used much of the error budget.
       if (pending === undefined || expr.includes(':ratio_rate')) return false;
@@ -73,7 +73,7 @@ describe('each alert', () => {
     expect(tooWide.map(({ alert }) => alert)).toEqual([]);
   });
 
-  test('has a test in which it fires and one in which it does not', () => {
+  test('every alert is tested in both the firing and the non-firing state', () => {
     const files = globSync('e2e/monitoring/rules/*.yaml', { cwd: root });
     const tests = files.flatMap((file) => (parse(readSource(file)) as { readonly tests: readonly RuleTest[] }).tests);
     const cases = tests.flatMap((one) => one.alert_rule_test);
@@ -133,7 +133,7 @@ function matcherProblems(
 
 const dashboards = globSync('charts/shortlink-operator/dashboards/*.json', { cwd: root });
 
-describe('each Prometheus query', () => {
+describe('Prometheus queries', () => {
   const expressions = [
     ...rules.map(({ expr }) => expr),
     ...dashboards.flatMap((path) =>
@@ -141,12 +141,12 @@ describe('each Prometheus query', () => {
     ),
   ];
 
-  test('uses existing metrics, labels and values', () => {
+  test('rules and dashboards use only existing metrics, labels and label values', () => {
     expect(expressions.length).toBeGreaterThan(150);
     expect(expressions.flatMap((text) => problemsOf(text).map((problem) => `${problem}: ${text}`))).toEqual([]);
   });
 
-  test('is reported if it uses an unknown metric, label or value', () => {
+  test('the check reports an unknown metric, label or label value', () => {
     expect(problemsOf('rate(shortlink_node_redirect_total[5m])')).toEqual([
       'there is no shortlink_node_redirect_total',
     ]);
@@ -167,8 +167,8 @@ interface Panel {
 }
 
 /**
- * Returns an upper bound on the number of series that a query returns at one instant. The bound does not depend on the
- * cluster's size.
+ * Returns an upper bound on the number of series that a query returns at one instant. The bound holds for a cluster of
+ * any size.
  */
 function maxSeries(expression: string): number {
   const limit = /^(?:topk|bottomk)\((\d+),/.exec(expression)?.[1];
@@ -189,7 +189,7 @@ test.each([
   ['max by (shard) (shortlink_node_hot_bytes)', Infinity],
   ['shortlink_node_ready', Infinity],
   ['topk(3, shortlink_node_ready)', 3],
-])('%s has at most %d series', (expression, bound) => {
+])('the upper bound on the series count of %s is %d', (expression, bound) => {
   expect(maxSeries(expression)).toBe(bound);
 });
 

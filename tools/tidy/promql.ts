@@ -17,7 +17,10 @@ const grouping = /\b(?:by|without|on|ignoring|group_left|group_right)\s*\([^)]*\
 const selector = /\b([a-zA-Z_:][a-zA-Z0-9_:]*)\b(?!\s*\()(?:\s*\{([^}]*)\})?/g;
 const matcher = /([a-zA-Z_]\w*)\s*(=~|!~|!=|=)\s*"((?:[^"\\]|\\.)*)"/g;
 
-/** Returns the metrics that a PromQL expression reads. It supports only the syntax that our expressions use. */
+/**
+ * Returns the metrics that a PromQL expression reads. This parser supports only the syntax that the project's queries
+ * use.
+ */
 export function selectorsOf(expression: string): Selector[] {
   // Strip ranges and subqueries, whose durations could be mistaken for metric names.
   const text = expression.replaceAll(/\[[^\]]*\]/g, '').replaceAll(grouping, ' ');

@@ -17,7 +17,7 @@ function linesMatching(paths: readonly string[], pattern: RegExp): string[] {
 }
 
 describe('project files', () => {
-  test('start with the SPDX licence line if they contain code (a shebang may precede it)', () => {
+  test('every code file starts with the SPDX licence line, after an optional shebang', () => {
     const scripts = ours.filter(
       (path) => path.endsWith('.proto') || /^(?:node\/bin|operator\/bin|tools\/bin|\.ci)\//.test(path),
     );
@@ -29,36 +29,36 @@ describe('project files', () => {
     expect(without).toEqual([]);
   });
 
-  test(`have at most ${maxLines} lines if they contain code`, () => {
+  test(`every code file has at most ${maxLines} lines`, () => {
     const long = code.filter((path) => readSource(path).trimEnd().split('\n').length > maxLines);
     expect(long).toEqual([]);
   });
 
-  test('contain no markers of unfinished work', () => {
+  test('no file contains a marker of unfinished work', () => {
     // The character classes prevent the pattern from matching its own source line.
     const later = /\b(?:TOD[O]|FIXM[E]|XX[X]|HAC[K])\b/;
     expect(linesMatching(ours, later)).toEqual([]);
   });
 
-  test('cite no design or requirements documents from outside the repository', () => {
+  test('no file cites a design or requirements document from outside the repository', () => {
     // Sections of the Raft thesis and of RFCs may be cited.
     const absent = /\b(?:design|research|requirement)s? [§]|\bissue \d+, [A-Z]\d/i;
     expect(linesMatching(ours, absent)).toEqual([]);
   });
 
-  test('never call `slice()` without arguments in node/src or common/src, because that does not copy a Buffer', () => {
+  test('node/src and common/src never call `slice()` without arguments, because it does not copy a Buffer', () => {
     const product = code.filter(
       (path) => /^(?:common|node)\/src\//.test(path) && !/\.test\.ts$|\/testing\//.test(path),
     );
     expect(linesMatching(product, /\.slice\(\)/)).toEqual([]);
   });
 
-  test('do not suppress type or lint checks', () => {
+  test('no file suppresses a type check or a lint rule', () => {
     const escape = /@t[s]-(?:ignore|nocheck|expect-error)|lin[t]-disable|\bas unknow[n] as\b/;
     expect(linesMatching(code, escape)).toEqual([]);
   });
 
-  test('contain no machine-specific paths or package registry hosts', () => {
+  test('no file contains a machine-specific path or the host name of a package registry', () => {
     const path = /(?:^|[^a-z])\/(?:wor[k]|far[m]|roo[t]|hom[e]\/[a-z]+)\//;
     const host = /(?:^|[^a-z.])(?:registry|proxy|deb|index|files)\.[a-z]+\.(?:org|io|net)/;
     expect([...linesMatching(sourceFiles(), path), ...linesMatching(ours, host)]).toEqual([]);
