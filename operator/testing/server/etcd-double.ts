@@ -28,7 +28,7 @@ export function keyOf(object: KubeObject): ObjectKey {
 /** Stores objects by resource, namespace and name, with a history of their changes, like etcd behind the API server. */
 export class EtcdDouble {
   readonly #objects = new Map<string, Map<string, KubeObject>>();
-  /** Sorted lists, cached until one of their objects changes. */
+  /** Caches a sorted list for each resource until one of the listed objects changes. */
   readonly #lists = new Map<string, readonly KubeObject[]>();
   readonly #maxHistory: number;
   readonly #listeners = new Set<() => void>();

@@ -17,16 +17,19 @@ export interface Scope {
   list<T extends KubeObject>(resource: ResourceOf<T>, namespace?: string): readonly T[];
 }
 
-/** Defines how the API server treats objects of one kind. Unregistered kinds get a 404. */
+/** Defines how the API server treats objects of one kind. Requests for unregistered kinds fail with 404. */
 export interface Kind {
   readonly resource: Resource;
-  /** The schema of the whole object, including list keys and defaults. Metadata may be omitted. */
+  /**
+   * The schema of the whole object, including list merge keys and default values. It does not need to describe
+   * `metadata`.
+   */
   readonly schema: Schema;
   /** Whether `status` can only be written through its subresource. */
   readonly hasStatus: boolean;
-  /** Whether the schema declares every field, as for CRDs. Unknown fields are then not stored. */
+  /** Whether the schema declares every field, as the schema of a CRD does. If so, undeclared fields are not stored. */
   readonly isStructural?: boolean;
-  /** Whether `metadata.generation` increases on changes outside metadata and status. */
+  /** Whether `metadata.generation` increases when anything other than the metadata or status changes. */
   readonly hasGeneration: boolean;
   /** Sets server-assigned fields after the schema defaults are applied. `old` is undefined for a new object. */
   readonly admit?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => JsonMap;
@@ -35,7 +38,7 @@ export interface Kind {
    * different status, the function may throw. CRD validation rules can be added here.
    */
   readonly validate?: (object: JsonMap, old: JsonMap | undefined, scope: Scope) => string | undefined;
-  /** The grace period of a deleted object; 0 for kinds that are removed immediately. */
+  /** Returns the grace period for deleting an object. It is 0 for kinds that are removed immediately. */
   readonly graceSeconds?: (object: KubeObject, requested: number | undefined) => number;
 }
 

@@ -7,7 +7,7 @@ import type { EtcdDouble, StoredEvent } from './etcd-double.ts';
 import { badRequest, expired } from './failures.ts';
 import { selectorTest } from './label-selector.ts';
 
-/** The API server sends a bookmark about every minute, and one before it ends a watch. */
+/** The API server sends a bookmark about once a minute, and a final bookmark before it closes a watch. */
 const bookmarkEveryMs = 60_000;
 
 export interface WatchSource {
@@ -25,8 +25,8 @@ function eventOf(event: StoredEvent, isWanted: (object: KubeObject) => boolean):
   const is = event.after !== undefined && isWanted(event.after);
   if (is && event.after !== undefined) return { type: was ? 'MODIFIED' : 'ADDED', object: event.after };
   if (!was || event.before === undefined) return undefined;
-  // A DELETED event carries the object's last state, but the resource version of the deletion. A watch can therefore
-  // resume from that event.
+  // A DELETED event contains the object's last state. Its resource version is the version of the deletion, so that a
+  // watch can resume from the event.
   const last = fieldsOf(event.after ?? event.before);
   const metadata = { ...mapIn(last, 'metadata'), resourceVersion: String(event.revision) };
   return { type: 'DELETED', object: objectOf({ ...last, metadata }) };
@@ -58,10 +58,7 @@ class Alarm {
   }
 }
 
-/**
- * Yields the changes to a resource that follow a given version. It stops when the timeout that the client requested
- * expires.
- */
+/** Yields the changes made to a resource after a given version, until the client's requested timeout expires. */
 export async function* watchEvents(
   source: WatchSource,
   resource: Resource,
