@@ -19,7 +19,7 @@ import { newWatchService } from './watch/watches.ts';
 const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
 const successor = 9;
 
-/** Two shards. The second can be replaced by a shard that has a new ID and the same rows. */
+/** A fake cluster with two shards. The second shard can be replaced by one that has a new ID and the same rows. */
 class ReplacedShards extends FakeShards {
   isReplaced = false;
   /** If true, the next read of the second shard triggers its replacement. */

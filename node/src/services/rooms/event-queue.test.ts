@@ -22,7 +22,7 @@ it('replaces a slow subscriber\'s backlog with an "interrupted" event, but keeps
   expect(budget.bytes).toBe(0);
 });
 
-it('drops events when the queues together exceed their shared budget, and releases the bytes of closed queues', async () => {
+it("drops events when the queues exceed their shared budget, and frees a queue's share when the queue closes", async () => {
   const budget = { bytes: 0, observer: noRoomsObserver };
   const queues = Array.from({ length: 100 }, () => new EventQueue(budget));
   for (const room of ['1', '2', '3']) for (const queue of queues) queue.push(message(room));

@@ -43,7 +43,7 @@ async function start() {
 }
 
 describe('delivery', () => {
-  it('RM-I2: sends a message only to nodes with a matching subscriber, and delivers it once to each subscriber', async () => {
+  it('RM-I2: a message is sent only to nodes with a matching subscriber, and reaches each subscriber once', async () => {
     const { network, a, b, c } = await start();
     const local = await a.join({ rooms: ['chat.1'] });
     const remote = await b.join({ rooms: ['chat.1'], patterns: ['chat.*', '*.1'] });
@@ -60,7 +60,7 @@ describe('delivery', () => {
     expect([b.arrived, c.arrived]).toEqual([['received', 'received'], []]);
   });
 
-  it('starts a subscription only after every other node has confirmed it or has been disconnected', async () => {
+  it('a subscription starts only after every other node has either confirmed it or been disconnected', async () => {
     const { network, a } = await start();
     network.drops = (from) => from === 'c';
     const { lines } = await a.join({ rooms: ['r'] });
@@ -70,7 +70,7 @@ describe('delivery', () => {
     expect(lines).toEqual(['subscribed incomplete']);
   });
 
-  it('resends all subscribed room names to a restarted node, even if the list needs several messages', async () => {
+  it('a restarted node receives all subscribed room names, even if the list needs several messages', async () => {
     const { network, open, a } = await start();
     const names = Array.from({ length: 5000 }, (_, i) => `room${i}`);
     for (let i = 0; i < names.length; i += 1000) await a.join({ rooms: names.slice(i, i + 1000) });
@@ -82,7 +82,7 @@ describe('delivery', () => {
 });
 
 describe('RM-I1: message loss', () => {
-  it('is reported when a partition begins and when it ends, while reachable nodes keep delivering messages', async () => {
+  it('is reported at the start and end of a partition, and messages from reachable nodes still arrive', async () => {
     const { network, a, b, c } = await start();
     const { lines } = await a.join({ rooms: ['r'] });
     network.cut('a', 'b');
@@ -106,7 +106,7 @@ describe('RM-I1: message loss', () => {
     expect(lines).toEqual(['subscribed', 'interrupted incomplete', 'interrupted']);
   });
 
-  it('is reported only to the affected subscribers if a queue is full, even if no later message is published', async () => {
+  it('if a queue overflows, only the affected subscribers are notified, even if no later message is published', async () => {
     const { network, a, b } = await start();
     const busy = await b.join({ patterns: ['bu*'] });
     const quiet = await b.join({ rooms: ['quiet'] });
@@ -119,7 +119,7 @@ describe('RM-I1: message loss', () => {
 });
 
 describe('room members', () => {
-  it("are included in a node's subscriber count before the node announces that they joined", async () => {
+  it('a node adds a member to its subscriber count before it announces that the member has joined', async () => {
     const { a, b } = await start();
     const counts: Promise<ReadonlyMap<string, number>>[] = [];
     const request = { rooms: ['r'], patterns: [] };
@@ -131,7 +131,7 @@ describe('room members', () => {
     expect(await Promise.all(counts)).toEqual([new Map([['r', 2]])]);
   });
 
-  it('are listed from all nodes, and announced when they join and leave', async () => {
+  it('the member list covers all nodes, and each join and leave is announced', async () => {
     const { network, a, b, c } = await start();
     const { lines } = await a.join({ rooms: ['r'] });
     const bob = await b.join({ rooms: ['r'], member: 'bob' });

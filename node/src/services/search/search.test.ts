@@ -61,7 +61,7 @@ test('a search reflects every write that was acknowledged before it', async () =
   expect(await tags()).toEqual(['b=5', 'c=1']);
 });
 
-test('a search does not rely on an index catch-up that started before the search arrived', async () => {
+test('a search waits for a new index catch-up instead of relying on one that is already running', async () => {
   const { create, find, shards, time } = setUp();
   await find();
   await create('a');
@@ -111,7 +111,7 @@ test('an expired link disappears from results and tag counts, even though its ex
 });
 
 test.each(['before', 'after'])(
-  'if the index is built %s a link expires, it lists the link as expired until the history retention ends',
+  'an index built %s a link expires lists the link as expired until the history retention ends',
   async (when) => {
     const { create, find, search, shards } = setUp();
     await create('a', { title: 'Spring', tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });
@@ -127,7 +127,7 @@ test.each(['before', 'after'])(
   },
 );
 
-test("a link's status is updated when it becomes valid, is used up, or is deleted, restored, disabled or purged", async () => {
+test("a link's status in search results follows each step of the link's lifecycle", async () => {
   const { create, find, links, shards, dependencies } = setUp();
   const statusOf = async () => {
     const totals: (number | undefined)[] = [];
@@ -163,7 +163,7 @@ test.each<Partial<SearchQuery>>([
   expect(await find()).toEqual({ codes: [], complete: true });
 });
 
-test('after log compaction, the index rescans the affected shard page by page and keeps the links of other shards', async () => {
+test('after log compaction, the index rescans the affected shard and keeps the links of other shards', async () => {
   const { create, find, links, shards, indexer } = setUp();
   await links.createBatch(
     Array.from({ length: 1000 }, (_, i) => ({ code: `b${i}`, url })),
@@ -209,7 +209,7 @@ test('results are incomplete if there are more links than the index may hold', a
 });
 
 test.each(['progress', 'update', 'find'] as const)(
-  'a corruption error in %s causes the index to be rebuilt',
+  'the index is rebuilt if %s() fails with a corruption error',
   async (method) => {
     const { create, find, storage } = setUp();
     await create('a');
@@ -224,7 +224,7 @@ test.each(['progress', 'update', 'find'] as const)(
 );
 
 test.each(['find', 'update'] as const)(
-  'the index is not rebuilt if %s fails for a reason other than corruption',
+  'the index is not rebuilt if %s() fails for a reason other than corruption',
   async (method) => {
     const { create, find, storage } = setUp();
     await create('a');
@@ -239,7 +239,7 @@ test.each(['find', 'update'] as const)(
   },
 );
 
-test('reports distinct errors for a bad cursor, disabled or misconfigured search, a broken index and a low feature level', async () => {
+test('reports a distinct error for each reason that a search cannot run', async () => {
   const { find, storage, dependencies, indexer, shards } = setUp();
   await expect(find({ cursor: 'e30' })).rejects.toMatchObject({ kind: 'invalid', field: 'cursor' });
   const disabled = newSearchService(dependencies, undefined);

@@ -5,7 +5,7 @@ import { RoomHub } from '../room-hub.ts';
 
 export const noRoomsObserver: RoomsObserver = { countMessages() {}, countInterruptions() {}, setSubscriptions() {} };
 
-/** Returns the rooms of a cluster with one node. */
+/** Returns a room hub for a single-node cluster. */
 export function localRooms(): RoomHub {
   const channel: NodeChannel = {
     self: 'n0',
