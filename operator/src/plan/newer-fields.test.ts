@@ -5,7 +5,7 @@ import { node, observe, plan, pod } from './testing/examples.ts';
 const newerFields = [{ field: 'spec.limits.idleTimeout', release: '0.10' }];
 const nodes = ['0.9.1', '0.10.0', undefined].map((version, i) => node(i, { version }));
 
-it('if some nodes are too old to support a spec field, rejects the field and names the required release', () => {
+it('if some nodes are too old for a spec field, the plan rejects the field and names the required release', () => {
   const made = plan(observe(3, {}, { nodes }), { newerFields });
   expect(made).toMatchObject({ steps: [], progress: undefined, waitingFor: undefined });
   expect(made.rejections).toEqual([
@@ -14,7 +14,7 @@ it('if some nodes are too old to support a spec field, rejects the field and nam
   expect(plan(observe(3, {}, { nodes })).rejections).toEqual([]);
 });
 
-it('accepts a field that old nodes do not support, provided that their pods are about to be replaced', () => {
+it('if the pods of the old nodes are about to be replaced, the plan accepts a newer field', () => {
   const pods = [pod(0, { templateHash: 'old' }), pod(1), pod(2)];
   expect(plan(observe(3, { pods }, { nodes }), { newerFields }).rejections).toEqual([]);
 });

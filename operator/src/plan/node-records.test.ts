@@ -41,24 +41,24 @@ describe('a claim that records an unknown node', () => {
       undefined,
       'volume data-links-1 is kept: cluster c has no member with its node ID n1, and the claim has no cluster ID annotation;',
     ],
-  ])('is kept and reported when its recorded cluster is %s (K-I8)', (clusterId, words) => {
+  ])('is kept and reported if its recorded cluster ID is "%s" (K-I8)', (clusterId, words) => {
     const wanted = plan(observe(3, { claims: recorded(clusterId), pods: restarting }, { nodes }));
     expect(wanted).toMatchObject({ steps: [], rejections: [expect.stringContaining(words)] });
     const leftover = observe(1, { claims: recorded(clusterId).slice(0, 2) }, { shardReplicas: 1 });
     expect(plan(leftover, { replicas: 1 })).toMatchObject({ steps: [], rejections: [expect.stringContaining(words)] });
   });
 
-  it('is kept if its pod reports membership of another cluster, regardless of the recorded cluster ID', () => {
+  it('is kept if its pod reports that it belongs to another cluster', () => {
     const foreignPods = [{ name: 'links-1', clusterId: 'old' }];
     expect(actions(plan(observe(3, {}, { nodes, foreignPods })))).toEqual([]);
   });
 
-  it("keeps its node ID while its pod is in another cluster, even if a member has the pod's name", () => {
+  it('keeps its node ID while its pod belongs to another cluster, even if a member has the same name', () => {
     const claims = [claim(0), claim(1, { nodeId: 'b1', clusterId: 'b' }), claim(2)];
     expect(actions(plan(observe(3, { claims }, { foreignPods: [{ name: 'links-1', clusterId: 'b' }] })))).toEqual([]);
   });
 
-  it('is annotated with a missing cluster ID if its pod is drained, and does not block a scale-down', () => {
+  it('gets its missing cluster ID annotation if its pod is drained, and does not block a scale-down', () => {
     const drained = observe(3, { claims: recorded(undefined), pods: restarting }, { nodes });
     expect(actions(plan(drained, { drainedPods: ['links-1'] }))).toEqual(['recordNode data-links-1 n1 c']);
     const other = observe(3, { claims: recorded('old'), pods: restarting }, { nodes });

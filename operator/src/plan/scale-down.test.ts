@@ -7,7 +7,7 @@ const three = [node(0), node(1), node(2)];
 describe('a scale-down to fewer nodes than the chunk redundancy', () => {
   const left = (moving: number) => observe(4, {}, { nodes: three, chunks: { total: 30, underReplicated: 30, moving } });
 
-  it('completes when the remaining nodes hold every possible copy', () => {
+  it('completes once the remaining nodes hold as many chunk copies as they can', () => {
     expect(plan(left(5))).toMatchObject({ steps: [], waitingFor: '30 chunks to be fully replicated on other nodes' });
     expect(actions(plan(left(0)))).toEqual(['setReplicas 3']);
   });
@@ -26,7 +26,7 @@ describe('a broken pod during a scale-down', () => {
     expect(actions(plan(observe(4, { pods }, { nodes: down })))).toEqual(remedy);
   });
 
-  it('gets the corrected template even while its previous node, which has the same name, is draining', () => {
+  it('gets the corrected template even while an old node with the same name is draining', () => {
     const nodes = [...down, node(1, { id: 'lost', isDraining: true, liveness: 'out' })];
     expect(actions(plan(observe(3, { pods: pods.slice(0, 3) }, { nodes })))).toEqual(remedy);
   });

@@ -39,7 +39,7 @@ async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   await scene.kubectl.delete(claims, { namespace: 'default', name: 'data-links-1' }, {}, never);
   await scene.kubectl.delete(pods, { namespace: 'default', name: 'links-1' }, {}, never);
   await scene.settle();
-  // The operator reads Events while the API server rejects a pod.
+  // When the API server rejects a pod, the operator reads Events.
   scene.double.core.admission = ({ kind }) => (kind === 'Pod' ? 'exceeded quota' : undefined);
   await scene.kubectl.delete(pods, { namespace: 'default', name: 'links-1' }, {}, never);
   for (let round = 0; round < 5; round++) await scene.round();
@@ -47,7 +47,7 @@ async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   await scene.settle();
   await scene.want({ suspend: true });
   await scene.settle();
-  // Long enough for certificates to be renewed.
+  // Run long enough for the certificates to be renewed.
   await scene.double.run(45 * minuteMs, minuteMs);
   await scene.settle();
   expect(scene.errors).toEqual([]);
@@ -119,7 +119,7 @@ async function election(): Promise<ReadonlySet<string>> {
 }
 
 describe('the permissions of the operator', () => {
-  it('are exactly the permissions that its requests need', { tags: ['slow'] }, async () => {
+  it('the operator has exactly the permissions that its requests need', { tags: ['slow'] }, async () => {
     const requested = [
       await runClusterLifecycle(),
       await tokens(),
@@ -131,7 +131,7 @@ describe('the permissions of the operator', () => {
     expect([...new Set(requested)].toSorted()).toEqual([...allowed].toSorted());
   });
 
-  it('are enforced by the test double as the API server would enforce them', async () => {
+  it('the test double enforces the permissions as the API server would', async () => {
     const { api } = withPermissions(machinePermissions);
     await expect(api.get(pods, { namespace: 'default', name: 'links-0' }, never)).rejects.toThrow(
       'forbidden: the operator cannot get pods',

@@ -99,7 +99,7 @@ export class World {
     else if (action.kind === 'removeNode') this.cluster.node(action.nodeId).isDraining = true;
     else if (action.kind === 'cancelRemoveNode') this.cluster.node(action.nodeId).isDraining = false;
     else if (action.kind === 'transferLeadership')
-      defined(this.cluster.shards[action.shard], 'shard').leader = action.toNodeId;
+      defined(this.cluster.shards[action.shard], 'the shard of the leadership transfer').leader = action.toNodeId;
     else throw new Error(`the model does not support the action ${action.kind}`);
   }
 
@@ -113,7 +113,7 @@ export class World {
       () => this.cluster.elect(),
     ];
     if (this.crashes && this.#chance() < 0.03) this.#crash();
-    defined(moves[Math.floor(this.#chance() * moves.length)], 'move')();
+    defined(moves[Math.floor(this.#chance() * moves.length)], 'the randomly chosen change')();
   }
 
   #crash(): void {
@@ -188,7 +188,7 @@ export class World {
   #starts(): void {
     for (const pod of this.pods.values()) {
       if (pod.isReady || pod.isDeleting || this.bad.has(pod.templateHash) || pod.startsIn-- > 0) continue;
-      const claim = defined(this.claims.get(pod.ordinal), 'claim');
+      const claim = defined(this.claims.get(pod.ordinal), 'the volume claim of the pod');
       // A removed node cannot rejoin, so its pod stays unready.
       if (claim.data !== undefined && this.cluster.forgotten.has(claim.data)) continue;
       claim.data ??= this.cluster.join(pod.name);
