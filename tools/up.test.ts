@@ -11,7 +11,7 @@ function commandOf(argv: readonly string[], env: NodeJS.ProcessEnv = {}): string
     .stdout;
 }
 
-test('reads BASE_PORT from the make command line, but not from the environment', () => {
+test('"make up" reads BASE_PORT from its command line, but not from the environment', () => {
   const usual = 'tools/bin/node24 tools/up.ts';
   expect(commandOf(['BASE_PORT=8400']).trim()).toBe(`${usual} 8400`);
   expect(commandOf(['BASE_PORT=']).trim()).toBe(usual);

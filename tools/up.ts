@@ -40,14 +40,14 @@ async function run(): Promise<void> {
     // The IPC channel lets `dev` detect that this process has been killed.
     { stdio: ['ignore', 'pipe', 'inherit', 'ipc'] },
   );
-  // Forward the signal, so that the nodes exit first, then `dev`, then this process. On a terminal, `dev` has already
-  // received Ctrl-C, but a second signal is harmless.
+  // Forward the signal to `dev`, so that the processes exit in order: the nodes, `dev`, and then this process. After
+  // Ctrl-C in a terminal, `dev` has already received a signal, but a second one is harmless.
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => dev.kill('SIGTERM'));
   dev.once('error', (error) => fail(error.message));
   dev.once('exit', (code) => {
     process.exitCode ??= code ?? 1;
   });
-  for await (const line of createInterface({ input: defined(dev.stdout, 'a pipe') })) {
+  for await (const line of createInterface({ input: defined(dev.stdout, 'the stdout pipe of "shortlink dev"') })) {
     io.out(line);
     if (line !== 'ready') continue;
     await tour().catch((error: unknown) => {
