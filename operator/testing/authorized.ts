@@ -35,7 +35,7 @@ export interface Account {
 }
 
 /**
- * Wraps the API for a client that has only these permissions, and rejects everything else as RBAC would. An apply needs
+ * Wraps the API so that it rejects any request that `permissions` does not allow, as RBAC would. An apply needs
  * `patch`, plus `create` if it creates the object. To create an object with `blockOwnerDeletion`, the client needs
  * `update` on the owner's finalizers (OwnerReferencesPermissionEnforcement).
  */

@@ -20,7 +20,7 @@ import type { PodRuntime, ProbeResult, StartResult } from './pod-runtime.ts';
 import { ReshardingModel } from './resharding-model.ts';
 import type { Core } from './server/core.ts';
 
-/** A cluster whose nodes are the pods of the fake kubelet. The identity of a node is stored on its volume. */
+/** A simulated cluster whose nodes run as pods of the fake kubelet. Each node's identity is stored on its volume. */
 export class ClusterDouble implements PodRuntime, ClusterApi {
   readonly model = new ClusterModel();
   readonly resharding = new ReshardingModel();
@@ -40,7 +40,10 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   rejects: (command: ClusterCommand) => boolean = () => false;
   /** The feature level of every image that is not in `oldImages`. */
   supportedLevel = usualLevel;
-  /** Returns why a pod's node cannot join, or undefined if it can. Called once, when the pod starts. */
+  /**
+   * Returns why a pod's node cannot join the cluster, or undefined if the node can join. It is called once, when the
+   * pod starts.
+   */
   joinProblem: (pod: Pod) => JoinProblem | undefined = () => undefined;
   /** Regions that cannot reach the first region. */
   readonly isolated = new Set<string>();
@@ -50,7 +53,7 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
    */
   isUndialable: (pod: Pod) => boolean = () => false;
   readonly #rejected = new Map<string, JoinProblem>();
-  /** Maps the UID of each claim to the ID of the node whose data the claim holds. */
+  /** Maps the UID of each volume claim to the ID of the node that stores its data there. */
   readonly #data = new Map<string, string>();
   readonly #running = new Map<string, { readonly pod: Pod; readonly nodeId: string }>();
   readonly #addresses = new Map<string, string>();

@@ -20,7 +20,8 @@ export function merge(live: Json | undefined, applied: Json, schema: Schema | un
 }
 
 /**
- * Orders the merged items. If an item exists only in the live list, it stays before the item that followed it there.
+ * Orders the merged items. Applied items keep the applied order. An item that exists only in the live list is placed
+ * before its successor in the live list.
  */
 function inOrder(old: readonly Member[], wanted: readonly Member[]): readonly Member[] {
   const named = new Set(wanted.map((one) => one.segment));
@@ -66,8 +67,8 @@ export function prune(
 }
 
 /**
- * Returns the reason why an object's lists cannot be merged, if there is one: either an item has no key, or two items
- * have the same key.
+ * Returns why an object's lists cannot be merged, or undefined if they can. A list cannot be merged if an item has no
+ * key, or if two items have the same key.
  */
 export function listProblem(value: Json | undefined, schema: Schema | undefined, path = ''): string | undefined {
   if (membersOf(value, schema) === 'keyed' && isList(value)) {

@@ -50,7 +50,7 @@ export function membersOf(value: Json | undefined, schema: Schema | undefined): 
   return schema?.['x-kubernetes-list-type'] === 'set' ? 'set' : undefined;
 }
 
-/** Returns the key of an item in a list with keys; undefined when a key field is missing and has no default. */
+/** Returns the key of an item in a keyed list, or undefined if a key field is missing and has no default. */
 export function itemKey(item: Json, schema: Schema | undefined): JsonMap | undefined {
   const key: Record<string, Json> = {};
   for (const name of schema?.['x-kubernetes-list-map-keys'] ?? []) {
@@ -62,7 +62,7 @@ export function itemKey(item: Json, schema: Schema | undefined): JsonMap | undef
   return key;
 }
 
-/** Fills in the defaults of missing fields, inside existing maps and lists. */
+/** Fills in the defaults of missing fields, including fields nested in existing maps and lists. */
 export function withDefaults<T extends Json | undefined>(value: T, schema: Schema | undefined): T;
 export function withDefaults(value: Json | undefined, schema: Schema | undefined): Json | undefined {
   if (isList(value)) return value.map((one) => withDefaults(one, schema?.items));
