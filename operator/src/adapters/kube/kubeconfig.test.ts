@@ -36,8 +36,8 @@ afterEach(() => void vi.unstubAllEnvs());
 
 // The expectations match the output of `kubectl config view --raw` and `kubectl config current-context` for the same
 // files.
-describe('with several kubeconfig files', () => {
-  test('if several files define the same entry, the first file supplies all of its fields', async () => {
+describe('merging kubeconfig files', () => {
+  test('if several files define the same entry, the whole entry is taken from the first file', async () => {
     write('staging', configOf('staging'));
     write('prod', configOf('prod', { cluster: { 'tls-server-name': 'other' } }));
     listed('staging', 'prod');
@@ -50,7 +50,7 @@ describe('with several kubeconfig files', () => {
     expect(loadKubeconfig().getCurrentContext()).toBe('prod');
   });
 
-  test("if both files define the same cluster name, a context in the second file uses the first file's cluster", () => {
+  test("if two files define the same cluster name, a context in the second file uses the first file's cluster", () => {
     write('staging', configOf('staging'));
     write('prod', configOf('prod'));
     listed('staging', 'prod');
@@ -81,7 +81,7 @@ describe('with several kubeconfig files', () => {
   });
 });
 
-test("uses the environment's proxy unless the cluster defines its own", () => {
+test('uses the proxy from environment variables unless the cluster entry sets proxy-url', () => {
   vi.stubEnv('HTTPS_PROXY', 'http://proxy.example:3128');
   vi.stubEnv('NO_PROXY', '');
   const proxyOf = (cluster?: object) => {
@@ -92,7 +92,7 @@ test("uses the environment's proxy unless the cluster defines its own", () => {
   expect(proxyOf({ 'proxy-url': 'socks5://own.example:1080' })).toBe('socks5://own.example:1080');
 });
 
-test('defaults to ~/.kube/config without KUBECONFIG', () => {
+test('reads ~/.kube/config if KUBECONFIG is not set', () => {
   vi.stubEnv('KUBECONFIG', '');
   mkdirSync(at('.kube'), { recursive: true });
   write('.kube/config', configOf('home'));
@@ -112,9 +112,13 @@ test('ignores an invalid cluster entry that the current context does not use', (
 
 describe('loadKubeconfig errors', () => {
   const rejected: readonly (readonly [string, () => unknown, string])[] = [
-    ['a chosen file that is missing', () => loadKubeconfig({ file: at('missing') }), 'missing cannot be read: ENOENT'],
-    ['broken YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
-    ['plain text', () => loadKubeconfig({ file: write('text', 'hello') }), 'text is not a kubeconfig file'],
+    [
+      'an explicitly specified file that does not exist',
+      () => loadKubeconfig({ file: at('missing') }),
+      'missing cannot be read: ENOENT',
+    ],
+    ['invalid YAML', () => loadKubeconfig({ file: write('broken', 'clusters: [') }), 'broken cannot be read: '],
+    ['a plain-text file', () => loadKubeconfig({ file: write('text', 'hello') }), 'text is not a kubeconfig file'],
     [
       'an unknown context',
       () => loadKubeconfig({ file: write('a', configOf('a')), context: 'b' }),
@@ -125,7 +129,11 @@ describe('loadKubeconfig errors', () => {
       () => loadKubeconfig({ file: write('twice', { ...configOf('a'), users: [{ name: 'u' }, { name: 'u' }] }) }),
       'twice has two users named u',
     ],
-    ['no current context', () => loadKubeconfig({ file: write('none', {}) }), 'kubectl config use-context'],
+    [
+      'a file without a current context',
+      () => loadKubeconfig({ file: write('none', {}) }),
+      'kubectl config use-context',
+    ],
     [
       'an invalid server URL',
       () => loadKubeconfig({ file: write('a', configOf('a', { cluster: { server: 'https://a b' } })) }),
@@ -137,7 +145,7 @@ describe('loadKubeconfig errors', () => {
       'the cluster of context a has no server',
     ],
     [
-      'groups without a user',
+      'group impersonation without user impersonation',
       () => loadKubeconfig({ file: write('a', configOf('a', { user: { 'as-groups': ['admins'] } })) }),
       'which require "as"',
     ],
@@ -160,7 +168,7 @@ describe('loadKubeconfig errors', () => {
 });
 
 describe('a kubeconfig user', () => {
-  test('may have a tokenFile, which takes precedence over token', async () => {
+  test('may have a `tokenFile` field, which takes precedence over `token`', async () => {
     write('token', 'from-file\n');
     const file = write('with-file', configOf('here', { user: { tokenFile: 'token' } }));
     expect(await headersOf(loadKubeconfig({ file }))).toEqual({ Authorization: 'Bearer from-file' });

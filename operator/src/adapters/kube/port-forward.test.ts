@@ -26,8 +26,8 @@ class FakeTunnel extends EventTarget implements Tunnel {
 }
 
 /**
- * A pod that echoes its input. Like client-node's tunnels, it starts each channel with a frame that contains the port
- * number.
+ * Simulates a pod that echoes its input. As in client-node's tunnels, each channel starts with a frame that contains
+ * the port number.
  */
 function echo(tunnels: FakeTunnel[]): OpenTunnel {
   return async (socket, errorStream) => {
@@ -51,7 +51,7 @@ async function responseOf(socket: net.Socket, text: string): Promise<string> {
 }
 
 describe('a forwarded port', () => {
-  it('opens one tunnel per connection and closes it with the connection', async () => {
+  it('opens a tunnel for each connection, and closes the tunnel when the connection closes', async () => {
     const tunnels: FakeTunnel[] = [];
     const { connect } = await listen(echo(tunnels));
     const [one, two] = [connect(), connect()];

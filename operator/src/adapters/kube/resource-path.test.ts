@@ -11,11 +11,11 @@ test('rejects a path that would address a different object', () => {
   expect(() => collectionPath(nodes, 'ns')).toThrow(/nodes have no namespace/);
 });
 
-test('names are encoded', () => {
+test('percent-encodes names in a path', () => {
   expect(objectPath(pods, { namespace: 'ns', name: '../secrets' })).toBe('/api/v1/namespaces/ns/pods/..%2Fsecrets');
 });
 
-test('omits unset parameters', () => {
+test('omits unset query parameters', () => {
   expect(queryOf({ a: undefined })).toBe('');
   expect(queryOf({ a: 1, b: true, c: 'x y', d: undefined })).toBe('?a=1&b=true&c=x+y');
 });

@@ -37,7 +37,7 @@ function status(code: number, reason: string, more: object = {}) {
 
 async function errorOf(run: Promise<unknown>): Promise<KubeError> {
   const error: unknown = await run.then(
-    () => new Error('it succeeded'),
+    () => new Error('expected the request to fail'),
     (thrown: unknown) => thrown,
   );
   if (error instanceof KubeError) return error;
@@ -45,7 +45,7 @@ async function errorOf(run: Promise<unknown>): Promise<KubeError> {
 }
 
 describe('requests', () => {
-  test('use the Kubernetes resource paths', async () => {
+  test('a request uses the Kubernetes path of its resource', async () => {
     const api = await serve();
     await api.get(maps, key, never);
     expect(lastRequest().line).toBe('GET /api/v1/namespaces/ns/configmaps/a');
@@ -55,7 +55,7 @@ describe('requests', () => {
     expect(lastRequest().line).toBe('GET /apis/shortlink.dev/v1alpha1/namespaces/ns/slcs/a%2Fb');
   });
 
-  test('carry credentials and a user agent', async () => {
+  test('a request carries credentials and a user agent', async () => {
     const api = await serve();
     await api.get(maps, key, never);
     expect(lastRequest().headers).toMatchObject({
@@ -65,7 +65,7 @@ describe('requests', () => {
     });
   });
 
-  test('contain the whole object for create, replace and apply', async () => {
+  test('create, replace and apply send the whole object', async () => {
     const api = await serve();
     expect(await api.create(maps, object, never)).toEqual(object);
     expect(lastRequest()).toMatchObject({
@@ -81,7 +81,7 @@ describe('requests', () => {
     expect(lastRequest().headers['content-type']).toBe('application/apply-patch+yaml');
   });
 
-  test('carry the preconditions of a deletion', async () => {
+  test('a deletion carries its preconditions', async () => {
     const api = await serve();
     const options = { uid: 'u', resourceVersion: '7', gracePeriodSeconds: 5, propagation: 'Orphan' } as const;
     expect(await api.delete(maps, key, options, never)).toBe(true);
@@ -96,7 +96,7 @@ describe('requests', () => {
     expect(JSON.parse(lastRequest().body)).toEqual({ apiVersion: 'v1', kind: 'DeleteOptions' });
   });
 
-  test("send an eviction and its preconditions to the pod's path", async () => {
+  test("an eviction is sent to the pod's eviction subresource, with its preconditions", async () => {
     const api = await serve();
     await api.evict({ namespace: 'ns', name: 'p' }, { uid: 'u' }, never);
     expect(lastRequest().line).toBe('POST /api/v1/namespaces/ns/pods/p/eviction');
@@ -108,15 +108,15 @@ describe('requests', () => {
     });
   });
 
-  test('reuse connections', async () => {
+  test('sequential requests reuse one connection', async () => {
     const api = await serve();
     for (let i = 0; i < 5; i++) await api.get(maps, key, never);
     expect(await server.connections()).toBe(1);
   });
 });
 
-describe('lists', () => {
-  test('are paginated, and apiVersion and kind are added to their items', async () => {
+describe('list responses', () => {
+  test('a list can be read page by page, and apiVersion and kind are added to each item', async () => {
     const item = { metadata: { name: 'a', namespace: 'ns' } };
     const api = await serve(({ url }, response) => {
       const isLast = url.searchParams.get('continue') === 'more';
@@ -136,18 +136,18 @@ describe('lists', () => {
   });
 
   test.each([
-    ['without a version', { metadata: {}, items: [] }],
+    ['without a resourceVersion', { metadata: {}, items: [] }],
     ['without items', { metadata: { resourceVersion: '1' } }],
-    ['with an item without a name', { metadata: { resourceVersion: '1' }, items: [{ metadata: {} }] }],
-    ['that are not objects', []],
-  ])('%s are rejected', async (_title, body) => {
+    ['with an unnamed item', { metadata: { resourceVersion: '1' }, items: [{ metadata: {} }] }],
+    ['that is not an object', []],
+  ])('a response %s is rejected', async (_title, body) => {
     const api = await serve((_request, response) => json(response, 200, body));
     expect(await errorOf(api.list(maps, {}, never))).toMatchObject({ status: 0, reason: 'Malformed' });
   });
 });
 
 describe('failures', () => {
-  test('are reported with the code, reason and message of the Status object', async () => {
+  test('an error contains the code, reason and message of the Status object', async () => {
     const api = await serve((_request, response) => json(response, 409, status(409, 'Conflict')));
     const error = await errorOf(api.replace(maps, object, never));
     expect(error).toMatchObject({
@@ -158,12 +158,12 @@ describe('failures', () => {
     });
   });
 
-  test('a list reports 410 Expired', async () => {
+  test('a list request reports 410 Expired as an error', async () => {
     const api = await serve((_request, response) => json(response, 410, status(410, 'Expired')));
     expect(await errorOf(api.list(maps, {}, never))).toMatchObject({ status: 410, reason: 'Expired' });
   });
 
-  test('a read is retried after 429 or 503 with a short Retry-After', async () => {
+  test('a read is retried after a 429 or 503 response if Retry-After is short', async () => {
     const codes = [429, 503, 429];
     const api = await serve((_request, response) => {
       const code = codes.shift();
@@ -189,7 +189,7 @@ describe('failures', () => {
     expect(server.received).toHaveLength(1);
   });
 
-  test('if a 429 asks for a long delay (in the header or the Status), the call fails and reports the delay', async () => {
+  test('if a 429 response specifies a long delay in its header or body, the call fails and reports that delay', async () => {
     const details = { retryAfterSeconds: 70 };
     const headers = [{ 'retry-after': '30' }, {}];
     const api = await serve((_request, response) => {
@@ -199,7 +199,7 @@ describe('failures', () => {
     expect(await errorOf(api.get(maps, key, never))).toMatchObject({ status: 429, retryAfterMs: 70_000 });
   });
 
-  test('plain-text proxy errors keep their status', async () => {
+  test('a plain-text error from a proxy is reported with its HTTP status', async () => {
     const api = await serve((_request, response) => {
       response.writeHead(503, { 'content-type': 'text/plain' });
       response.end('upstream connect error');
@@ -307,7 +307,7 @@ async function errorText(run: Promise<unknown>): Promise<string> {
   );
 }
 
-test('connects with a kubeconfig and uses separate connections for the lease', async () => {
+test('connectKube reads a kubeconfig and uses separate connections for Lease requests', async () => {
   server = await startServer((_request, response) => json(response, 200, object));
   const config = new KubeConfig();
   config.loadFromString(`
