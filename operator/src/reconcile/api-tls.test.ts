@@ -22,7 +22,7 @@ async function requestedTls(scene: Scene): Promise<unknown> {
 }
 
 describe('the operator', () => {
-  it('contacts the nodes of a new cluster over TLS, and publishes the CA certificate in the status without its key', async () => {
+  it('contacts the nodes of a new cluster over TLS, and publishes the CA certificate in the status', async () => {
     const scene = new Scene();
     await scene.want({});
     const { status } = await scene.settle();
@@ -35,7 +35,7 @@ describe('the operator', () => {
     expect(status?.caBundle).not.toContain('PRIVATE KEY');
   });
 
-  it('contacts 0.1 nodes in plaintext, and over TLS once they are upgraded', async () => {
+  it('contacts 0.1 nodes in plaintext, and switches to TLS once they are upgraded', async () => {
     const scene = new Scene();
     scene.nodes.oldImages.set(released, 1);
     const reported = async (): Promise<string | undefined> => {
@@ -66,7 +66,7 @@ describe('the operator', () => {
   });
 
   it.each([released, 'registry:5000/node@sha256:0123'])(
-    'reports that nodes of release 0.1 cannot require TLS (image %s)',
+    'with the image %s, reports that spec.tls.api has no effect on nodes of release 0.1',
     async (image) => {
       const scene = new Scene();
       for (const one of [released, image]) scene.nodes.oldImages.set(one, 1);

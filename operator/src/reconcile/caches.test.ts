@@ -7,7 +7,7 @@ const image = 'shortlink/node:0.3.0';
 const mib = 2 ** 20;
 
 describe('spec.caches', () => {
-  it('creates, changes and deletes caches, and leaves existing caches unchanged if the field is unset', async () => {
+  it('setting the field creates, updates and deletes caches, but unsetting it changes nothing', async () => {
     const scene = new Scene();
     const { model } = scene.nodes;
     scene.nodes.oldImages.set(image, cacheLevel);

@@ -105,17 +105,21 @@ describe('the cluster status', () => {
     expect((await reported()).waitingFor).toContain(cause);
   });
 
-  it('names the cause after a grace period if the storage provisioner is not running', { tags: ['slow'] }, async () => {
-    const { apiVersion, kind } = storageClasses;
-    const driver = { apiVersion, kind, metadata: { name: 'ebs' }, provisioner: absentProvisioner };
-    await scene.kubectl.create(storageClasses, driver, never);
-    await scene.want({ storage: { size: '1Gi', storageClassName: 'ebs' } });
-    await rounds(30);
-    expect((await reported()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
-    await rounds(50);
-    const cause = `volume claim data-links-0 of storage class ebs: ExternalProvisioning: Waiting for a volume to be created`;
-    expect((await reported()).degraded?.message).toContain(cause);
-  });
+  it(
+    'if the storage provisioner is not running, names the cause after a grace period',
+    { tags: ['slow'] },
+    async () => {
+      const { apiVersion, kind } = storageClasses;
+      const driver = { apiVersion, kind, metadata: { name: 'ebs' }, provisioner: absentProvisioner };
+      await scene.kubectl.create(storageClasses, driver, never);
+      await scene.want({ storage: { size: '1Gi', storageClassName: 'ebs' } });
+      await rounds(30);
+      expect((await reported()).degraded).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
+      await rounds(50);
+      const cause = `volume claim data-links-0 of storage class ebs: ExternalProvisioning: Waiting for a volume to be created`;
+      expect((await reported()).degraded?.message).toContain(cause);
+    },
+  );
 
   it('omits the details of the cause if the operator has no permission to read Events', async () => {
     reject('links-1');
@@ -146,11 +150,11 @@ describe('a rejected StatefulSet update', () => {
   // The API server responds with 500 if a field has the wrong type or if a webhook fails.
   it.each([
     [
-      'fields of the wrong type',
+      'a field of the wrong type',
       'failed to create typed patch object: .value: expected string, got &value.valueUnstructured{Value:1}',
     ],
-    ['a webhook', 'failed calling webhook "policy.example.com": connection refused'],
-  ])('is reported and does not block volume expansion (cause: %s)', async (_by, words) => {
+    ['a failing webhook', 'failed calling webhook "policy.example.com": connection refused'],
+  ])('is reported and does not block volume expansion if the cause is %s', async (_by, words) => {
     await scene.want({});
     await scene.settle();
     const error = new KubeError(words, { status: 500, reason: 'InternalError' });

@@ -37,7 +37,7 @@ async function formed(spec: object = {}): Promise<Scene> {
 }
 
 describe('operator-managed certificates', () => {
-  it("are created before the StatefulSet, and the pods do not receive the CA's private key", async () => {
+  it("the Secrets are created before the StatefulSet, and the pods do not receive the CA's private key", async () => {
     const scene = await formed();
     const written = scene.operator.gateway.writes.map(({ resource, key }) => `${resource.kind} ${key.name}`);
     const order = ['Secret links-ca', 'Secret links-nodes-tls', 'StatefulSet links'].map((one) => written.indexOf(one));
@@ -71,7 +71,7 @@ describe('operator-managed certificates', () => {
     {},
     // A user-provided token.
     { apiTokens: { secretRef: { name: 'mine' } } },
-  ])('are read with infrequent GET requests, and Secrets are never listed or watched', async (spec) => {
+  ])('the operator reads the Secrets with infrequent GET requests, and never lists or watches them', async (spec) => {
     const scene = new Scene();
     await scene.secret('mine');
     await scene.want(spec);
@@ -92,7 +92,7 @@ describe('operator-managed certificates', () => {
     expect(since.length / minutes).toBeLessThanOrEqual(4);
   });
 
-  it('are renewed by the same CA before they expire', { tags: ['slow'] }, async () => {
+  it('the same CA renews the node certificate before the certificate expires', { tags: ['slow'] }, async () => {
     const scene = await formed({ tls: { duration: '3h', renewBefore: '1h' } });
     const before = await mounted(scene);
     await scene.double.run(2 * hourMs, 60_000);
@@ -109,7 +109,7 @@ describe('a CA whose Secret is deleted', () => {
   const authority = { namespace, name: 'links-ca' };
 
   it(
-    'is replaced, and both the old and the new certificates are trusted at every step (K-I11)',
+    'is replaced, and nodes that are one rotation step apart always trust each other (K-I11)',
     { tags: ['slow'] },
     async () => {
       const scene = await formed();
@@ -127,11 +127,14 @@ describe('a CA whose Secret is deleted', () => {
       expect(states.map(({ trusted }) => trusted.length)).toEqual([1, 2, 2, 1]);
       expect(reasons).toEqual(new Set(['Issued', 'RotatingAuthority']));
       for (const [i, older] of states.slice(0, -1).entries()) {
-        const newer = defined(states[i + 1], 'the step after it');
+        const newer = defined(states[i + 1], 'the next rotation step');
         expect(newer.trusted).toContain(older.issuer);
         expect(older.trusted).toContain(newer.issuer);
       }
-      const [first, last] = [defined(states[0], 'first'), defined(states.at(-1), 'last')];
+      const [first, last] = [
+        defined(states[0], 'the first rotation step'),
+        defined(states.at(-1), 'the last rotation step'),
+      ];
       expect(last.issuer).not.toBe(first.issuer);
       const writes = scene.operator.gateway.writes.length;
       for (let i = 0; i < 20; i++) await scene.round();
@@ -142,7 +145,7 @@ describe('a CA whose Secret is deleted', () => {
 
 describe('a Secret that the operator did not create', () => {
   it.each(['links-ca', 'links-nodes-tls'])(
-    'is not modified, and blocks pod creation until it is deleted (name: %s)',
+    'the Secret %s is not modified, and no pod is created until the Secret is deleted',
     async (name) => {
       const scene = new Scene();
       const metadata = { name, namespace };
@@ -164,7 +167,7 @@ describe('a Secret that the operator did not create', () => {
 });
 
 describe('a damaged operator-managed Secret', () => {
-  it('is replaced with a new certificate from the same CA', async () => {
+  it('gets a new certificate from the same CA', async () => {
     const scene = await formed();
     const before = await mounted(scene);
     const metadata = { name: 'links-nodes-tls', namespace };
@@ -178,9 +181,9 @@ describe('a damaged operator-managed Secret', () => {
   });
 });
 
-describe('a write to a Secret that was changed concurrently', () => {
+describe('concurrent changes to a Secret', () => {
   it(
-    'is rejected, and a later round repeats the write without losing the concurrent change',
+    "after a write conflict, the operator retries the write and preserves the other client's change",
     { tags: ['slow'] },
     async () => {
       const scene = await formed();
@@ -198,7 +201,7 @@ describe('a write to a Secret that was changed concurrently', () => {
 });
 
 describe('a cluster that was deleted with orphan propagation', () => {
-  it('adopts its Secrets when recreated, and keeps its certificates', async () => {
+  it('adopts its Secrets when it is recreated, and keeps its certificates', async () => {
     const scene = await formed();
     const before = await mounted(scene);
     await scene.kubectl.delete(clusters, { namespace, name: 'links' }, { propagation: 'Orphan' }, never);
