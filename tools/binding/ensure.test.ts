@@ -26,8 +26,8 @@ function write(path: string, content: string): void {
 }
 
 /**
- * Runs ensure.sh with `loader` in place of the binding. The fake compiler fails if its arguments match the shell
- * pattern `rejected`.
+ * Runs ensure.sh with `loader` in place of the binding. `rejected` is a shell pattern: the fake compiler fails if its
+ * arguments match it.
  */
 function ensure(loader: string, { system = 'Linux', rejected = '*', env = {} } = {}) {
   write('node_modules/rocksdb/binding.js', loader);
@@ -48,7 +48,7 @@ test('does not compile a binding that already loads, unless BINDING_BUILD is set
 });
 
 test.each([throws, dies])(
-  'if the binding fails to load, tries to compile it and names the missing packages: %s',
+  'if the binding fails to load, the script tries to compile it and reports the missing packages: %s',
   (loader) => {
     const { status, stderr } = ensure(loader);
     expect(status).toBe(1);

@@ -5,6 +5,6 @@ import fc from 'fast-check';
 
 const wanted = process.env['PROPERTY_SEED'] ?? '1';
 if (wanted !== 'random') {
-  if (!/^-?\d+$/.test(wanted)) throw new Error(`PROPERTY_SEED is "${wanted}": give a whole number, or "random"`);
+  if (!/^-?\d+$/.test(wanted)) throw new Error(`PROPERTY_SEED is "${wanted}", but it must be an integer or "random"`);
   fc.configureGlobal({ seed: Number(wanted) });
 }

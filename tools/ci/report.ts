@@ -20,8 +20,8 @@ export function parseClosingLine(output: string): Counts | undefined {
 }
 
 /**
- * Extracts the failures from a runner's output: `failed: NAME` lines, and the simulator's violations and missed
- * mutants.
+ * Extracts the failures from a runner's output. These are the `failed: NAME` lines and, for the simulator, the lines
+ * that report a violation or a missed mutant.
  */
 export function parseFailedLines(output: string): string[] {
   return [...output.matchAll(/^(?:failed: |(?=VIOLATION |MISSED ))(.+)$/gm)].map((match) => match[1] ?? '');
@@ -38,8 +38,8 @@ export function parseVerdicts(output: string): Counts | undefined {
 }
 
 /**
- * Parses the simulator's output: one line per seed, followed by its violations, and a final seed count. Returns
- * undefined if that count is missing or wrong.
+ * Parses the simulator's output. Each seed has one line, followed by that seed's violations. The output ends with the
+ * number of seeds. Returns undefined if that number is missing or wrong.
  */
 export function parseSeeds(output: string): Counts | undefined {
   const seeds = output.split(/^(?=seed \d+: )/m).filter((part) => part.startsWith('seed '));

@@ -20,7 +20,7 @@ async function run(...stages: Stage[]): Promise<{ exitCode: number; lastLine: st
 }
 
 describe('the summary line', () => {
-  test('sums the reports of every kind of runner', async () => {
+  test('adds up the test counts from all report formats', async () => {
     const result = await run(
       stage('console.log("conformance: 5 passed, 0 failed")'),
       stage('console.log("noise: 9 passed, 9 failed"); console.log("sim: 7 passed, 0 failed, 2 skipped")'),
@@ -40,7 +40,7 @@ describe('the summary line', () => {
   });
 });
 
-test('prints one line for a stage that passes, and keeps its output in a log', async () => {
+test("if a stage passes, only one line is printed for it, and the stage's output is saved in a log", async () => {
   const { text } = await run(stage('console.log("noise\\n1 passed, 0 failed")'));
   expect(text).toMatch(/^ok .* stage +1 passed, 0 failed, 0 skipped\ntests: .*\n$/);
   expect(readFileSync(join(directory, 'stage.log'), 'utf8')).toContain('noise');
@@ -78,7 +78,7 @@ describe('a test run', () => {
     expect(result.text).toContain('last words');
   });
 
-  test('fails if a stage runs no tests, reports no test count, or cannot decide whether a history is linearizable', async () => {
+  test('fails if a stage runs no tests, prints no test count, or reports an undecided linearizability check', async () => {
     expect(await run(stage('console.log("0 passed, 0 failed")'))).toMatchObject({ exitCode: 1 });
     expect(await run(stage('console.log("a undecided (limit)")', 'verdicts'))).toMatchObject({ exitCode: 1 });
     expect(await run(stage('console.log("all good")'))).toMatchObject({ exitCode: 1 });
@@ -122,7 +122,10 @@ test('kills the processes that a stage leaves behind', async () => {
   await expect.poll(() => isRunning(pid)).toBe(false);
 });
 
-/** Treats a zombie as exited, because a container may have no init process to reap it. */
+/**
+ * Returns whether a process is running. A zombie counts as exited, because a container may have no init process to reap
+ * it.
+ */
 function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);

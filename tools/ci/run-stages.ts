@@ -12,8 +12,8 @@ export interface Outcome {
 }
 
 /**
- * Runs all stages in order, even after a failure. For each stage, prints one line followed by the stage's failures.
- * Prints the total at the end.
+ * Runs all stages in order, even after a failure. Prints a summary line and any failures for each stage, and then
+ * prints the total.
  */
 export async function runStages(
   stages: readonly Stage[],

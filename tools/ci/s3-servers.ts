@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Usage: s3-servers.ts SERVER. Compiles a pinned S3 server for the tests, once per machine, and prints its path.
+// Usage: s3-servers.ts SERVER. Compiles a pinned version of an S3 server for the tests and prints the path of the
+// binary. Each server is compiled only once per machine.
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -41,6 +42,6 @@ export async function buildS3Server(kind: S3ServerKind): Promise<string> {
 if (import.meta.main) {
   const [kind = ''] = process.argv.slice(2);
   if (!Object.hasOwn(s3Servers, kind))
-    throw new Error(`name one of these servers: ${Object.keys(s3Servers).join(', ')}`);
+    throw new Error(`specify one of these servers:${Object.keys(s3Servers).join(', ')}`);
   console.log(await buildS3Server(kind as S3ServerKind));
 }

@@ -15,7 +15,7 @@ export interface Stage {
    */
   readonly report: 'check' | keyof typeof parsers;
   readonly timeoutMs: number;
-  /** Why the stage cannot run on this machine. It then counts as one skipped test. */
+  /** If set, this is the reason why the stage cannot run on this machine. The stage then counts as one skipped test. */
   readonly skip?: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface StageResult {
   readonly counts: Counts;
   /** Why the stage failed, or undefined if it succeeded. */
   readonly failure: string | undefined;
-  /** The failed tests, or the last lines of the output if no test is named. */
+  /** The failed tests. If the output names no failed tests, this holds the last lines of the output instead. */
   readonly details: readonly string[];
   readonly elapsedMs: number;
 }
@@ -57,7 +57,7 @@ function failureIn(counts: Counts | undefined): string | undefined {
 async function runProcess({ command, timeoutMs }: Stage, logFile: string): Promise<string | undefined> {
   const [program = '', ...args] = command;
   const log = openSync(logFile, 'w');
-  // The stage gets its own process group, so that the processes it leaves behind can be killed.
+  // Run the stage in its own process group, so that any leftover processes can be killed.
   const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true });
   closeSync(log);
   const killGroup = (): void => {

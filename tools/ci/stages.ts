@@ -10,8 +10,8 @@ const node = process.execPath;
 const bin = (name: string): string => join('node_modules', '.bin', name);
 
 /**
- * Two optional directories. The first holds third-party test data. The second holds scripts that set up Docker if the
- * machine does not have it.
+ * Both directories are optional. `conformanceData` holds third-party test data. `kindLab` holds scripts that set up
+ * Docker if it is not installed.
  */
 const conformanceData = process.env['CONFORMANCE_DATA'] ?? join('..', 'shared', 'data');
 const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
@@ -55,8 +55,8 @@ export function quickStages(): Stage[] {
 }
 
 /**
- * The stages of `make test-integration`. The `build-` stages compile tools on their first run, so that no test competes
- * with a compiler.
+ * The stages of `make test-integration`. The stages named `build-*` compile tools the first time that they run, so that
+ * no test has to compete with a compiler.
  */
 export function integrationStages(): Stage[] {
   const scenarios = ['smoke/install', 'smoke/scale', 'smoke/upload', 'full/ring-after-death'];
@@ -87,8 +87,8 @@ export function fullStages(): Stage[] {
     simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
     simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
     simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
-    // With --marks, the stage fails if there is a marked branch that no seed executes. About one seed in 30 executes
-    // the rarest branch.
+    // With --marks, the stage fails unless every marked branch is executed by at least one seed. About one seed in 30
+    // executes the rarest branch.
     simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
     vitest('processes', ['processes'], ...scenarios),
@@ -109,15 +109,15 @@ export function fullStages(): Stage[] {
 }
 
 /**
- * Searches the text of the files to find those that contain smoke tests. Vitest would import every scenario to read its
- * tags, which takes minutes.
+ * Finds the files that contain smoke tests by searching their text. Vitest could filter by tag, but it would have to
+ * import every scenario, which takes minutes.
  */
 function smokeFiles(): string[] {
   const isTagged = (path: string): boolean => /tags: \[[^\]]*'smoke'/.test(readFileSync(path, 'utf8'));
   return globSync('e2e/**/*.e2e.ts', { exclude: ['**/node_modules/**'] }).filter(isTagged);
 }
 
-/** Creates a stage. Its timeout is not a time budget; it exists to stop a stage that hangs. */
+/** Creates a stage. The timeout only stops a stage that hangs; it is not a time budget. */
 function stage(name: string, command: readonly string[], report: Stage['report'] = 'check'): Stage {
   return { name, command, report, timeoutMs: 2 * hourMs };
 }

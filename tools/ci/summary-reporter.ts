@@ -4,8 +4,8 @@ import type { Reporter, SerializedError, TestCase, TestModule } from 'vitest/nod
 const messageMaxChars = 900;
 
 /**
- * Appends a summary to Vitest's output: a `failed: ` line for each error, including hook errors and uncaught errors,
- * followed by the test counts.
+ * Appends a summary to Vitest's output. The summary has a `failed: ` line for each error, including hook errors and
+ * uncaught errors, and ends with the test counts.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(files: readonly TestModule[], uncaught: readonly SerializedError[]): void {
@@ -18,8 +18,8 @@ export default class SummaryReporter implements Reporter {
 }
 
 /**
- * Returns whether a test belongs to the running tier. If a tag filter excludes a test, Vitest reports it as skipped
- * even though another tier runs it.
+ * Returns whether a test belongs to the current tier. Vitest reports a test as skipped when a tag filter excludes it,
+ * even though the test runs in another tier.
  */
 function isInThisTier({ project, tags }: TestCase): boolean {
   const filters = project.globalConfig.tagsFilter ?? [];
@@ -37,8 +37,8 @@ function failuresIn(file: TestModule): string[] {
 }
 
 /**
- * Joins the lines of each message into a single line, because the cause (such as command output or a property test's
- * seed) often comes after the first line.
+ * Formats each error message as a single line. The whole message is used, because the cause (such as command output or
+ * a property test's seed) often comes after the first line.
  */
 function linesOf(place: string, errors: readonly SerializedError[]): string[] {
   return errors.map(({ message }) => `${place}: ${message.trim().replaceAll(/\s+/g, ' ').slice(0, messageMaxChars)}`);

@@ -33,7 +33,7 @@ describe('a value that clients send', () => {
     ['is now restricted to a list of values', text, { ...text, values: ['a', null] }, 'now accepts only "a", null'],
     ['gains a pattern', text, { ...text, pattern: 'a' }, 'pattern changed from none to "a"'],
     ['must match a different pattern', { pattern: 'a' }, { pattern: 'b' }, 'pattern changed from "a" to "b"'],
-    ['changes direction between client and server', {}, { use: 'read' }, 'is no longer sent by clients'],
+    ['becomes a value that clients read', {}, { use: 'read' }, 'is no longer sent by clients'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
     expect(changes(sent, released, today)).toEqual([`x > ${change}`]);
   });
@@ -47,7 +47,7 @@ describe('a value that clients send', () => {
     ['accepts more values', { values: ['a'] }, { values: ['b', 'a'] }],
     ['accepts any value', { values: ['a'] }, {}],
     ['loses its pattern', { pattern: 'a' }, {}],
-    ['gains an optional part', {}, { parts: { y: text } }],
+    ['gains an optional field', {}, { parts: { y: text } }],
     ['gains an optional field that has required subfields', {}, { parts: { y: { parts: { z: { required: true } } } } }],
   ])('stays compatible when it %s', (_, released, today) => {
     expect(changes(sent, released, today)).toEqual([]);
@@ -69,11 +69,11 @@ describe('a value that clients read', () => {
     ['changes its type', text, { types: ['number'] }, 'may now be number instead of string'],
     ['becomes nullable', text, { types: ['string', 'null'] }, 'may now be null instead of string'],
     ['loses its type constraint', text, {}, 'may now be any type instead of string'],
-    ['changes its status', { fixed: { http: 409 } }, { fixed: { http: 412 } }, 'http changed from 409 to 412'],
+    ['changes its HTTP status', { fixed: { http: 409 } }, { fixed: { http: 412 } }, 'http changed from 409 to 412'],
     ['changes its labels', { fixed: { l: ['a'] } }, { fixed: { l: ['a', 'b'] } }, 'l changed from ["a"] to ["a","b"]'],
     ['loses an enumeration value', { values: ['a', 'b'] }, { values: ['b'] }, 'no longer has the value "a"'],
     ['is no longer an enumeration', { values: ['a'] }, {}, 'is no longer an enumeration'],
-    ['changes direction between client and server', {}, { use: 'sent' }, 'is no longer read by clients'],
+    ['becomes a value that clients send', {}, { use: 'sent' }, 'is no longer read by clients'],
   ])('is reported as incompatible when it %s', (_, released, today, change) => {
     expect(changes(read, released, today)).toEqual([`x > ${change}`]);
   });
@@ -83,9 +83,9 @@ describe('a value that clients read', () => {
     ['is no longer nullable', { types: ['string', 'null'] }, text],
     ['changes its bounds', { limits: { min: 1 } }, { limits: { min: 2 } }],
     ['changes its pattern', { pattern: 'a' }, { pattern: 'b' }],
-    ['has more values', { values: ['a'] }, { values: ['a', 'b'] }],
+    ['gains an enumeration value', { values: ['a'] }, { values: ['a', 'b'] }],
     ['becomes an enumeration', text, { ...text, values: ['a'] }],
-    ['has more parts', {}, { parts: { y: { required: true } } }],
+    ['gains a field', {}, { parts: { y: { required: true } } }],
   ])('stays compatible when it %s', (_, released, today) => {
     expect(changes(read, released, today)).toEqual([]);
   });

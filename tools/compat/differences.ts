@@ -37,7 +37,7 @@ function factChanges({ fixed: before = {} }: Entry, { fixed: after = {} }: Entry
     .map((name) => `${name} changed from ${show(before[name])} to ${show(after[name])}`);
 }
 
-/** Describes how an input's validation now rejects values that it used to accept. */
+/** Describes the changes that make an input reject values that it used to accept. */
 function narrowed(released: Entry, today: Entry): string[] {
   const { limits: before = {}, types, pattern } = released;
   const missing = today.types === undefined ? [] : (types ?? ['any type']).filter((one) => !today.types?.includes(one));

@@ -4,19 +4,22 @@ type Value = string | number | boolean | null;
 
 /**
  * Describes one named element of a public interface, such as an operation, a field or a flag. Entries form a tree of
- * plain data. Each release stores its trees as JSON, and `differences` compares them with the current ones to find
- * breaking changes.
+ * plain data. Each release stores its trees as JSON. To find breaking changes, `differences` compares the stored trees
+ * with the current trees.
  */
 export interface Entry {
   /** Whether clients send or read this value. Nested entries inherit the setting. The default is `read`. */
   readonly use?: 'sent' | 'read';
   /** The allowed types of the value. If omitted, any type is allowed. */
   readonly types?: readonly string[];
-  /** If the value is sent, clients must always send it. If the value is read, clients can rely on receiving it. */
+  /**
+   * Whether the value is always present. Clients must provide a required value that they send, and can rely on a
+   * required value that they read.
+   */
   readonly required?: true;
   /** Properties that must not change, such as a default value or a status code. */
   readonly fixed?: Readonly<Record<string, unknown>>;
-  /** Limits on a sent value. Each limit's name starts with `min` or `max`. */
+  /** Limits on a value that clients send. Each limit's name starts with `min` or `max`. */
   readonly limits?: Readonly<Record<string, number>>;
   /** A regular expression that a sent string must match. */
   readonly pattern?: string;

@@ -19,7 +19,7 @@ const found: string[] = [];
 
 beforeAll(async () => {
   const today = new Map<string, Entry>();
-  // A round trip through JSON drops undefined fields, which the stored releases do not have either.
+  // Convert to JSON and back to drop undefined fields, because the stored entries of the releases have no such fields.
   for (const [name, read] of Object.entries(interfaces))
     today.set(name, JSON.parse(JSON.stringify(await read())) as Entry);
   for (const release of releases) {

@@ -7,8 +7,8 @@ import type { Entry } from './entry.ts';
 export function optionEntry(spec: OptionSpec, aliases: readonly string[] = []): Entry {
   const isNumber = spec.kind === 'int' || spec.kind === 'durationMs' || spec.kind === 'bytes';
   return entry({
-    // An enum has the type string here. A change between enum and string is therefore checked by comparing `values`,
-    // and is not reported as a type change.
+    // An enum is recorded with the type `string`. If an option changes from enum to string or back, only its `values`
+    // are compared, and no type change is reported.
     types: [spec.kind === 'enum' ? 'string' : spec.kind],
     required: spec.required,
     fixed: spec.default === undefined ? undefined : { default: spec.default },
