@@ -25,7 +25,7 @@ export interface ModelShard {
 }
 
 const shardReplicas = 3;
-/** The feature level that nodes support unless a test says otherwise. */
+/** The feature level that nodes support unless a test overrides it. */
 export const usualLevel = 2;
 
 /** A model of members, replicas and leaders, reduced to what an operator can observe. It makes one change at a time. */
@@ -54,13 +54,13 @@ export class ClusterModel {
 
   putCache({ name, sizeBytes, database }: CacheDefinition): void {
     const isTaken = [...this.caches.values()].some((one) => one.name !== name && one.database === database);
-    assert(database === undefined || !isTaken, `database ${database} is free`);
+    assert(database === undefined || !isTaken, `database ${database} must not be used by another cache`);
     this.caches.set(name, { name, sizeBytes, database });
   }
 
   /**
    * Adds a node. If a node with the same name exists, the model assumes that the old node has lost its volume, and
-   * drains it.
+   * drains the old node.
    */
   join(name: string, supports = usualLevel, region = ''): string {
     const id = `node-${this.#ids++}`;
@@ -91,7 +91,7 @@ export class ClusterModel {
     this.mapEpoch++;
   }
 
-  /** Moves one voter to its shard's home region. Returns whether one was moved. */
+  /** Moves one voter to its shard's home region. Returns whether a voter was moved. */
   moveHome(): boolean {
     for (const shard of this.shards) {
       const isHome = (node: ModelNode): boolean => this.regionOf(node) === this.homeOf(shard);

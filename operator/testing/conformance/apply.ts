@@ -62,7 +62,7 @@ export const apply: readonly Scenario[] = [
       const back = await t.rejection(() =>
         t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' }),
       );
-      t.equal(back, '409 Conflict', 'the first manager has lost the field');
+      t.equal(back, '409 Conflict', 'the response to the first manager after the forced apply');
     },
   },
   {
@@ -72,9 +72,9 @@ export const apply: readonly Scenario[] = [
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'first' });
       await t.apply(configMaps, configMap('one', {}, { n: '1' }), { fieldManager: 'second' });
       const left = await t.apply(configMaps, configMap('one'), { fieldManager: 'first' });
-      t.equal(left.data, { n: '1' }, 'while the second manager owns it');
+      t.equal(left.data, { n: '1' }, 'the data while the second manager owns the field');
       const removed = await t.apply(configMaps, configMap('one'), { fieldManager: 'second' });
-      t.equal(removed.data ?? {}, {}, 'when it has no owner left');
+      t.equal(removed.data ?? {}, {}, 'the data once no manager owns the field');
     },
   },
   {
@@ -130,7 +130,7 @@ export const apply: readonly Scenario[] = [
       t.equal(
         both.spec.ports.map((one) => one.protocol),
         ['TCP', 'TCP'],
-        'the defaults',
+        'the default protocols',
       );
       const one = await t.apply(services, service([{ name: 'web', port: 8080 }]), { fieldManager: 'first' });
       t.equal(one.spec.ports.map((each) => each.name).toSorted(), ['grpc', 'web'], 'the ports');
@@ -172,16 +172,24 @@ export const apply: readonly Scenario[] = [
       await t.apply(configMaps, configMap('one', {}, { n: '2' }));
       const { resourceVersion } = first.metadata;
       const old = configMap('one', { resourceVersion: resourceVersion ?? '' }, { n: '3' });
-      t.equal(await t.rejection(() => t.apply(configMaps, old)), '409 Conflict', 'the old version');
+      t.equal(
+        await t.rejection(() => t.apply(configMaps, old)),
+        '409 Conflict',
+        'the response to a stale resource version',
+      );
       const managed = {
         ...configMap('one'),
         metadata: { name: 'one', managedFields: [{ manager: 'x', operation: 'Apply' }] },
       };
-      t.equal(await t.rejection(() => t.apply(configMaps, managed)), '400 BadRequest', 'managed fields');
+      t.equal(
+        await t.rejection(() => t.apply(configMaps, managed)),
+        '400 BadRequest',
+        'the response to an object with managedFields',
+      );
     },
   },
   {
-    title: 'rejects an object whose UID does not match an existing object of that name',
+    title: 'rejects an object with a UID unless an existing object has the same name and UID',
     source: sources.apply,
     async run(t: ScenarioTools) {
       const uid = '00000000-0000-4000-8000-000000000000';
@@ -190,12 +198,12 @@ export const apply: readonly Scenario[] = [
       t.equal(
         await t.rejection(() => t.apply(configMaps, withUidOfExisting, forced)),
         '409 Conflict',
-        'without an object',
+        'the response if no object exists',
       );
       const first = await t.apply(configMaps, configMap('one', {}, { n: '1' }));
       t.check(
         (await t.rejection(() => t.apply(configMaps, withUidOfExisting, forced))) !== 'done',
-        'another object is rejected',
+        'an apply with a different UID must be rejected',
       );
       t.equal((await t.must(configMaps, 'one')).data, { n: '1' }, 'the data');
       const reached = configMap('one', { uid: first.metadata.uid ?? '' }, { n: '2' });
@@ -220,7 +228,7 @@ export const apply: readonly Scenario[] = [
       const lost = await t.rejection(() =>
         t.apply(statefulSets, { ...wanted, metadata: { name: 'none' } }, { subresource: 'status' }),
       );
-      t.equal(lost, '404 NotFound', 'the status of a missing object');
+      t.equal(lost, '404 NotFound', 'the response to a status apply for a missing object');
     },
   },
 ];

@@ -16,7 +16,7 @@ export interface ConformanceTarget {
    * The maximum number of `settle` calls while a scenario waits for an expected change. A real cluster needs about 300.
    */
   readonly maxSettles: number;
-  /** The number of `settle` calls that a scenario makes before it concludes that an unwanted change does not happen. */
+  /** The number of `settle` calls after which a scenario concludes that an unwanted change has not happened. */
   readonly quietSettles: number;
   /** An image that needs no arguments and runs until it is stopped. */
   readonly image: string;

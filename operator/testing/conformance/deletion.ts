@@ -37,7 +37,7 @@ export const deletion: readonly Scenario[] = [
         return (await t.must(configMaps, 'child')).metadata.deletionTimestamp !== undefined;
       });
       await release(t, 'child');
-      await t.eventually('nothing is left', async () => (await names(t)) === '');
+      await t.eventually('the owner and the dependent are gone', async () => (await names(t)) === '');
     },
   },
   {
@@ -47,14 +47,14 @@ export const deletion: readonly Scenario[] = [
       await family(t);
       await t.delete(configMaps, 'owner', { propagation: 'Foreground' });
       const owner = await t.must(configMaps, 'owner');
-      t.check(owner.metadata.deletionTimestamp !== undefined, 'the owner is being deleted');
-      t.equal(owner.metadata.finalizers, ['foregroundDeletion'], 'its finalizers');
+      t.check(owner.metadata.deletionTimestamp !== undefined, 'the owner must have a deletion timestamp');
+      t.equal(owner.metadata.finalizers, ['foregroundDeletion'], 'the finalizers of the owner');
       await t.eventually('the dependent is being deleted', async () => {
         return (await t.must(configMaps, 'child')).metadata.deletionTimestamp !== undefined;
       });
-      await t.stays('the owner waits', async () => (await names(t)) === 'child,owner');
+      await t.stays('the owner and the dependent still exist', async () => (await names(t)) === 'child,owner');
       await release(t, 'child');
-      await t.eventually('both are gone', async () => (await names(t)) === '');
+      await t.eventually('the owner and the dependent are gone', async () => (await names(t)) === '');
     },
   },
   {
@@ -64,7 +64,7 @@ export const deletion: readonly Scenario[] = [
       await family(t);
       await t.delete(configMaps, 'owner', { propagation: 'Orphan' });
       await t.eventually('the owner is gone', async () => (await t.get(configMaps, 'owner')) === undefined);
-      await t.stays('the dependent is left alone', async () => {
+      await t.stays('the dependent has no deletion timestamp and no owner references', async () => {
         const child = await t.must(configMaps, 'child');
         return child.metadata.deletionTimestamp === undefined && (child.metadata.ownerReferences ?? []).length === 0;
       });
@@ -80,9 +80,9 @@ export const deletion: readonly Scenario[] = [
       const ownerReferences = [ownedBy(configMaps, a), ownedBy(configMaps, b)];
       await t.create(configMaps, configMap('child', { labels, ownerReferences }));
       await t.delete(configMaps, 'a');
-      await t.stays('one owner is enough', async () => (await names(t)) === 'b,child');
+      await t.stays('the dependent exists while it still has one owner', async () => (await names(t)) === 'b,child');
       await t.delete(configMaps, 'b');
-      await t.eventually('all are gone', async () => (await names(t)) === '');
+      await t.eventually('both owners and the dependent are gone', async () => (await names(t)) === '');
     },
   },
   {
@@ -103,7 +103,7 @@ export const deletion: readonly Scenario[] = [
       await t.create(configMaps, configMap('held', { labels, finalizers: [finalizer] }));
       t.equal(await t.delete(configMaps, 'held'), true, 'the response');
       const held = await t.must(configMaps, 'held');
-      t.check(held.metadata.deletionTimestamp !== undefined, 'it is being deleted');
+      t.check(held.metadata.deletionTimestamp !== undefined, 'the object must have a deletion timestamp');
       const more = { ...held, metadata: { ...held.metadata, finalizers: [finalizer, 'shortlink.dev/second'] } };
       t.equal(await t.rejection(() => t.replace(configMaps, more)), '422 Invalid', 'the rejection');
       await release(t, 'held');

@@ -18,7 +18,8 @@ for (const { seed, growsVolumes } of [
     const target = {
       api: double.connect(),
       settle: () => double.run(1000),
-      // This must exceed the time for which a disruption budget counts an evicted pod as disrupted.
+      // The total time of these calls must exceed the time for which a disruption budget counts an evicted pod as
+      // disrupted.
       maxSettles: 150,
       quietSettles: 3,
       image: 'pause:1',

@@ -23,7 +23,7 @@ async function three(t: ScenarioTools, ready: number, spec: Partial<PodDisruptio
   await t.apply(statefulSets, statefulSet(t, { podManagementPolicy: 'Parallel' }));
   await t.apply(podDisruptionBudgets, budget(spec));
   for (let ordinal = 0; ordinal < ready; ordinal++) await t.becomesReady(`web-${ordinal}`);
-  await t.eventually('all pods run and are counted', async () => {
+  await t.eventually('all pods are running and the disruption budget counts them', async () => {
     const all = await t.list(pods);
     const { status } = await t.must(podDisruptionBudgets, 'web');
     const running = all.filter((pod) => pod.status?.phase === 'Running').length;
@@ -33,7 +33,7 @@ async function three(t: ScenarioTools, ready: number, spec: Partial<PodDisruptio
 
 export const eviction: readonly Scenario[] = [
   {
-    title: 'is granted while the budget allows, and rejected with 429 when it does not',
+    title: 'is granted if the disruption budget allows it, and is otherwise rejected with 429',
     source: `${sources.eviction}#how-api-initiated-eviction-works`,
     async run(t: ScenarioTools) {
       await three(t, 3);
@@ -44,7 +44,11 @@ export const eviction: readonly Scenario[] = [
         const pod = await t.get(pods, 'web-0');
         return pod !== undefined && pod.metadata.uid !== first.metadata.uid;
       });
-      t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'before the replacement pod is ready');
+      t.equal(
+        await t.rejection(() => t.evict('web-1')),
+        '429 TooManyRequests',
+        'an eviction before the replacement pod is ready',
+      );
       await t.becomesReady('web-0');
       await t.eventually(
         'the next eviction is allowed',
