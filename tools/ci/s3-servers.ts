@@ -42,6 +42,6 @@ export async function buildS3Server(kind: S3ServerKind): Promise<string> {
 if (import.meta.main) {
   const [kind = ''] = process.argv.slice(2);
   if (!Object.hasOwn(s3Servers, kind))
-    throw new Error(`specify one of these servers:${Object.keys(s3Servers).join(', ')}`);
+    throw new Error(`specify one of these servers: ${Object.keys(s3Servers).join(', ')}`);
   console.log(await buildS3Server(kind as S3ServerKind));
 }
