@@ -24,7 +24,7 @@ async function condition(type: string) {
 const statusWrites = () => scene.operator.gateway.writes.filter(({ subresource }) => subresource === 'status').length;
 
 describe('a failed read that blocks planning', () => {
-  it("is reported in a new cluster's status if Secrets cannot be read", async () => {
+  it('if Secrets cannot be read, the status of a new cluster reports the failure', async () => {
     scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
     await scene.want({});
     await rounds(5);
@@ -35,7 +35,7 @@ describe('a failed read that blocks planning', () => {
       observedGeneration: 1,
     });
     expect(statusWrites()).toBe(1);
-    // The error is thrown, so that the controller retries it with backoff.
+    // The error is thrown so that the controller retries the reconciliation with backoff.
     expect(scene.errors.at(-1)).toBeInstanceOf(KubeError);
     const made = await scene.kubectl.list(resources.statefulSet, { namespace: 'default' }, never);
     expect(made.items).toEqual([]);
@@ -44,27 +44,31 @@ describe('a failed read that blocks planning', () => {
     expect(await condition('Degraded')).toMatchObject({ status: 'False', reason: 'Whole' });
   });
 
-  it('leaves the rest of the status unchanged if the nodes cannot be queried', { tags: ['slow'] }, async () => {
-    await scene.want({});
-    const { status: before } = await scene.settle();
-    const report = scene.nodes.report.bind(scene.nodes);
-    scene.nodes.report = async () => {
-      throw errors.forbidden();
-    };
-    await rounds(3);
-    const message = expect.stringContaining('Querying the nodes failed: not allowed');
-    expect(await condition('Degraded')).toMatchObject({ status: 'True', reason: 'StepFailed', message });
-    const others = (conditions: typeof before) => ({
-      ...conditions,
-      conditions: conditions?.conditions?.filter(({ type }) => type !== 'Degraded'),
-    });
-    expect(others((await scene.cluster()).status)).toEqual({ ...others(before), summary: 'Degraded: a step failed' });
-    scene.nodes.report = report;
-    const { status: after } = await scene.settle();
-    expect(after?.conditions?.map(({ type }) => type)).toEqual(before?.conditions?.map(({ type }) => type));
-  });
+  it(
+    'if the nodes cannot be queried, only the Degraded condition and the summary change',
+    { tags: ['slow'] },
+    async () => {
+      await scene.want({});
+      const { status: before } = await scene.settle();
+      const report = scene.nodes.report.bind(scene.nodes);
+      scene.nodes.report = async () => {
+        throw errors.forbidden();
+      };
+      await rounds(3);
+      const message = expect.stringContaining('Querying the nodes failed: not allowed');
+      expect(await condition('Degraded')).toMatchObject({ status: 'True', reason: 'StepFailed', message });
+      const others = (conditions: typeof before) => ({
+        ...conditions,
+        conditions: conditions?.conditions?.filter(({ type }) => type !== 'Degraded'),
+      });
+      expect(others((await scene.cluster()).status)).toEqual({ ...others(before), summary: 'Degraded: a step failed' });
+      scene.nodes.report = report;
+      const { status: after } = await scene.settle();
+      expect(after?.conditions?.map(({ type }) => type)).toEqual(before?.conditions?.map(({ type }) => type));
+    },
+  );
 
-  it('throws the read error, even if writing the status also fails', async () => {
+  it('the read error is thrown even if writing the status also fails', async () => {
     await scene.want({});
     scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
     scene.operator.gateway.fail({ verb: 'apply', error: errors.internal(), times: Infinity });

@@ -37,7 +37,7 @@ it('a fenced node stops serving, and resumes when it is unfenced', async () => {
   expect((await scene.kubectl.get(pods, key, never))?.metadata.uid).toBe(uid);
 });
 
-it('if another field manager sets the fence annotation, the operator overrides it and then makes no further writes', async () => {
+it('if another field manager sets the fence annotation, the operator overrides it once', async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();

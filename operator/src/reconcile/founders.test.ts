@@ -17,19 +17,15 @@ async function degradedAfter(change: Readonly<Record<string, unknown>>) {
 }
 
 describe('reducing spec.replicas before the cluster has formed', () => {
-  it(
-    'is first rejected with a suggested fix, and takes effect once the cluster has formed',
-    { tags: ['slow'] },
-    async () => {
-      await degradedAfter({ replicas: 5, image });
-      expect(await degradedAfter({ replicas: 3 })).toMatchObject({
-        reason: 'Refused',
-        message: expect.stringMatching(/all 5 initial pods .* delete the ShortLinkCluster and its volume claims/),
-      });
-      await scene.want({ image: undefined });
-      expect((await scene.settle()).status?.replicas).toBe(3);
-    },
-  );
+  it('is rejected with a suggested fix, but takes effect once the cluster has formed', { tags: ['slow'] }, async () => {
+    await degradedAfter({ replicas: 5, image });
+    expect(await degradedAfter({ replicas: 3 })).toMatchObject({
+      reason: 'Refused',
+      message: expect.stringMatching(/all 5 initial pods .* delete the ShortLinkCluster and its volume claims/),
+    });
+    await scene.want({ image: undefined });
+    expect((await scene.settle()).status?.replicas).toBe(3);
+  });
 
   it('is accepted if all initial nodes remain', { tags: ['slow'] }, async () => {
     await degradedAfter({ replicas: 3, image });

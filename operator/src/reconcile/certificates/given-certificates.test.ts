@@ -23,7 +23,7 @@ interface Request extends KubeObject {
   };
 }
 
-/** Creates an external CA and returns a Secret with a certificate signed by it. */
+/** Creates an external CA, and returns a Secret that contains a certificate signed by that CA. */
 function secretOf(scene: Scene, name: string, dnsNames: readonly string[], annotations = {}): SecretObject {
   const nowMs = scene.double.clock.nowMs();
   const validity = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + 2000 * hourMs };
@@ -86,7 +86,7 @@ async function seen(scene: Scene) {
 
 describe('cert-manager certificates', () => {
   it(
-    'are requested with a Certificate, and pods start only after cert-manager has created the Secret',
+    'the operator creates a Certificate, and starts pods only after cert-manager has created the Secret',
     { tags: ['slow'] },
     async () => {
       const scene = new Scene();
@@ -96,7 +96,10 @@ describe('cert-manager certificates', () => {
         isStarted: false,
         waitingFor: 'Secret links-nodes-tls, which cert-manager creates',
       });
-      const request = defined(await scene.kubectl.get(resources.certificate, nodesTls, never), 'the request');
+      const request = defined(
+        await scene.kubectl.get(resources.certificate, nodesTls, never),
+        'the Certificate object',
+      );
       expect(request).toMatchObject({
         metadata: { ownerReferences: [{ kind: 'ShortLinkCluster', name: 'links' }] },
         spec: {
@@ -117,21 +120,27 @@ describe('cert-manager certificates', () => {
     },
   );
 
-  it('are taken over by the operator when the mode changes to Managed, and both CAs are then trusted', async () => {
+  it('when the mode changes to Managed, the operator takes over the Secret and trusts both CAs', async () => {
     const scene = new Scene();
     await scene.want({ tls: byCertManager });
     await rounds(scene, 30);
-    const before = defined(await scene.kubectl.get(resources.secret, nodesTls, never), 'their Secret') as SecretObject;
+    const before = defined(
+      await scene.kubectl.get(resources.secret, nodesTls, never),
+      'the Secret before the takeover',
+    ) as SecretObject;
     await scene.want({ tls: { mode: 'Managed' } });
     await rounds(scene, 10);
     expect(await scene.kubectl.get(resources.certificate, nodesTls, never)).toBeUndefined();
-    const after = defined(await scene.kubectl.get(resources.secret, nodesTls, never), 'our Secret') as SecretObject;
+    const after = defined(
+      await scene.kubectl.get(resources.secret, nodesTls, never),
+      'the Secret after the takeover',
+    ) as SecretObject;
     expect(after.data?.['tls.crt']).toBe(before.data?.['tls.crt']);
     expect(nodePki.read(atob(after.data?.['ca.crt'] ?? ''))).toHaveLength(2);
     expect((await seen(scene)).reason).toBe('RotatingAuthority');
   });
 
-  describe('with owner references enabled, cert-manager', () => {
+  describe('if cert-manager sets owner references', () => {
     const controllers = async (scene: Scene) => {
       const secret = await scene.kubectl.get(resources.secret, nodesTls, never);
       return secret?.metadata.ownerReferences
@@ -139,7 +148,7 @@ describe('cert-manager certificates', () => {
         .toSorted();
     };
 
-    it("takes over an operator-created Secret, even if release 0.1 made the cluster the Secret's controller", async () => {
+    it("cert-manager takes over the operator's Secret, even if release 0.1 made the cluster its controller", async () => {
       const scene = new Scene();
       await scene.want({});
       await scene.settle();
@@ -155,21 +164,27 @@ describe('cert-manager certificates', () => {
       expect(await seen(scene)).toMatchObject({ reason: 'Issued', waitingFor: undefined });
     });
 
-    it('leaves the Secret and its trusted CA in place when the operator takes over', async () => {
+    it('the Secret and its trusted CA are preserved when the operator takes over', async () => {
       const scene = new Scene();
       await scene.want({ tls: byCertManager });
       await rounds(scene, 30, owningCertManager);
-      const before = defined(await scene.kubectl.get(resources.secret, nodesTls, never), 'theirs') as SecretObject;
+      const before = defined(
+        await scene.kubectl.get(resources.secret, nodesTls, never),
+        'the Secret before the takeover',
+      ) as SecretObject;
       await scene.want({ tls: { mode: 'Managed' } });
       await rounds(scene, 30, owningCertManager);
-      const after = defined(await scene.kubectl.get(resources.secret, nodesTls, never), 'ours') as SecretObject;
+      const after = defined(
+        await scene.kubectl.get(resources.secret, nodesTls, never),
+        'the Secret after the takeover',
+      ) as SecretObject;
       expect(after.metadata.uid).toBe(before.metadata.uid);
       expect(nodePki.read(atob(after.data?.['ca.crt'] ?? ''))).toHaveLength(2);
       expect(await controllers(scene)).toEqual(['ShortLinkCluster false']);
     });
   });
 
-  it('are reported as pending if cert-manager is not installed', async () => {
+  it('if cert-manager is not installed, the status reports CertManagerMissing and no pod starts', async () => {
     const scene = new Scene();
     const error = new KubeError('the server could not find the requested resource', {
       status: 404,
@@ -189,7 +204,7 @@ describe('cert-manager certificates', () => {
 describe('user-provided certificates', () => {
   const tls = { mode: 'Secret', secretRef: { name: 'mine' } };
 
-  it('must exist before pods are created, and are never modified by the operator', async () => {
+  it('pods are created only after the Secret exists, and the operator never modifies the Secret', async () => {
     const scene = new Scene();
     await scene.want({ tls });
     for (let i = 0; i < 5; i++) await scene.round();
@@ -206,7 +221,7 @@ describe('user-provided certificates', () => {
     expect(await scene.kubectl.get(resources.secret, nodesTls, never)).toBeUndefined();
   });
 
-  it('update status.caBundle when the Secret gains another CA', async () => {
+  it('when a CA is added to the Secret, status.caBundle is updated', async () => {
     const scene = new Scene();
     const old = secretOf(scene, 'mine', ['*.links-nodes.default.svc']);
     await scene.kubectl.create(resources.secret, old, never);
@@ -224,7 +239,7 @@ describe('user-provided certificates', () => {
   it.each([
     ['NamesMissing', (scene: Scene) => secretOf(scene, 'mine', ['example.com'])],
     ['SecretDamaged', (scene: Scene) => ({ ...secretOf(scene, 'mine', []), data: { 'tls.crt': btoa('?') } })],
-  ])('are reported as unusable: %s', async (reason, make) => {
+  ])('an unusable certificate is reported with the reason %s', async (reason, make) => {
     const scene = new Scene();
     await scene.kubectl.create(resources.secret, make(scene), never);
     await scene.want({ tls });

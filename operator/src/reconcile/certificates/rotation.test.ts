@@ -93,7 +93,7 @@ class Rotation {
       const last = this.#history.at(-1);
       if (quiet > 6 && last !== undefined) return last.state;
     }
-    throw new Error('no end');
+    throw new Error('the certificates did not settle within 200 rounds');
   }
 
   async #reconcile(): Promise<boolean> {
@@ -131,7 +131,7 @@ class Rotation {
     const state = this.#states.certificate(secret, undefined);
     if (state.kind !== 'whole') return;
     const atMs = this.#double.clock.nowMs();
-    if (state.content.notAfterMs <= atMs) throw new Error('a certificate has ended');
+    if (state.content.notAfterMs <= atMs) throw new Error('the node certificate has expired');
     this.#history.push({ atMs, state: state.content });
     const held = this.#history.filter((one) => atMs - one.atMs <= maxLagMs).map((one) => one.state);
     for (const a of held)
@@ -189,7 +189,7 @@ describe('CA rotation (K-I11)', () => {
 });
 
 describe('an operator whose clock is wrong', () => {
-  it('replaces a future-dated certificate once its clock is corrected', async () => {
+  it('replaces a future-dated certificate once the clock is corrected', async () => {
     const rotation = new Rotation();
     const before = await rotation.settle();
     rotation.aheadMs = 24 * hourMs;
@@ -203,7 +203,7 @@ describe('an operator whose clock is wrong', () => {
     expect(rotation.verdict).toMatchObject({ reason: 'Issued' });
   });
 
-  it('issues only one certificate while its clock is behind, and does not move the expiry earlier', async () => {
+  it('while the clock is behind, issues only one certificate and does not move the expiry time earlier', async () => {
     const rotation = new Rotation();
     await rotation.settle();
     for (let i = 0; i < 5 * 60; i++) await rotation.round();
@@ -217,7 +217,7 @@ describe('an operator whose clock is wrong', () => {
     expect(rotation.points.passed).toEqual(['apply secrets links-nodes-tls']);
   });
 
-  it("writes nothing while its clock is earlier than the CA's notBefore, and reports the clock as the cause", async () => {
+  it("while the clock is earlier than the CA's notBefore time, writes nothing and reports the wrong clock", async () => {
     const rotation = new Rotation();
     await rotation.settle();
     rotation.replaceOperator();
