@@ -65,6 +65,17 @@ async function valueOf(number: bigint): Promise<Buffer> {
   return Buffer.concat(pieces);
 }
 
+it('reading a value refreshes the TTL of its stream', async () => {
+  const { shards, streams } = fixture;
+  shards.nowMs = Date.now() - 50_000;
+  const append = { stream: 's', create: { ttlSeconds: 100n }, messages: [{ value: Buffer.from('x') }] };
+  await client.append(create(AppendRequestSchema, append), asApp);
+  shards.nowMs += 50_000;
+  await valueOf(1n);
+  const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
+  await expect.poll(async () => (await streams.head('s', options))?.usedMs).toBe(shards.nowMs);
+});
+
 it('a message of any size is written and read in pieces', async () => {
   const values = [randomBytes(5 * mib), randomBytes(10)];
   for (const value of values) await appendAll(value);

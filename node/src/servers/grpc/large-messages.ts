@@ -19,6 +19,7 @@ import type { Pieces } from '../../services/streams/large/split-parts.ts';
 import { tooLarge } from '../../services/streams/large/write-parts.ts';
 import { written } from '../../services/streams/stream-errors.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import type { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import { actorOf } from './authorization.ts';
 import { acceptAck } from './call-ack.ts';
 import { countResponse, publicError, timeLeftMs } from './call-context.ts';
@@ -145,12 +146,14 @@ async function* piecesOf(requests: ReturnType<typeof requestsOf>): Pieces {
 export function readValue(
   context: GrpcContext,
   { streams, largeMessages }: LargeTools,
+  ttlRefresher: TtlRefresher,
 ): handleServerStreamingCall<Buffer, Buffer> {
-  return serverStream(context, StreamsContract.method.readValue, async function* (request, timeoutMs) {
+  return serverStream(context, StreamsContract.method.readValue, async function* (request, timeoutMs, actor) {
     const options = { timeoutMs, consistency: 'linearizable' } as const;
     const number = numberOf(request.number, 'number') ?? 0;
     const page = await streams.read(request.stream, number, { ...options, maxBytes: 1 });
     if (page === undefined) throw notFoundStream();
+    ttlRefresher.note(request.stream, page.head, actor);
     const message = page.messages.find((one) => one.number === number);
     if (message === undefined) throw new ServiceError('notFound', 'message not found', { field: 'number' });
     for await (const piece of largeMessages.valueOf(request.stream, message, options))

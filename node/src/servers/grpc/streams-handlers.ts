@@ -71,7 +71,7 @@ export function streamsHandlers(
   return {
     append: unary(context, method.append, append),
     appendLarge: appendLarge(context, { streams, largeMessages }),
-    readValue: readValue(context, { streams, largeMessages }),
+    readValue: readValue(context, { streams, largeMessages }, ttlRefresher),
     produce: pipelined<ProduceRequest, ProduceResponse['outcome']>(context, {
       decode: (bytes) => decodeMessage(ProduceRequestSchema, bytes),
       encode: encodeProduced,

@@ -65,12 +65,12 @@ export function encodedUnary<I extends DescMessage>(
 export function serverStream<I extends DescMessage, O extends DescMessage>(
   context: GrpcContext,
   { input, output }: Method<I, O>,
-  run: (request: MessageShape<I>, timeoutMs: number) => AsyncIterable<MessageShape<O>>,
+  run: (request: MessageShape<I>, timeoutMs: number, actor: Caller) => AsyncIterable<MessageShape<O>>,
 ): handleServerStreamingCall<Buffer, Buffer> {
   return (call) => {
     const startedMs = context.clock.monotonicMs();
     const work = async (): Promise<void> => {
-      for await (const reply of run(decodeMessage(input, call.request), timeLeftMs(context, call))) {
+      for await (const reply of run(decodeMessage(input, call.request), timeLeftMs(context, call), actorOf(call))) {
         if (!call.cancelled && !call.write(encodeMessage(output, reply))) await writable(call);
         if (call.cancelled) return;
       }
