@@ -57,6 +57,7 @@ const csvColumns: Readonly<Record<string, (link: ExportedLink) => string | numbe
   // A column that is already listed keeps its released position.
   ...Object.fromEntries(booleanOptionNames.map((name) => [snakeCase(name), (link: ExportedLink) => link[name]])),
   url_template: ({ urlTemplate }) => urlTemplate,
+  blocked: ({ blocked }) => blocked,
 };
 const csvCells = Object.values(csvColumns);
 

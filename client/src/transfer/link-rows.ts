@@ -53,13 +53,16 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   if (state.status !== undefined) return [{ line, ...state }];
   const [warnings, problems]: [string[], string[]] = [warning === undefined ? [] : [warning], []];
   const warn = (message: string): undefined => void warnings.push(message);
-  if (state.isBanned) warn('imported as disabled because it is banned; enabling it makes it public');
+  // Only this product's export restores a block, because only an administrator can remove one.
+  const isBlocked = state.isBanned && isExact;
+  if (state.isBanned && !isBlocked) warn('imported as disabled because it is banned; enabling it makes it public');
   const names = namesOf(fields, warn);
   const { dateOrder, baseUrl } = context;
   const reject = (message: string): undefined => void problems.push(message);
   const link = linkOf(fields, { name: names[0], dateOrder, baseUrl, isExact, warn, reject });
   if (problems.length > 0) return [{ line, status: 'invalid', message: [...new Set(problems)].join('; ') }];
   link.disabled = state.isDisabled || undefined;
+  link.blocked = isBlocked || undefined;
   link.hasPassword = state.hasPassword || undefined;
   link.forwardQuery = forwardsQuery(fields, context) || undefined;
   return names.map(({ code, host, path = '' }, i): LinkRow => {

@@ -116,6 +116,10 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
     ['url,password,has_password\nhttps://example.com/,,true', { hasPassword: true }],
     ['url,Link password\nhttps://example.com/,hunter2', { hasPassword: true }],
     ['url,banned,blocked\nhttps://example.com/,no,yes', { disabled: true }],
+    [
+      '{"code": "a", "url": "https://example.com/", "creatorId": "b", "createdAt": "2020-01-01", "updatedAt": "2020-01-01", "blocked": true}',
+      { disabled: true, blocked: true },
+    ],
     ['url,Expiration time\nhttps://example.com/,2020-01-01', { expiresAt: '2020-01-01T00:00:00.000Z' }],
     ['url,title,disabled\nhttps://example.com/,cut of', matching('truncated')],
     ['{"url": "https://example.com/", "password": null, "hasPassword": true}', { hasPassword: true }],
