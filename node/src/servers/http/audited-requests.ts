@@ -13,7 +13,11 @@ export function isAudited(id: string, { method, access }: Operation): boolean {
 /** Records the outcome of `response`, unless the caller was not authenticated. */
 export async function audited<T>(
   events: EventService,
-  request: { readonly operation: Operation; readonly path: string; readonly actor: () => string | undefined },
+  request: {
+    readonly operation: Pick<Operation, 'method' | 'path'>;
+    readonly path: string;
+    readonly actor: () => string | undefined;
+  },
   response: Promise<T>,
 ): Promise<T> {
   let outcome = 'ok';

@@ -87,3 +87,17 @@ test('a sign-out revokes and clears the cookie only if the request comes from an
   expect(response.headers.get('set-cookie')).toMatch(/^shortlink-token=; Path=\/; Max-Age=0;/);
   expect(live.shards.adminRequests).toMatchObject([{ type: 'denyTokens', ids: [id] }]);
 });
+
+test('a revocation is recorded in the audit log, and a failed one without the token ID', async () => {
+  live = await startLive({ origins: [app] });
+  const recorded: unknown[] = [];
+  live.events.onRecord((event) => recorded.push(event));
+  const { id } = (await (await requestCookie(app)).json()) as { readonly id: string };
+  const headers = { authorization: `Bearer ${apiToken}` };
+  for (const target of [id, 'not an ID'])
+    await fetch(new URL(`/api/v1/tokens/${target}`, live.url), { method: 'DELETE', headers });
+  expect(recorded).toMatchObject([
+    { type: 'admin.request', actor: 'app', subject: `DELETE /api/v1/tokens/${id}`, outcome: 'ok' },
+    { subject: 'DELETE /api/v1/tokens/{id}', outcome: 'invalid' },
+  ]);
+});

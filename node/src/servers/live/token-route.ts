@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Issues and revokes signed tokens on the live listener, where cross-origin pages can obtain and renew their cookie.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { EventService } from '../../services/events/events.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { missingToken } from '../auth/authorization.ts';
 import type { SignedTokens } from '../auth/principals.ts';
 import type { TokenRevoker } from '../auth/token-revoker.ts';
+import { audited } from '../http/audited-requests.ts';
 import { readJsonBody } from '../http/body.ts';
 import { credentialsOf } from '../http/request-credentials.ts';
 import { respondWithToken, revokeToken } from '../http/token-handlers.ts';
@@ -17,6 +19,11 @@ interface TokenRouteOptions {
   readonly signed: SignedTokens;
   /** Origins whose pages may use cookies. */
   readonly origins: readonly string[];
+}
+
+interface SignOutRouteOptions extends TokenRouteOptions {
+  readonly revoker: TokenRevoker;
+  readonly events: EventService;
 }
 
 const tokensPath = '/api/v1/tokens';
@@ -51,10 +58,11 @@ async function serve(
 
 /** Revokes a token. This route accepts the cookie, so that a page can sign out. */
 export function signOutRoute(
-  { authenticator, origins, revoker }: TokenRouteOptions & { readonly revoker: TokenRevoker },
+  { authenticator, origins, revoker, events }: SignOutRouteOptions,
   timeoutMs: number,
 ): LiveRoute {
   const prefix = `${tokensPath}/`;
+  const operation = { method: 'DELETE', path: `${prefix}{id}` } as const;
   return {
     owns: (path) => path.startsWith(prefix),
     methods: ['DELETE'],
@@ -65,7 +73,12 @@ export function signOutRoute(
       );
       const principal = principals.find(({ signedId }) => signedId === id) ?? principals[0];
       if (principal === undefined) throw missingToken();
-      await revokeToken(revoker, id, { principal, message, setHeader: response.setHeader.bind(response) }, timeoutMs);
+      const request = { principal, message, setHeader: response.setHeader.bind(response) };
+      await audited(
+        events,
+        { operation, path, actor: () => principal.name },
+        revokeToken(revoker, id, request, timeoutMs),
+      );
       response.writeHead(204).end();
     },
     drain: () => undefined,

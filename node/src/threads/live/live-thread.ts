@@ -53,6 +53,7 @@ root.run(async () => {
   parts.defer(() => access.stop());
   const services = newServices(config, shares, { engine, coldTier, maintenance: undefined }, metrics);
   access.attach(services);
+  services.events.onRecord((event) => logger.info({ event }, 'audit event'));
   const onError = (error: unknown): void =>
     logger.error({ err: error }, 'watch or stream request failed with an internal error');
   const random = new SystemRandom();
@@ -78,7 +79,7 @@ root.run(async () => {
       timeoutMs: config.request.timeoutMs,
     }),
     tokenRoute(tokens),
-    signOutRoute(tokens, config.request.timeoutMs),
+    signOutRoute({ ...tokens, events: services.events }, config.request.timeoutMs),
     meterStreamRoute(newStreamRoute({ ...tools, ...services, ...streamOptions }), metrics),
   ];
   root.reportMetrics(reportIntervalMs);

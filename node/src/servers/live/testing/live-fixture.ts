@@ -21,7 +21,7 @@ interface LiveFixtureOptions {
 
 /** Starts a live server on a free loopback port, backed by a fake cluster with two shards. */
 export async function startLive(options: LiveFixtureOptions = {}) {
-  const services = fakeServices();
+  const services = fakeServices(true, 60_000);
   const errors: unknown[] = [];
   const metrics = new LocalMetrics();
   const onError = (error: unknown): void => void errors.push(error);
@@ -39,7 +39,7 @@ export async function startLive(options: LiveFixtureOptions = {}) {
   const origins = options.origins ?? ['*'];
   const access = { authenticator, signed, origins, revoker: new TokenRevoker(services.admin, signed.clock) };
   const server = new LiveServer({
-    routes: [route, tokenRoute(access), signOutRoute(access, 5000)],
+    routes: [route, tokenRoute(access), signOutRoute({ ...access, events: services.events }, 5000)],
     authenticator,
     origins,
     maxConnections: 1000,
