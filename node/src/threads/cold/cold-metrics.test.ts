@@ -36,3 +36,11 @@ it('counts damaged cache entries and missing objects, and logs each missing obje
   expect(valueOf('shortlink_node_chunk_missing_total')).toBe(1);
   expect(lines.join('')).toContain('object x is not in the store, but the shard still references it');
 });
+
+it('counts a corrupt local copy in the metric that the corruption alert uses', () => {
+  const metrics = new LocalMetrics();
+  meteredReads(metrics, pino({ enabled: false })).onCorruptCopy('x');
+  expect(metrics.snapshot().find(({ name }) => name === 'shortlink_node_chunk_events_total')?.values).toEqual([
+    { labels: { event: 'corrupt' }, value: 1 },
+  ]);
+});

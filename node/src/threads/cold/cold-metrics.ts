@@ -18,8 +18,10 @@ export function meteredReads(metrics: MetricsSink, logger: Logger): ColdMeters {
       metrics.add('shortlink_node_chunk_reads_total', 1, { tier });
       metrics.add('shortlink_node_chunk_read_bytes_total', bytes, { tier });
     },
-    onCorruptCopy: (name) =>
-      logger.error({ object: name }, 'a local chunk copy is corrupt; fetching it again from the object store'),
+    onCorruptCopy: (name) => {
+      metrics.add('shortlink_node_chunk_events_total', 1, { event: 'corrupt' });
+      logger.error({ object: name }, 'a local chunk copy is corrupt; fetching it again from the object store');
+    },
     onMissing: (message) => {
       metrics.add('shortlink_node_chunk_missing_total', 1);
       logger.error({}, `${message}, but the shard still references it`);
