@@ -364,8 +364,8 @@ export const options = {
     min: mib,
     max: 4 * gib,
     help:
-      'Size of each of up to four RocksDB memtables. Each node reduces it by up to 30% so that nodes do not all ' +
-      'compact at the same time.',
+      'Memory budget for the RocksDB memtables of shard state. Writes stall at 1.5 times this size. Each node reduces ' +
+      'it by up to 30% so that nodes do not all compact at the same time.',
   },
 } as const satisfies OptionTable;
 

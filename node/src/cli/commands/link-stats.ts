@@ -42,7 +42,7 @@ export const linkStats = command({
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },
     ...teamFlags,
     ...clientFlags,
-    output: { ...teamFlags, ...clientFlags.output, values: ['table', 'json', 'csv'] },
+    output: { ...clientFlags.output, values: ['table', 'json', 'csv'] },
   },
   run: async ({ flags, args, io }) => {
     const { tag, 'creator-id': creatorId, domain, 'time-zone': timeZone, top, from, to, interval, output } = flags;
