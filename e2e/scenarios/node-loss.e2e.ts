@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { cli } from '../harness/command-line.ts';
 import { createLink } from '../harness/links-api.ts';
@@ -16,8 +17,8 @@ const limit = { timeout: 600_000 };
 
 /** Returns true if every group has three voters, all on surviving nodes. */
 async function isFullyReplicated(survivors: readonly TestNode[]): Promise<boolean> {
-  const [through] = survivors;
-  const status = through === undefined ? undefined : await clusterStatus(through);
+  const [queriedNode] = survivors;
+  const status = queriedNode === undefined ? undefined : await clusterStatus(queriedNode);
   if (status === undefined) return false;
   const names = new Set(survivors.map((node) => `node${node.index}`));
   const ids = new Set(status.nodes.filter(({ name }) => names.has(name)).map(({ id }) => id));
@@ -36,8 +37,13 @@ it(
     const lost: TestNode[] = [];
     for (let round = 0; round < 2; round++) {
       // The first victim is a leader, so that its loss causes an election as well.
-      const victim = round === 0 ? await cluster.leader() : cluster.nodes.find((node) => !lost.includes(node));
-      if (victim === undefined) return;
+      const victim =
+        round === 0
+          ? await cluster.leader()
+          : defined(
+              cluster.nodes.find((node) => !lost.includes(node)),
+              'a surviving node',
+            );
       await victim.kill();
       lost.push(victim);
       const survivors = cluster.nodes.filter((node) => !lost.includes(node));
@@ -52,18 +58,17 @@ it(
       await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
     }
     const survivors = cluster.nodes.filter((node) => !lost.includes(node));
-    const [through, back] = [survivors[0], lost[0]];
-    if (through === undefined || back === undefined) return;
+    const [queriedNode, returningNode] = [defined(survivors[0], 'a surviving node'), defined(lost[0], 'a lost node')];
     const known = (await ringStatus(cluster))?.nodes.map(({ id }) => id);
-    back.start();
+    returningNode.start();
     await eventually(
       'the first lost node to be ALIVE',
-      async () => (await stateOf(cluster, back)) === 'ALIVE',
+      async () => (await stateOf(cluster, returningNode)) === 'ALIVE',
       waitTimeoutMs,
     );
-    await cluster.ready([...survivors, back]);
+    await cluster.ready([...survivors, returningNode]);
     await workload.stop();
-    for (const node of [...survivors, back]) expect(await workload.problems(node)).toEqual([]);
+    for (const node of [...survivors, returningNode]) expect(await workload.problems(node)).toEqual([]);
     const status = await ringStatus(cluster);
     expect(status?.nodes.map(({ id }) => id)).toEqual(known);
     expect(status?.events.map(({ kind }) => kind)).toEqual(
@@ -78,8 +83,7 @@ it('changes the ring when a node is marked OUT, but not when a node is only brie
     nodes: 3,
     set: ['ring.suspectAfterMs=2000', 'ring.downAfterMs=4000', 'ring.outAfterMs=20000'],
   });
-  const [through, paused, victim] = cluster.nodes;
-  if (through === undefined || paused === undefined || victim === undefined) return;
+  const [queriedNode, paused, victim] = [cluster.node(0), cluster.node(1), cluster.node(2)];
   paused.signal('SIGSTOP');
   await eventually('the node to be DOWN', async () => (await stateOf(cluster, paused)) === 'DOWN', waitTimeoutMs);
   paused.signal('SIGCONT');
@@ -92,7 +96,7 @@ it('changes the ring when a node is marked OUT, but not when a node is only brie
   await victim.kill();
   await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
   expect(await ringStatus(cluster)).toMatchObject({ epoch: 2, brake: null });
-  const response = await createLink(through, { url: 'https://example.com/', code: 'two-of-three' });
+  const response = await createLink(queriedNode, { url: 'https://example.com/', code: 'two-of-three' });
   expect(response.status).toBe(201);
   await response.arrayBuffer();
 });
@@ -104,10 +108,10 @@ it('while two of five nodes are DOWN, ring changes are suspended until "ring has
   const busy = new Set([...(status?.meta ?? []), ...(status?.shards[0]?.replicas ?? [])].map(({ nodeId }) => nodeId));
   const isBusy = (node: TestNode): boolean =>
     status?.nodes.some(({ id, name }) => name === `node${node.index}` && busy.has(id)) === true;
-  const through = cluster.nodes.find(isBusy);
+  const queriedNode = cluster.nodes.find(isBusy);
   const idle = cluster.nodes.filter((node) => !isBusy(node));
   const [first, second] = idle;
-  if (through === undefined || first === undefined || second === undefined)
+  if (queriedNode === undefined || first === undefined || second === undefined)
     throw new Error('expected two nodes without replicas');
   expect((await cli(cluster, 'ring', 'hasten', `node${first.index}`)).err).toMatch(/is ALIVE/);
   await Promise.all([first.kill(), second.kill()]);

@@ -122,7 +122,7 @@ describe('for all applied objects', () => {
     );
   });
 
-  test('a field is removed when it is no longer applied, unless another manager owns it', () => {
+  test('a field is removed when it is no longer applied', () => {
     fc.assert(
       fc.property(spec, (mine) => {
         const removed = apply(apply(undefined, 'me', mine), 'me', {});

@@ -348,7 +348,6 @@ describe('connection handling', () => {
     const response = await pending;
     expect(response.status).toBe(404);
     expect(response.headers.get('connection')).toBe('close');
-    idle.destroy();
     await Promise.all([drained, idleClosed]);
     await expect(fetch(api.origin)).rejects.toThrow('fetch failed');
   });

@@ -111,7 +111,7 @@ test('an expired link disappears from results and tag counts, even though its ex
 });
 
 test.each(['before', 'after'])(
-  'an index built %s a link expires lists the link as expired until the history retention ends',
+  'if the index is built %s a link expires, the link is listed as expired until the history retention ends',
   async (when) => {
     const { create, find, search, shards } = setUp();
     await create('a', { title: 'Spring', tags: ['t'], expiresAtMs: shards.nowMs + 60_000 });
