@@ -16,7 +16,7 @@ import { levelOf, releasedVersions } from './tools/releases.ts';
 const options = { timeout: 10 * 60_000 };
 
 /** Checks that the cluster returns the recorded responses. Additional fields are allowed at any depth. */
-async function expectAnswers({ nodes }: TestCluster, answers: readonly QueryResult[]): Promise<void> {
+async function expectResponses({ nodes }: TestCluster, answers: readonly QueryResult[]): Promise<void> {
   const questions = answers.map(({ question }) => question);
   expect(await runQueries({ nodes, program: shortlink }, questions)).toMatchObject(answers);
 }
@@ -31,11 +31,11 @@ it.each(releasedVersions)(
     const start = async (): Promise<TestCluster> =>
       openVolumes({ data, nodes, basePort, env }, clockMs + Date.now() - startedAtMs);
     await using upgraded = await start();
-    await expectAnswers(upgraded, answers);
+    await expectResponses(upgraded, answers);
     await raiseLevel(upgraded.nodes);
     await upgraded.kill();
     await using restarted = await start();
-    await expectAnswers(restarted, answers);
+    await expectResponses(restarted, answers);
     await waitForNewestLevel(restarted.nodes);
   },
 );
@@ -52,6 +52,6 @@ it.each(releasedVersions.filter((version) => levelOf(version) >= backupLevel))(
     // restore is therefore wrong, so compare with the source cluster's list instead.
     const isCacheList = ({ question }: QueryResult): boolean =>
       'path' in question && question.path === '/api/v1/caches';
-    await expectAnswers(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);
+    await expectResponses(cluster, [...restored.filter((one) => !isCacheList(one)), ...answers.filter(isCacheList)]);
   },
 );

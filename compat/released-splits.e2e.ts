@@ -23,7 +23,7 @@ it.each(releasedVersions)(
       runProgram(['shard', ...args, '--wait', '--api', cluster.node(0).api, '--token', adminToken]);
     const shardIds = async (): Promise<string[]> =>
       (await clusterOf(cluster.node(0))).shards.map(({ id }) => String(id));
-    const expectAnswers = async (): Promise<void> => {
+    const expectResponses = async (): Promise<void> => {
       const questions = answers.map(({ question }) => question);
       expect(await runQueries({ nodes: cluster.nodes, program: shortlink }, questions)).toMatchObject(answers);
     };
@@ -34,11 +34,11 @@ it.each(releasedVersions)(
     await expect
       .poll(async () => shard('merge', ...ids.slice(0, 2)), { timeout: 120_000 })
       .toMatchObject({ exitCode: 0 });
-    await expectAnswers();
+    await expectResponses();
     // New shards get consecutive IDs, so the upper half of the first split has the ID `merged + 2`.
     const merged = Math.max(...ids.map(Number)) + 1;
     expect(await shard('split', String(merged), '--streams')).toMatchObject({ exitCode: 0 });
     expect(await shard('split', String(merged + 2), '--at', 'n2', '--force')).toMatchObject({ exitCode: 0 });
-    await expectAnswers();
+    await expectResponses();
   },
 );

@@ -14,7 +14,7 @@ export function countedLoops(code: string): string {
     const line = code.slice(code.lastIndexOf('\n', match.index) + 1, match.index);
     // Skip matches in a comment or in another loop's header.
     if (/^\s*\/?\*|\/\//.test(line) || start < done) continue;
-    const { semicolons, end } = headAt(code, start);
+    const { semicolons, end } = loopHeaderAt(code, start);
     const [first, second] = semicolons;
     if (match[1] === 'for' && (first === undefined || second === undefined)) continue;
     const [from, to] = first === undefined || second === undefined ? [start, end] : [first + 1, second];
@@ -26,13 +26,13 @@ export function countedLoops(code: string): string {
 }
 
 /** Returns the positions of a loop header's closing parenthesis and top-level semicolons. */
-function headAt(code: string, start: number): { readonly semicolons: readonly number[]; readonly end: number } {
+function loopHeaderAt(code: string, start: number): { readonly semicolons: readonly number[]; readonly end: number } {
   const semicolons: number[] = [];
   let depth = 0;
   let at = start;
   for (; at < code.length; at++) {
     const character = code.charAt(at);
-    if (`'"\``.includes(character)) at = endOfText(code, at);
+    if (`'"\``.includes(character)) at = endOfStringLiteral(code, at);
     else if ('([{'.includes(character)) depth++;
     else if (character === ';' && depth === 0) semicolons.push(at);
     else if (')]}'.includes(character) && depth-- === 0) break;
@@ -40,7 +40,7 @@ function headAt(code: string, start: number): { readonly semicolons: readonly nu
   return { semicolons, end: at };
 }
 
-function endOfText(code: string, start: number): number {
+function endOfStringLiteral(code: string, start: number): number {
   let at = start + 1;
   while (at < code.length && code[at] !== code[start]) at += code[at] === '\\' ? 2 : 1;
   return at;

@@ -35,12 +35,12 @@ try {
   const formed = join(scratch, 'formed');
   const backedUp = await formWithBackup({ program, data: formed, basePort });
   const merging = join(scratch, 'merging');
-  const queries = await untilCaught(merging, ['sealed', 'exported', 'retired', 'merging'], async () => {
+  const queries = await retryUntilStatesFound(merging, ['sealed', 'exported', 'retired', 'merging'], async () => {
     cpSync(formed, merging, { recursive: true });
     return killWhileMerging({ program, data: merging, basePort });
   });
   const joint = join(scratch, 'joint');
-  const tokenQueries = await untilCaught(
+  const tokenQueries = await retryUntilStatesFound(
     joint,
     ['active', 'sealed', 'exported', 'retired', 'merging', 'joint'],
     async () => {
@@ -58,7 +58,11 @@ try {
  * Repeats `attempt` until the volumes contain every wanted state. The volumes must be read after each attempt, because
  * only they show whether the kill happened at the right moment.
  */
-async function untilCaught<T>(data: string, wanted: readonly string[], attempt: () => Promise<T>): Promise<T> {
+async function retryUntilStatesFound<T>(
+  data: string,
+  wanted: readonly string[],
+  attempt: () => Promise<T>,
+): Promise<T> {
   for (let i = 1; i <= attempts; i++) {
     const result = await attempt();
     const caught = new Set((await factsOf(data)).flat().flatMap(({ caughtIn }) => caughtIn));

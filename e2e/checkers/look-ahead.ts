@@ -9,7 +9,7 @@ import { nextOf, positionOf } from './open-list.ts';
  * The number of upcoming responses to check. The nearest responses are almost always decisive, and each additional
  * response slows down every search step.
  */
-const MAX_ANSWERS = 8;
+const MAX_RESPONSES = 8;
 const MAX_BASES = 16;
 
 /**
@@ -37,7 +37,7 @@ export function hasUnreachableResponse<State, Input, Output>(
     } else {
       for (; positionOf(open, pending) < positionOf(open, node); pending = nextOf(open, pending))
         addBase(pending >>> 1);
-      if (bases.length > MAX_BASES || ++answers > MAX_ANSWERS) return false;
+      if (bases.length > MAX_BASES || ++answers > MAX_RESPONSES) return false;
       const { input, output } = defined(operations[node >>> 1], 'operation');
       if (output !== undefined && !bases.some((base) => lookAhead.canBecome(base, input, output))) return true;
     }

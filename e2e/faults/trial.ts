@@ -59,7 +59,7 @@ export async function tryFault(
     return 'the fault could not be injected or healed';
   });
   const healedMs = performance.now();
-  await writesEverywhere(targets).catch(noteFailure);
+  await awaitAllNodesWritable(targets).catch(noteFailure);
   const acceptedMs = performance.now() - healedMs;
   await Promise.all([links.stop(), keys.stop()]);
   problems.push(...keys.problems());
@@ -82,7 +82,7 @@ export async function tryFault(
 }
 
 /** Waits until every node accepts a write. */
-async function writesEverywhere(nodes: readonly TestNode[]): Promise<void> {
+async function awaitAllNodesWritable(nodes: readonly TestNode[]): Promise<void> {
   const accepts = async (node: TestNode): Promise<boolean> =>
     createLink(node, { url: 'https://example.com/' }).then(
       ({ status }) => status === 201,

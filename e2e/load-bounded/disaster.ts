@@ -27,8 +27,8 @@ export interface DisasterPlan {
 export interface Disaster {
   readonly rebuiltMs: number;
   readonly readyMs: number;
-  readonly firstAnswerMs: number;
-  readonly allAnswersMs: number;
+  readonly firstResponseMs: number;
+  readonly allResponsesMs: number;
   readonly read: ReadBackResult;
 }
 
@@ -55,7 +55,7 @@ export async function disaster(plan: DisasterPlan): Promise<Disaster> {
     listenerOf: () => 0,
     onProgress: () => undefined,
   });
-  const firstAnswerMs = since();
+  const firstResponseMs = since();
   const read = await readOnce(rebuilt, plan.links, (done) => plan.onProgress('reading after the rebuild', done));
-  return { rebuiltMs, readyMs, firstAnswerMs, allAnswersMs: since(), read };
+  return { rebuiltMs, readyMs, firstResponseMs, allResponsesMs: since(), read };
 }

@@ -82,9 +82,9 @@ describe('report', () => {
     createdPerSecond: 4000,
     measurements,
     verdicts: verdicts(measurements, 40_000),
-    whileCut: read(500),
+    duringOutage: read(500),
     readAll: read(6_000_000),
-    disaster: { rebuiltMs: 1, readyMs: 2, firstAnswerMs: 3, allAnswersMs: 4, read: read(2_000_000) },
+    disaster: { rebuiltMs: 1, readyMs: 2, firstResponseMs: 3, allResponsesMs: 4, read: read(2_000_000) },
   };
 
   it('passes when every link exists and no value has grown', () => {
@@ -95,7 +95,7 @@ describe('report', () => {
   it.each<[string, Partial<BoundedReport>]>([
     ['a link was not read', { readAll: read(5_999_999) }],
     ['the response for a link was wrong', { readAll: read(6_000_000, { wrongCount: 1, wrong: ['abc: 404'] }) }],
-    ['a redirect was wrong during the object store outage', { whileCut: read(500, { wrongCount: 1 }) }],
+    ['a redirect was wrong during the object store outage', { duringOutage: read(500, { wrongCount: 1 }) }],
     ['a link was not restored', { disaster: { ...good.disaster, read: read(1_999_999) } }],
     [
       'a redirect was wrong after a restart',

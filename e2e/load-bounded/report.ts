@@ -9,8 +9,8 @@ const columnWidth = 12;
 
 /** Returns true if no link was lost and no measured value grew with the link count. */
 export function isGood(report: BoundedReport): boolean {
-  const { created, measurements, verdicts, whileCut, readAll, disaster } = report;
-  const reads = [whileCut, readAll, disaster.read];
+  const { created, measurements, verdicts, duringOutage, readAll, disaster } = report;
+  const reads = [duringOutage, readAll, disaster.read];
   const isAllThere = readAll.read === 3 * created && disaster.read.read === created;
   const noneWrong =
     reads.every(({ wrongCount }) => wrongCount === 0) && measurements.every((one) => one.wrongCount === 0);
@@ -18,7 +18,7 @@ export function isGood(report: BoundedReport): boolean {
 }
 
 export function renderReport(report: BoundedReport): string {
-  const { measurements, disaster, readAll, whileCut } = report;
+  const { measurements, disaster, readAll, duringOutage } = report;
   const row = (name: string, values: readonly string[], end = ''): string =>
     `${name.padEnd(nameWidth)}${values.map((value) => value.padStart(columnWidth)).join('')}  ${end}`.trimEnd();
   const lines = [
@@ -52,10 +52,10 @@ export function renderReport(report: BoundedReport): string {
       measurements.map(({ replacedMs }) => seconds(replacedMs)),
     ),
     '',
-    `object store down and one disk lost: ${readText(whileCut)}`,
+    `object store down and one disk lost: ${readText(duringOutage)}`,
     `every link through every node: ${readText(readAll)}`,
-    `all disks lost: rebuilt after ${seconds(disaster.rebuiltMs)}, nodes ready after ${seconds(disaster.readyMs)}, first response after ${seconds(disaster.firstAnswerMs)}, all responses after ${seconds(disaster.allAnswersMs)}: ${readText(disaster.read)}`,
-    ...[whileCut, readAll, disaster.read].flatMap(({ wrong }) => wrong),
+    `all disks lost: rebuilt after ${seconds(disaster.rebuiltMs)}, nodes ready after ${seconds(disaster.readyMs)}, first response after ${seconds(disaster.firstResponseMs)}, all responses after ${seconds(disaster.allResponsesMs)}: ${readText(disaster.read)}`,
+    ...[duringOutage, readAll, disaster.read].flatMap(({ wrong }) => wrong),
     isGood(report) ? 'the hot data did not grow with the link count, and every redirect was correct' : 'FAILED',
   ];
   return lines.join('\n');

@@ -29,7 +29,7 @@ export interface BoundedReport {
   readonly measurements: readonly Measurement[];
   readonly verdicts: readonly Verdict[];
   /** The result of reading a sample of links while the object store was unavailable and one node had lost its disk. */
-  readonly whileCut: ReadBackResult;
+  readonly duringOutage: ReadBackResult;
   /** The result of reading every link through every node. */
   readonly readAll: ReadBackResult;
   readonly disaster: Disaster;
@@ -139,7 +139,7 @@ async function loadAndMeasure(run: LoadAndMeasure) {
   const writer = new LinkFileWriter(linkFile);
   const apis = cluster.nodes.map(({ api }) => api);
   const measurements: Measurement[] = [];
-  let whileCut: ReadBackResult | undefined;
+  let duringOutage: ReadBackResult | undefined;
   let created = 0;
   let seconds = 0;
   for (const share of shares) {
@@ -161,7 +161,7 @@ async function loadAndMeasure(run: LoadAndMeasure) {
       proxy.cut();
       const alive = await aliveRedirects(cluster);
       const many = await sampleOf(linkFile, created, cutSampleLinks);
-      whileCut = await readFor(alive, many, flags['cut-seconds'] * 1000);
+      duringOutage = await readFor(alive, many, flags['cut-seconds'] * 1000);
       proxy.heal();
     };
     const isLast = share === shares.at(-1);
@@ -171,7 +171,7 @@ async function loadAndMeasure(run: LoadAndMeasure) {
   }
   await writer.close();
   await input.links.return(undefined);
-  return { created, createdPerSecond: created / seconds, measurements, whileCut: defined(whileCut, 'reads') };
+  return { created, createdPerSecond: created / seconds, measurements, whileCut: defined(duringOutage, 'reads') };
 }
 
 async function aliveRedirects(cluster: TestCluster): Promise<string[]> {

@@ -87,7 +87,7 @@ function targetsOf(cluster: TestCluster, operator: OperatorProcess): ScrapeTarge
 }
 
 /** Creates and follows links, because many metrics have no series before the first request. */
-async function use(cluster: TestCluster, codes: readonly string[]): Promise<void> {
+async function createAndVisitLinks(cluster: TestCluster, codes: readonly string[]): Promise<void> {
   for (const [i, code] of codes.entries()) {
     const node = cluster.node(i % cluster.nodes.length);
     await (await createLink(node, { url: `https://example.com/${code}`, code })).arrayBuffer();
@@ -117,7 +117,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     const operator = stack.use(await startOperator());
     const targets = targetsOf(cluster, operator);
     prometheus = stack.use(await PrometheusServer.start({ programs: found.programs, targets, rulesFile }));
-    await use(
+    await createAndVisitLinks(
       cluster,
       Array.from({ length: 30 }, (_, i) => `a${i}`),
     );
@@ -126,7 +126,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
       const { exitCode, err } = await cli(cluster, ...command);
       if (exitCode !== 0) throw new Error(`${command.join(' ')} exited with code ${exitCode}: ${err}`);
     }
-    await use(
+    await createAndVisitLinks(
       cluster,
       Array.from({ length: 30 }, (_, i) => `b${i}`),
     );
@@ -147,7 +147,7 @@ describe.skipIf('why' in found)(`real metrics${'why' in found ? ` (${found.why})
     // above which slow redirects can trigger alerts.
     let count = 0;
     time = await prometheus.wellScrapedInstant(targets.length, async () => {
-      await use(cluster, [`c${count++}`]);
+      await createAndVisitLinks(cluster, [`c${count++}`]);
       await sleep(2000);
     });
   }, 240_000);

@@ -33,10 +33,10 @@ async function create(cluster: TestCluster, i: number): Promise<{ readonly statu
 }
 
 /** Creates links until the cluster rejects one. Returns the error and the number of created links. */
-async function fill(cluster: TestCluster): Promise<{ readonly created: number; readonly refusal: unknown }> {
+async function fill(cluster: TestCluster): Promise<{ readonly created: number; readonly rejection: unknown }> {
   for (let i = 0; i < linksMax; i++) {
     const result = await create(cluster, i);
-    if (result.status === 503) return { created: i, refusal: result.body };
+    if (result.status === 503) return { created: i, rejection: result.body };
     expect(result.status).toBe(201);
   }
   return expect.fail(`the cluster rejected none of ${linksMax} links`);
@@ -55,7 +55,7 @@ it('a long object store outage blocks writes but not reads, and writes resume wh
   renameSync(directory, `${directory}.away`);
   // Some nodes may never have connected to the object store. Digests, metrics and the hot data limit must still work on
   // those nodes.
-  const { created, refusal: rejection } = await fill(cluster);
+  const { created, rejection: rejection } = await fill(cluster);
   expect(rejection).toMatchObject({
     type: 'https://shortlink.dev/problems/overloaded',
     detail: expect.stringMatching(/16 generations .* object store/),

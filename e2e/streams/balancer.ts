@@ -24,7 +24,7 @@ export class Balancer implements AsyncDisposable {
   readonly #server: Server;
   /** The number of requests in flight, by node URL. */
   readonly #nodes: Map<string, number>;
-  #resting: string | undefined;
+  #drainedNode: string | undefined;
   #turn = 0;
 
   private constructor(server: Server, nodes: readonly string[]) {
@@ -50,12 +50,12 @@ export class Balancer implements AsyncDisposable {
    * completed.
    */
   async drain(node: string): Promise<void> {
-    this.#resting = node;
+    this.#drainedNode = node;
     await eventually(`the in-flight requests to ${node} to complete`, () => this.#nodes.get(node) === 0);
   }
 
   resume(): void {
-    this.#resting = undefined;
+    this.#drainedNode = undefined;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -65,7 +65,7 @@ export class Balancer implements AsyncDisposable {
   }
 
   #pass(message: IncomingMessage, response: ServerResponse): void {
-    const nodes = [...this.#nodes.keys()].filter((node) => node !== this.#resting);
+    const nodes = [...this.#nodes.keys()].filter((node) => node !== this.#drainedNode);
     const node = nodes[this.#turn++ % nodes.length] ?? '';
     this.#count(node, 1);
     const { method, headers, url = '' } = message;

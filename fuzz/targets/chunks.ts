@@ -8,13 +8,13 @@ import { decodeFooter, footerBytes } from '../../node/src/core/chunk/tail/chunk-
 import { decodeChunkProperties } from '../../node/src/core/chunk/tail/chunk-properties.ts';
 import { FuseFilter } from '../../node/src/core/chunk/tail/fuse-filter.ts';
 import { buildChunk, codec, openBytes, sortedRows, verifyBytes } from '../../node/src/core/chunk/testing/chunks.ts';
-import { deadRow, kvRow, plausibleLinks, rowsOfLinks } from '../../node/src/core/chunk/testing/state-rows.ts';
+import { linkTombstoneRow, kvRow, plausibleLinks, rowsOfLinks } from '../../node/src/core/chunk/testing/state-rows.ts';
 import type { Target } from '../base/target.ts';
 
 const { bytes, summary } = buildChunk(
   sortedRows([
     ...rowsOfLinks(plausibleLinks(24)),
-    deadRow('gone', 50, 9),
+    linkTombstoneRow('gone', 50, 9),
     kvRow(Uint8Array.of(1), new Uint8Array(90), 60),
   ]),
 );

@@ -49,11 +49,11 @@ function declare(schema: DescribedSchema, name: string, suffix: string, interfac
 }
 
 function typeOf(schema: DescribedSchema, name: string, suffix: string, interfaces: string[]): string {
-  const type = setTypeOf(schema, name, suffix, interfaces);
+  const type = nonNullTypeOf(schema, name, suffix, interfaces);
   return schema.nullable === true ? `${type} | null` : type;
 }
 
-function setTypeOf(schema: DescribedSchema, name: string, suffix: string, interfaces: string[]): string {
+function nonNullTypeOf(schema: DescribedSchema, name: string, suffix: string, interfaces: string[]): string {
   if (schema['x-kubernetes-int-or-string'] === true) return 'number | string';
   if (schema.enum !== undefined) {
     return schema.enum.map((one) => (typeof one === 'string' ? `'${one}'` : String(one))).join(' | ');

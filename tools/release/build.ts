@@ -9,7 +9,7 @@ import { npmBill } from './bill/npm.ts';
 import { writeChecksums } from './checksums.ts';
 import { architectures, billFile, charts, crdFiles, imageFile, platforms, programs } from './contents.ts';
 import { ImageArchive } from './image-archive.ts';
-import { imageArguments, reasonsToBeLocal } from './origin.ts';
+import { imageArguments, reasonsNotARelease } from './origin.ts';
 import type { BaseImages } from './origin.ts';
 import { run } from './run.ts';
 import { versionOf } from './set-version.ts';
@@ -32,7 +32,7 @@ const bindingDirectory = '.binding';
  */
 export async function buildRelease(root: string, { bindings, ...bases }: Sources): Promise<string[]> {
   const version = versionOf(root);
-  const reasons = reasonsToBeLocal(root, bases);
+  const reasons = reasonsNotARelease(root, bases);
   const dist = join(root, 'dist');
   rmSync(dist, { recursive: true, force: true });
   mkdirSync(dist);

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { imageArguments, reasonsToBeLocal } from './origin.ts';
+import { imageArguments, reasonsNotARelease } from './origin.ts';
 
 const bases = { buildImage: `node@sha256:${'a'.repeat(64)}`, runtimeImage: `debian:12@sha256:${'b'.repeat(64)}` };
 let root: string;
@@ -22,7 +22,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 test('a build is a release if it has a release version, a clean working tree and pinned base images', () => {
-  expect(reasonsToBeLocal(root, bases)).toEqual([]);
+  expect(reasonsNotARelease(root, bases)).toEqual([]);
   expect(imageArguments(bases, true)).toBe(
     `--build-arg BUILD=release --build-arg BUILD_IMAGE=${bases.buildImage} --build-arg RUNTIME_IMAGE=${bases.runtimeImage}`,
   );
@@ -30,7 +30,7 @@ test('a build is a release if it has a release version, a clean working tree and
 
 test('a build is not a release if it has a development version, uncommitted changes or unpinned base images', () => {
   writeFileSync(join(root, 'package.json'), '{ "version": "1.2.3-dev" }');
-  expect(reasonsToBeLocal(root, { buildImage: 'node:24', runtimeImage: undefined })).toEqual([
+  expect(reasonsNotARelease(root, { buildImage: 'node:24', runtimeImage: undefined })).toEqual([
     '1.2.3-dev is a development version',
     'there are changes that are not committed',
     'BUILD_IMAGE is not pinned to a digest',

@@ -17,7 +17,7 @@ const digest = /@sha256:[\da-f]{64}$/;
  * Returns the reasons why a build from this working tree does not qualify as a release. A release must be traceable to
  * its exact sources and base images.
  */
-export function reasonsToBeLocal(root: string, { buildImage = '', runtimeImage = '' }: BaseImages): string[] {
+export function reasonsNotARelease(root: string, { buildImage = '', runtimeImage = '' }: BaseImages): string[] {
   const version = versionOf(root);
   const changes = execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' });
   return [

@@ -36,8 +36,8 @@ describe('project files', () => {
 
   test('no file contains a marker of unfinished work', () => {
     // The character classes prevent the pattern from matching its own source line.
-    const later = /\b(?:TOD[O]|FIXM[E]|XX[X]|HAC[K])\b/;
-    expect(linesMatching(ours, later)).toEqual([]);
+    const unfinishedMarker = /\b(?:TOD[O]|FIXM[E]|XX[X]|HAC[K])\b/;
+    expect(linesMatching(ours, unfinishedMarker)).toEqual([]);
   });
 
   test('no file cites a design or requirements document from outside the repository', () => {

@@ -23,7 +23,7 @@ export function whyNoFarStore(): string | undefined {
  * Starts a real S3 server behind a proxy. The proxy records the requests, and delays all bytes by `delayMs` in each
  * direction.
  */
-export async function farStore(delayMs: number): Promise<FarStore> {
+export async function startDelayedStore(delayMs: number): Promise<FarStore> {
   const store = await s3Store();
   const endpoint = store.set.find((one) => one.startsWith(endpointKey))?.slice(endpointKey.length);
   const { hostname: host, port } = new URL(defined(endpoint, 'the endpoint of the store'));

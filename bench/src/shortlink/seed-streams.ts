@@ -7,8 +7,8 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 
 /** The number of streams that each request creates. Their names have the same routing key. */
-const together = 100;
-const atOnce = 16;
+const streamsPerRequest = 100;
+const concurrency = 16;
 const message = { headers: [], value: utf8('a message in a stream that has long been idle.') };
 
 /** Creates streams with one message each, as fast as the node accepts them. */
@@ -19,10 +19,10 @@ export async function seedStreams(node: TestNode, count: number, onProgress: (st
   const worker = async (): Promise<void> => {
     while (next < count) {
       const first = next;
-      next += together;
+      next += streamsPerRequest;
       const request = create(ChangeRequestSchema, {
-        parts: Array.from({ length: Math.min(together, count - first) }, (_, i) => {
-          const stream = `idle.{${first / together}}.${i}`;
+        parts: Array.from({ length: Math.min(streamsPerRequest, count - first) }, (_, i) => {
+          const stream = `idle.{${first / streamsPerRequest}}.${i}`;
           return { part: { case: 'appendStream' as const, value: { stream, messages: [message], create: {} } } };
         }),
       });
@@ -31,7 +31,7 @@ export async function seedStreams(node: TestNode, count: number, onProgress: (st
     }
   };
   try {
-    await Promise.all(Array.from({ length: atOnce }, worker));
+    await Promise.all(Array.from({ length: concurrency }, worker));
   } finally {
     client.close();
   }

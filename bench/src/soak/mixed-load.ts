@@ -47,7 +47,7 @@ export class MixedLoad {
 
   async #create(node: TestNode): Promise<void> {
     const { url, creatorId } = this.#nextRow();
-    const created: unknown = await answerOf(api(node), { method: 'POST', body: { url, creatorId }, status: 201 });
+    const created: unknown = await fetchExpecting(api(node), { method: 'POST', body: { url, creatorId }, status: 201 });
     this.#links.push({ code: String(Reflect.get(Object(created), 'code')), url });
   }
 
@@ -60,18 +60,18 @@ export class MixedLoad {
     const path = `${api(node)}/${link.code}`;
     switch (kind) {
       case 'redirect':
-        await answerOf(`${node.redirect}/${link.code}`, { status: 302, location: link.url });
+        await fetchExpecting(`${node.redirect}/${link.code}`, { status: 302, location: link.url });
         return link;
       case 'read':
-        await answerOf(path, { status: 200 });
+        await fetchExpecting(path, { status: 200 });
         return link;
       case 'change': {
         const { url } = this.#nextRow();
-        await answerOf(path, { method: 'PATCH', body: { url }, status: 200 });
+        await fetchExpecting(path, { method: 'PATCH', body: { url }, status: 200 });
         return { code: link.code, url };
       }
       case 'delete':
-        await answerOf(path, { method: 'DELETE', status: 204 });
+        await fetchExpecting(path, { method: 'DELETE', status: 204 });
         return undefined;
     }
   }
@@ -89,7 +89,7 @@ interface Expected {
 }
 
 /** @returns the JSON response body, or undefined if there is none */
-async function answerOf(url: string, { method = 'GET', body, status, location }: Expected): Promise<unknown> {
+async function fetchExpecting(url: string, { method = 'GET', body, status, location }: Expected): Promise<unknown> {
   const response = await fetch(url, {
     method,
     redirect: 'manual',

@@ -12,7 +12,7 @@ import type { IdleClients } from './idle-clients.ts';
 
 export interface ReconnectTimes {
   /** Time from the reconnect until every client has received a bookmark. */
-  readonly markedMs: number;
+  readonly allBookmarkedMs: number;
   /**
    * The p99 redirect latency while the watch clients are idle. `p99MeanwhileMs` is the p99 latency while the clients
    * disconnect and reconnect.
@@ -67,11 +67,11 @@ async function measureTimes(visitor: Visitor, clients: IdleClients, times: numbe
     await visitor.take();
     await sleep(beforeMs);
     const p99BeforeMs = (await visitor.take()).p99Ms;
-    const markedMs = await clients.reconnect();
-    rounds.push({ markedMs, p99BeforeMs, p99MeanwhileMs: (await visitor.take()).p99Ms });
+    const allBookmarkedMs = await clients.reconnect();
+    rounds.push({ allBookmarkedMs, p99BeforeMs, p99MeanwhileMs: (await visitor.take()).p99Ms });
   }
   const of = (name: keyof ReconnectTimes): number => median(rounds.map((round) => round[name]));
-  return { markedMs: of('markedMs'), p99BeforeMs: of('p99BeforeMs'), p99MeanwhileMs: of('p99MeanwhileMs') };
+  return { allBookmarkedMs: of('markedMs'), p99BeforeMs: of('p99BeforeMs'), p99MeanwhileMs: of('p99MeanwhileMs') };
 }
 
 async function bytesAtRest(pid: number): Promise<number> {

@@ -2,7 +2,7 @@
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { realUrls } from '../chunks/real-links.ts';
-import { farStore, whyNoFarStore } from '../cold/far-store.ts';
+import { startDelayedStore, whyNoFarStore } from '../cold/far-store.ts';
 import type { FarStore } from '../cold/far-store.ts';
 import { oneOfEachBlock, placeLinks } from '../cold/placed-links.ts';
 import type { PlacedLinks } from '../cold/placed-links.ts';
@@ -67,7 +67,7 @@ export async function benchCold(plan: ColdPlan, processes: Processes): Promise<C
     plan.note(`cold reads are not measured: ${why}`);
     return undefined;
   }
-  const store = await farStore(delayMs);
+  const store = await startDelayedStore(delayMs);
   processes.add(store.stop);
   const cluster = await startCluster(processes, {
     directory: `${plan.directory}/nodes`,

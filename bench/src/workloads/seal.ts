@@ -49,7 +49,7 @@ interface SealRound {
   readonly coresBefore: ReadonlyMap<string, number>;
   readonly coresDuring: ReadonlyMap<string, number>;
   readonly full: Space;
-  readonly swept: Space;
+  readonly afterUploads: Space;
 }
 
 export interface SealReport {
@@ -131,7 +131,7 @@ async function sealRound(bench: Bench, perSecond: number): Promise<SealRound> {
   plan.progress('uploading the remaining rows');
   await uploadOnce(leader);
   await untilQuiet(cluster.pids());
-  return { before, during, generations, coresBefore, coresDuring, full, swept: await spaceOf(leader) };
+  return { before, during, generations, coresBefore, coresDuring, full, afterUploads: await spaceOf(leader) };
 }
 
 async function openLoad({ target, plan }: Bench, perSecond: number): Promise<OpenLoadResult> {
@@ -181,7 +181,7 @@ function render({ machine, rounds, maxPerSecond, perSecond, ratio }: Omit<SealRe
   ]);
   const space = rounds.flatMap((round, i) => [
     spaceCells(String(i + 1), 'before uploads', round.full),
-    spaceCells('', 'after uploads', round.swept),
+    spaceCells('', 'after uploads', round.afterUploads),
   ]);
   return [
     `${machine.cpus} × ${machine.cpuModel}, ${machine.system}, Node ${machine.node}; data on ${machine.fileSystem}; initial load average ${machine.loadAverage.toFixed(1)}`,

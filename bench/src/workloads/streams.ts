@@ -50,12 +50,12 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
       aim: targetRatios[clients],
     });
   }
-  const followed = await compareFollowers(plan, ours);
+  const followed = await measureDelivery(plan, ours);
   await processes.stopAll();
   return [...comparisons, followed];
 }
 
-async function compareFollowers(plan: BenchPlan, cluster: TestCluster): Promise<Comparison> {
+async function measureDelivery(plan: BenchPlan, cluster: TestCluster): Promise<Comparison> {
   const values = Array.from({ length: messagesOfBatch }, () => value);
   const rounds: Round[] = [];
   while (rounds.length < plan.rounds) {

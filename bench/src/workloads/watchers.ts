@@ -42,7 +42,7 @@ interface WatchersResult {
   readonly bytesPerWatcher: number;
   /** Time from a write's response until the last watcher is notified. */
   readonly fanOutMs: readonly number[];
-  readonly comeBack: Reconnects;
+  readonly reconnects: Reconnects;
 }
 
 export interface WatchersReport extends WatchersResult {
@@ -121,17 +121,17 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
   );
   progress('reconnecting all watchers at once');
   await clients.open(watchers);
-  const comeBack = await measureReconnects(node, clients, plan.rounds);
+  const reconnects = await measureReconnects(node, clients, plan.rounds);
   clients.close();
-  const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack };
+  const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack: reconnects };
   return { ...result, text: render(result) };
 }
 
 function reconnectLine(times: ReconnectTimes | undefined): string {
   if (times === undefined) return 'not measured (requires taskset and two cores)';
-  const { markedMs, p99BeforeMs: before, p99MeanwhileMs: meanwhile } = times;
+  const { allBookmarkedMs, p99BeforeMs: before, p99MeanwhileMs: meanwhile } = times;
   const rise = `${meanwhile.toFixed(1)} ms (baseline ${before.toFixed(1)} ms), ratio ${(meanwhile / before).toFixed(1)}`;
-  return `last bookmark after ${(markedMs / 1000).toFixed(1)} s; redirect p99 while reconnecting: ${rise}`;
+  return `last bookmark after ${(allBookmarkedMs / 1000).toFixed(1)} s; redirect p99 while reconnecting: ${rise}`;
 }
 
 function ownBytes(pid: number): number {
@@ -148,7 +148,7 @@ async function put(node: TestNode, value: string): Promise<void> {
 }
 
 function render(result: WatchersResult): string {
-  const { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack } = result;
+  const { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, reconnects } = result;
   const of = (rounds: readonly CreateRound[], name: keyof CreateRound): number =>
     median(rounds.map((one) => one[name]));
   const row = (title: string, rounds: readonly CreateRound[]): string[] => [
@@ -174,9 +174,9 @@ function render(result: WatchersResult): string {
     [
       `node memory per watcher: ${(bytesPerWatcher / 1000).toFixed(1)} kB`,
       `a change reaches all watchers in ${median(fanOutMs).toFixed(0)} ms (median); the maximum is ${Math.max(...fanOutMs).toFixed(0)} ms`,
-      `all watchers reconnect at once: ${reconnectLine(comeBack.onSharedCores)}`,
-      `all watchers reconnect at once, and redirects have a dedicated core: ${reconnectLine(comeBack.onOwnCore)}`,
-      `idle node memory: ${(comeBack.bytesAfter / 1e6).toFixed(0)} MB after the reconnects, ${(comeBack.bytesBefore / 1e6).toFixed(0)} MB before`,
+      `all watchers reconnect at once: ${reconnectLine(reconnects.onSharedCores)}`,
+      `all watchers reconnect at once, and redirects have a dedicated core: ${reconnectLine(reconnects.onOwnCore)}`,
+      `idle node memory: ${(reconnects.bytesAfter / 1e6).toFixed(0)} MB after the reconnects, ${(reconnects.bytesBefore / 1e6).toFixed(0)} MB before`,
     ].join('\n'),
   ].join('\n\n');
 }

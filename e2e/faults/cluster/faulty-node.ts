@@ -20,7 +20,7 @@ export class FaultyNode {
   readonly control: Control;
   readonly disk: Disk;
   readonly #env: Readonly<Record<string, string>>;
-  #isWanted = false;
+  #shouldRun = false;
   #ended: Promise<unknown> = Promise.resolve();
 
   /** `directory` holds the files through which the tests and the fault library communicate. */
@@ -39,8 +39,8 @@ export class FaultyNode {
 
   /** Starts the node, and restarts it after every exit until `stop` is called. */
   start(): void {
-    if (this.#isWanted) return;
-    this.#isWanted = true;
+    if (this.#shouldRun) return;
+    this.#shouldRun = true;
     this.#ended = this.#run();
   }
 
@@ -51,7 +51,7 @@ export class FaultyNode {
 
   /** Kills the process and does not restart it until `start` is called. */
   async stop(): Promise<void> {
-    this.#isWanted = false;
+    this.#shouldRun = false;
     this.crash();
     await this.#ended;
   }
@@ -87,10 +87,10 @@ export class FaultyNode {
   }
 
   async #run(): Promise<void> {
-    while (this.#isWanted) {
+    while (this.#shouldRun) {
       this.node.start(this.#env);
       await this.node.exitCode();
-      if (this.#isWanted) await sleep(restartPauseMs);
+      if (this.#shouldRun) await sleep(restartPauseMs);
     }
   }
 }

@@ -54,8 +54,8 @@ export interface ObjectStore {
   readonly region: string;
   readonly credentials: { readonly AWS_ACCESS_KEY_ID: string; readonly AWS_SECRET_ACCESS_KEY: string };
   /** Stops the server and keeps its data. */
-  away(): Promise<void>;
-  back(): Promise<void>;
+  stop(): Promise<void>;
+  start(): Promise<void>;
 }
 
 /** Controls the operator as an administrator would. */

@@ -41,7 +41,7 @@ export class World {
       'shortlink.dev/e2e': 'scenario',
     };
     await this.objects.apply(kinds.namespaces, { apiVersion, kind, metadata: { name: this.namespace, labels } });
-    if (this.provider.quota !== undefined) await this.limit(this.provider.quota);
+    if (this.provider.quota !== undefined) await this.setQuota(this.provider.quota);
   }
 
   /** Creates another namespace, which is deleted together with the scenario's namespace. */
@@ -59,14 +59,14 @@ export class World {
   }
 
   /** Sets the namespace's ResourceQuota, replacing the previous one. */
-  async limit(hard: Quota): Promise<void> {
+  async setQuota(hard: Quota): Promise<void> {
     const { apiVersion, kind } = kinds.quotas;
     const quota = { apiVersion, kind, metadata: { name: quotaName, namespace: this.namespace }, spec: { hard } };
     await this.objects.apply(kinds.quotas, quota);
   }
 
   /** Creates a cluster without waiting for it to become ready. */
-  async request(spec: Fields = {}, name = clusterName): Promise<TestedCluster> {
+  async createWithoutWaiting(spec: Fields = {}, name = clusterName): Promise<TestedCluster> {
     const cluster = new TestedCluster(
       this.objects,
       { namespace: this.namespace, name },
@@ -81,7 +81,7 @@ export class World {
 
   /** Creates a cluster and waits until it matches its spec. */
   async cluster(spec: Fields = {}): Promise<TestedCluster> {
-    const cluster = await this.request(spec);
+    const cluster = await this.createWithoutWaiting(spec);
     await cluster.untilConverged(startLimitMs);
     return cluster;
   }

@@ -11,7 +11,7 @@ export type RowResult =
 interface Attempt {
   readonly results: readonly RowResult[];
   /** The reason to retry the batch, or undefined on success. */
-  readonly trouble: string | undefined;
+  readonly retryReason: string | undefined;
 }
 
 const maxAttempts = 8;
@@ -36,8 +36,8 @@ export async function createBatch(
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     if (attempt > 0) await sleep(firstPauseMs * 2 ** (attempt - 1));
     const outcome = await send(`${api}/api/v1/links:batch`, request, links.length);
-    if (outcome.trouble === undefined) return outcome.results;
-    retryReason = outcome.trouble;
+    if (outcome.retryReason === undefined) return outcome.results;
+    retryReason = outcome.retryReason;
   }
   throw new Error(`a batch failed ${maxAttempts} times: ${retryReason}`);
 }
@@ -49,10 +49,10 @@ async function send(url: string, request: RequestInit, rows: number): Promise<At
     if (response.status === 200) return readResults(text, rows);
     const retryReason = `${response.status} ${text.slice(0, 300)}`;
     if (response.status < 500 && response.status !== 429) throw new BatchRejectedError(retryReason);
-    return { results: [], trouble: retryReason };
+    return { results: [], retryReason: retryReason };
   } catch (error) {
     if (error instanceof BatchRejectedError) throw error;
-    return { results: [], trouble: error instanceof Error ? error.message : String(error) };
+    return { results: [], retryReason: error instanceof Error ? error.message : String(error) };
   }
 }
 
@@ -71,9 +71,9 @@ export function readResults(text: string, rows: number): Attempt {
   for (const { status, link, error } of parsed.results) {
     if (status === 201 && link !== undefined) results.push({ kind: 'created', code: link.code, url: link.url });
     else if (status === 422) results.push({ kind: 'refused', reason: error?.detail ?? 'no reason given' });
-    else return { results: [], trouble: `a row returned ${status} ${error?.detail ?? ''}` };
+    else return { results: [], retryReason: `a row returned ${status} ${error?.detail ?? ''}` };
   }
-  return { results, trouble: undefined };
+  return { results, retryReason: undefined };
 }
 
 interface WireResult {

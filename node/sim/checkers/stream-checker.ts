@@ -18,7 +18,7 @@ export interface Observation {
 }
 
 /** A request to trim a stream. */
-export interface Cut {
+export interface Trim {
   number: number;
 }
 
@@ -44,7 +44,7 @@ export class StreamChecker {
   /** The highest tail that a client has observed. The tail is the sequence number of the next message. */
   #tail = 1;
   #first = 1;
-  readonly #cuts: Cut[] = [];
+  readonly #cuts: Trim[] = [];
   readonly #erasing = new Set<number>();
   readonly #erased: number[] = [];
   /** The sequence number at which each fence was set. */
@@ -99,13 +99,13 @@ export class StreamChecker {
     if (number !== undefined) this.#report('stream conditions', `${text} was rejected but has the number ${number}`);
   }
 
-  cutting(number: number): Cut {
+  trimming(number: number): Trim {
     const cut = { number };
     this.#cuts.push(cut);
     return cut;
   }
 
-  wasCut(cut: Cut, { verdict, next }: StreamResult): void {
+  wasTrimmed(cut: Trim, { verdict, next }: StreamResult): void {
     cut.number = verdict === 'done' ? Math.min(cut.number, next) : 0;
     this.#first = Math.max(this.#first, cut.number);
     this.#tail = Math.max(this.#tail, next);
@@ -185,7 +185,7 @@ export class StreamChecker {
   /** Only a trim or a retention limit may remove messages from the start of a stream. */
   #checkFirst(head: StreamHead): void {
     const cut = Math.max(1, ...this.#cuts.map(({ number }) => number));
-    if (head.first <= cut || this.limits.mayEnd(head, this.#sentUs(head.first - 1), this.#nowUs())) return;
+    if (head.first <= cut || this.limits.mayHaveRemoved(head, this.#sentUs(head.first - 1), this.#nowUs())) return;
     this.#report(
       'retained messages',
       `messages before ${head.first} are missing, but the stream was only trimmed to ${cut}`,

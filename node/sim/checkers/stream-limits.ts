@@ -26,7 +26,7 @@ export class StreamLimits {
    * Returns whether a retention limit could have removed the messages before `head.first`. `sentUs` is the send time of
    * the last removed message.
    */
-  mayEnd({ first, next, rewinds }: StreamHead, sentUs: number | undefined, nowUs: number): boolean {
+  mayHaveRemoved({ first, next, rewinds }: StreamHead, sentUs: number | undefined, nowUs: number): boolean {
     const { messages = Infinity, seconds = Infinity } = this.#requested;
     if (next - first >= messages || rewinds.length > 0) return true;
     return seconds < Infinity && (sentUs === undefined || nowUs - sentUs >= seconds * second - errorUs);

@@ -136,7 +136,7 @@ function needsSecondAttempts(ports: ChunkWorkPorts): ChunkWorkPorts {
 }
 
 /** Reuses the same object name for each of a node's upload attempts. */
-function namesAgain({ random, ...ports }: ChunkWorkPorts): ChunkWorkPorts {
+function reusesObjectNames({ random, ...ports }: ChunkWorkPorts): ChunkWorkPorts {
   return { ...ports, random: { bytes: (length) => new Uint8Array(length), int: (bound) => random.int(bound) } };
 }
 
@@ -195,7 +195,7 @@ export const exportMutants: readonly Mutant[] = [
     // The shard rejects the reused name. It cannot retire any generation until the first object with that name is
     // deleted, and that deletion takes as long as a whole run.
     alsoAccepts: ['referenced objects are retained', 'garbage grace period', 'liveness'],
-    mutation: { chunkPorts: (ports) => namesAgain(needsSecondAttempts(ports)) },
+    mutation: { chunkPorts: (ports) => reusesObjectNames(needsSecondAttempts(ports)) },
   },
   {
     name: 'copies count before they are complete',

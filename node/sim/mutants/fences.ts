@@ -78,7 +78,7 @@ const replayAfterMs = 4_000;
  * stays hot and needs no fence. The object store never fails, because a single timeout would delay a generation's
  * retirement until after any concurrent lookup has finished.
  */
-function withPassingKeys(profile: Profile): Profile {
+function withRotatingKeys(profile: Profile): Profile {
   const chunks = profile.chunks ?? chunkProfileOf(new SimRandom(1));
   const more = {
     delayUs: { least: 50, most: 500 },
@@ -167,7 +167,7 @@ export const fenceMutants: readonly Mutant[] = [
       alterMachine: withoutFence,
       coldTier: withSlowResponses,
       chunkSettings: withShortGenerations,
-      profile: withPassingKeys,
+      profile: withRotatingKeys,
     },
   },
   {

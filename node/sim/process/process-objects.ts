@@ -30,7 +30,7 @@ export function simulatedObjects(
 ): ObjectStore {
   const { timers } = user;
   const wire = new SimTimers(world, undefined);
-  const way = new SimObjectStore({ bucket, faults, timers, wire, clock: new SimClock(world, 0) });
+  const connection = new SimObjectStore({ bucket, faults, timers, wire, clock: new SimClock(world, 0) });
   const sha256 = (bytes: Uint8Array): Uint8Array => simCodec.sha256Of(bytes);
-  return new RetryingObjectStore(objectStore(way), { ...user, sha256 }, policy);
+  return new RetryingObjectStore(objectStore(connection), { ...user, sha256 }, policy);
 }

@@ -29,7 +29,7 @@ export class Batch {
    * Describes any mismatch between the stored links and the responses. A duplicate link from a retry also counts as a
    * mismatch.
    */
-  faultOf(found: readonly Link[]): string | undefined {
+  mismatchOf(found: readonly Link[]): string | undefined {
     const codes = new Map(found.map(({ url, code }) => [url, code]));
     if (codes.size < found.length) return `${this.creatorId} has duplicate links: ${describe(found)}`;
     for (const [url, code] of this.#codeByUrl) {

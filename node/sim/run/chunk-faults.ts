@@ -22,7 +22,7 @@ export const chunkFaultNames = [
 export type ChunkFaultName = (typeof chunkFaultNames)[number];
 
 const second = 1_000_000;
-const toxics: readonly ObjectFault[] = [
+const allObjectFaults: readonly ObjectFault[] = [
   'timeoutBefore',
   'timeoutAfter',
   'torn',
@@ -34,7 +34,7 @@ const toxics: readonly ObjectFault[] = [
   'staleList',
 ];
 /** The background fault rates of a flaky object store. These rates apply throughout the run. */
-const flaky: FaultRates = { probability: 0.03, faults: toxics, maxDelayMs: 30 };
+const flaky: FaultRates = { probability: 0.03, faults: allObjectFaults, maxDelayMs: 30 };
 const none: FaultRates = { probability: 0, faults: [], maxDelayMs: 0 };
 
 /** Runs a repair after a delay, or as soon as the run heals all faults, whichever comes first. */
@@ -76,7 +76,7 @@ export class ChunkFaults implements ObjectFaults {
       case 'object store fails':
         return this.#change(repairLater, {
           probability: random.pick([0.2, 0.5]),
-          faults: random.shuffle(toxics).slice(0, 4),
+          faults: random.shuffle(allObjectFaults).slice(0, 4),
           maxDelayMs: 200,
         });
       case 'object store unavailable':

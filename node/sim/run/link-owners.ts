@@ -62,7 +62,7 @@ export class LinkOwners {
   async checkWatches(): Promise<void> {
     const { world, violations } = this.#options;
     const fault = (): string | undefined =>
-      [...this.#watched].map(([owner, codes]) => this.#faultOf(owner, codes)).find((one) => one !== undefined);
+      [...this.#watched].map(([owner, codes]) => this.#mismatchOf(owner, codes)).find((one) => one !== undefined);
     for (let seconds = 0; seconds < 30 && fault() !== undefined; seconds++) await world.sleep(1_000_000);
     this.#isWatching = false;
     if (fault() !== undefined) violations.add('link owners', `the watch for owner ${fault()}`);
@@ -73,13 +73,13 @@ export class LinkOwners {
     if (this.#links.size === 0) return;
     for (const owner of owners) {
       const links = await callNode(this.#options, node, async (gateway) => gateway.listLinks(owner));
-      const fault = links && this.#faultOf(owner, new Set(links.map(({ code }) => code)));
+      const fault = links && this.#mismatchOf(owner, new Set(links.map(({ code }) => code)));
       if (fault !== undefined)
         this.#options.violations.add('link owners', `on ${node.name}, the link list for owner ${fault}`);
     }
   }
 
-  #faultOf(owner: string, codes: ReadonlySet<string>): string | undefined {
+  #mismatchOf(owner: string, codes: ReadonlySet<string>): string | undefined {
     const wrong = [...this.#links].find(([code, link]) => codes.has(code) !== (link.owner === owner));
     return (
       wrong && `${owner} ${codes.has(wrong[0]) ? 'includes' : 'omits'} ${wrong[0]}, which belongs to ${wrong[1].owner}`

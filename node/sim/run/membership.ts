@@ -61,7 +61,7 @@ export class Membership {
     const map = this.#cluster.newestMap();
     if (map === undefined) return;
     const shard = random.pick(map.shards);
-    await this.#order(random.pick(this.#cluster.nodes), {
+    await this.#sendAdminCommand(random.pick(this.#cluster.nodes), {
       type: 'transferLeadership',
       shard: shard.id,
       toNodeId: random.pick(shard.replicas).nodeId,
@@ -86,7 +86,7 @@ export class Membership {
     for (let attempt = 0; this.#isListed(nodeId); attempt++) {
       const others = this.#cluster.nodes.filter((other) => other.lastNodeId !== nodeId);
       const through = others[attempt % Math.max(1, others.length)];
-      if (through !== undefined) await this.#order(through, { type: 'removeNode', nodeId });
+      if (through !== undefined) await this.#sendAdminCommand(through, { type: 'removeNode', nodeId });
       await world.sleep(retryUs);
     }
     if (what === 'wipe') return;
@@ -99,7 +99,7 @@ export class Membership {
     return this.#cluster.newestMap()?.nodes.some(({ id }) => id === nodeId) ?? true;
   }
 
-  async #order(through: SimNode, request: AdminRequest): Promise<void> {
+  async #sendAdminCommand(through: SimNode, request: AdminRequest): Promise<void> {
     const gateway = this.#cluster.gatewayOf(through);
     if (gateway === undefined) return;
     const deadline = this.#cluster.world.sleep(gateway.timeoutMs * 1_000 + 2_000_000);

@@ -69,7 +69,7 @@ export async function loseAndRebuild(
     }
     world.note('phase', 'all machines are lost');
     for (const node of nodes) node.crash();
-    await rejectFormation(cluster, options);
+    await checkFormationGuard(cluster, options);
     const source = backup === undefined ? undefined : cluster.backups;
     const from = source === undefined ? store : { objects: simulatedObjects(world, source, user), codec: simCodec };
     const { clusterId } = await rebuildCluster(
@@ -132,7 +132,7 @@ async function backUpNewLinks(cluster: Cluster, workload: LastWriter, checkpoint
  * Starts empty machines, and checks that they do not form a new cluster while the object store contains the data of the
  * lost cluster.
  */
-async function rejectFormation(lost: Cluster, options: ClusterOptions): Promise<void> {
+async function checkFormationGuard(lost: Cluster, options: ClusterOptions): Promise<void> {
   const platters = lost.founders.map(() => new FakePlatter());
   const clusterId = undefined;
   const { world, founders } = new Cluster({ ...options, successor: { of: lost, clusterId, platters } });

@@ -341,7 +341,7 @@ async function readEverything(run: Run): Promise<void> {
   const map = cluster.newestMap();
   const keys = new Map(history.operations.map(({ kind, input }) => [`${kind} ${input.key}`, { kind, key: input.key }]));
   for (const node of cluster.live.filter(({ lastNodeId }) => map?.nodes.some(({ id }) => id === lastNodeId))) {
-    await sideBySide([...keys.values()], async ({ kind, key }) => {
+    await forEachConcurrently([...keys.values()], async ({ kind, key }) => {
       if (await workload.readThrough(node, kind, key)) return;
       violations.add('liveness', `${node.name} cannot read ${kind} ${key} after healing`);
     });
@@ -350,7 +350,7 @@ async function readEverything(run: Run): Promise<void> {
     await counters.readThrough(node);
     await audit.readThrough(node);
     await owners.readThrough(node);
-    await sideBySide([...workload.generated], async ([code, url]) => {
+    await forEachConcurrently([...workload.generated], async ([code, url]) => {
       const found = await workload.resolveThrough(node, code);
       if (found === url) return;
       violations.add(
@@ -362,7 +362,7 @@ async function readEverything(run: Run): Promise<void> {
 }
 
 /** Processes several items concurrently, so that little simulated time passes. */
-async function sideBySide<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
+async function forEachConcurrently<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
   const waiting = [...items];
   const worker = async (): Promise<void> => {
     for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) await run(item);

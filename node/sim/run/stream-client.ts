@@ -110,9 +110,9 @@ export class StreamClient {
 
   /** Trims the messages before `number`, or deletes the stream if `number` is undefined. */
   async cut(number: number | undefined, random: SimRandom): Promise<void> {
-    const cut = this.checker.cutting(number ?? Infinity);
+    const cut = this.checker.trimming(number ?? Infinity);
     const change: StreamChange = number === undefined ? { action: 'delete' } : { action: 'trim', number };
-    this.checker.wasCut(cut, await this.change(change, random));
+    this.checker.wasTrimmed(cut, await this.change(change, random));
   }
 
   /** Creates the stream and sets its retention. */

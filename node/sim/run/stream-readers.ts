@@ -17,7 +17,7 @@ export class StreamReaders {
   readonly #connections: StreamConnections;
   readonly #clients: readonly StreamClient[];
   /** The sequence number that each reader reads next. */
-  readonly #places: number[];
+  readonly #positions: number[];
   /** For each reader, the stream's end position if the reader has caught up, and otherwise 0. */
   readonly #ends: number[] = [];
   #isStopped = false;
@@ -25,7 +25,7 @@ export class StreamReaders {
   constructor(connections: StreamConnections, clients: readonly StreamClient[]) {
     this.#connections = connections;
     this.#clients = clients;
-    this.#places = clients.map(() => 1);
+    this.#positions = clients.map(() => 1);
   }
 
   start(): void {
@@ -50,7 +50,7 @@ export class StreamReaders {
       if (gateway === undefined) continue;
       const untilUs = world.nowUs + random.int(stayMaxUs);
       // Sometimes reread old messages, which may be in chunks.
-      if (random.chance(0.2)) this.#places[reader] = random.between(1, this.#places[reader] ?? 1);
+      if (random.chance(0.2)) this.#positions[reader] = random.between(1, this.#positions[reader] ?? 1);
       try {
         const isDone = (): boolean => this.#isStopped || world.nowUs > untilUs;
         await Promise.race([this.#follow(reader, client, { gateway, isDone }), gateway.death]);
@@ -71,7 +71,7 @@ export class StreamReaders {
       // Only the first page must be linearizable, because this reader shares later pages with other readers.
       let observation = isDone() ? undefined : checker.observe();
       while (!isDone()) {
-        const from = this.#places[reader] ?? 1;
+        const from = this.#positions[reader] ?? 1;
         const page = await followed.read(from);
         this.#ends[reader] = page === undefined ? Infinity : page.isAtEnd ? page.next : 0;
         if (page === undefined) {
@@ -80,7 +80,7 @@ export class StreamReaders {
         }
         checker.recordPage(page, from, observation);
         coverage.streamRead(page, from);
-        this.#places[reader] = page.next;
+        this.#positions[reader] = page.next;
         observation = undefined;
         if (page.isAtEnd) await followed.changed(quietMs);
       }

@@ -68,7 +68,7 @@ export class Watchers {
       await this.#follow(gateway, token, (event) => {
         if (event.type === 'reset') known.clear();
         token = event.type === 'reset' ? undefined : event.token;
-        if (event.type === 'changes') take(known, event);
+        if (event.type === 'changes') applyChanges(known, event);
         if (event.type === 'mark') this.#check(i, known, event.token);
         return !this.#isStopped && world.nowUs < untilUs;
       });
@@ -121,7 +121,10 @@ function isWatched(part: ReturnType<ReturnType<typeof interestByShard>['get']>, 
   return part !== undefined && isInterested(part, point as Parameters<typeof isInterested>[1]);
 }
 
-function take(known: Map<string, string>, { changes }: Extract<WatchEvent, { readonly type: 'changes' }>): void {
+function applyChanges(
+  known: Map<string, string>,
+  { changes }: Extract<WatchEvent, { readonly type: 'changes' }>,
+): void {
   for (const change of changes) {
     if (change.kind === 'stream') continue;
     const id = pointId(change.kind === 'link' ? pointOfCode(change.code) : pointOfKey(change.key));

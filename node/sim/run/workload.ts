@@ -274,7 +274,7 @@ export class Workload {
       const fault =
         response === undefined
           ? `${node.name} cannot list ${batch.creatorId} after healing`
-          : batch.faultOf(response.value);
+          : batch.mismatchOf(response.value);
       if (fault !== undefined) this.#options.violations.add('batches', fault);
     }
   }

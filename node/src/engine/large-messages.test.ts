@@ -6,7 +6,7 @@ import { levelOf } from '../core/cluster/cluster-map.ts';
 import { generationKey, namespaces } from '../core/statemachine/rows/keys.ts';
 import type { Engine } from './engine.ts';
 import { engineAt, formedCluster } from './testing/engine-client.ts';
-import { digestOf, during, video, servingThread } from './testing/large-messages.ts';
+import { digestOf, during, incompressibleBytes, servingThread } from './testing/large-messages.ts';
 import type { TestCluster } from './testing/test-cluster.ts';
 
 const mib = 2 ** 20;
@@ -45,7 +45,7 @@ it(
     const loseLeader = (taken: number): void => {
       if (taken === 10 * mib) cluster.crash(failed, 0);
     };
-    const message = { headers: [], pieces: video(20 * mib, loseLeader) };
+    const message = { headers: [], pieces: incompressibleBytes(20 * mib, loseLeader) };
     const result = await during(cluster, large.append('films', {}, message, options));
     expect(result).toMatchObject({ verdict: 'done', first: 1 });
     expect(leadersOf(cluster).filter((i) => i !== failed)).toHaveLength(1);
@@ -53,7 +53,7 @@ it(
     const page = await during(cluster, followed.streams.read('films', 0, query));
     const found = defined(page?.messages[0], 'message');
     const digest = await during(cluster, digestOf(followed.large.valueOf('films', found, query)));
-    expect(digest).toBe(await digestOf(video(20 * mib)));
+    expect(digest).toBe(await digestOf(incompressibleBytes(20 * mib)));
     expect(digest).toBe(Buffer.from(found.parts?.sha256 ?? []).toString('hex'));
 
     expect(storedBytes(engineAt(cluster, reader))).toBeGreaterThan(20 * mib);
@@ -71,7 +71,7 @@ it('an interrupted upload leaves no data behind', async () => {
   const cluster = await clusterWithStreams();
   const { streams, large } = servingThread(engineAt(cluster, 0));
   await during(cluster, streams.append('films', { create, messages: [] }, options));
-  const dying = video(4 * mib, (taken) => {
+  const dying = incompressibleBytes(4 * mib, (taken) => {
     if (taken === 3 * mib) throw new Error('gone');
   });
   const work = large.append('films', {}, { headers: [], pieces: dying }, options);

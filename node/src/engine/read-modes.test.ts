@@ -53,7 +53,7 @@ function apiAt(cluster: TestCluster, engine: Engine, whileReading: () => void = 
     const options = { consistency, timeoutMs: 10_000, onAge: (oneMs: number) => void (ageMs = oneMs) };
     void shards.read(shard, [operation], options).then(([one]) => (result = one));
     await cluster.until('a response', () => result !== undefined);
-    return { result, ageMs, hasAsked: requestCount > before };
+    return { result, ageMs, usedBarrier: requestCount > before };
   };
   return { read };
 }
@@ -71,25 +71,25 @@ async function leasedCluster() {
 it('lease: an existing link is read without a barrier, and a change is visible immediately', async () => {
   const { cluster, leader, api } = await leasedCluster();
   const before = await api.read('lease');
-  expect(before).toMatchObject({ hasAsked: false, result: { kind: 'link', link: { url: old, creatorId: 'me' } } });
+  expect(before).toMatchObject({ usedBarrier: false, result: { kind: 'link', link: { url: old, creatorId: 'me' } } });
   await write(cluster, leader, update(next));
   expect((await api.read('lease')).result).toMatchObject({ link: { url: next } });
   await cluster.run(1);
-  expect(await api.read('lease')).toMatchObject({ hasAsked: false, result: { link: { url: next } } });
+  expect(await api.read('lease')).toMatchObject({ usedBarrier: false, result: { link: { url: next } } });
 });
 
 it('lease: reads of missing links, deleted links and keys need a barrier', async () => {
   const { cluster, leader, follower, api } = await leasedCluster();
   expect(await api.read('lease', { type: 'link', code: 'b' })).toMatchObject({
-    hasAsked: true,
+    usedBarrier: true,
     result: { kind: 'notFound' },
   });
   await write(cluster, leader, create('b', old));
   expect((await api.read('lease', { type: 'link', code: 'b' })).result).toMatchObject({ kind: 'link' });
   await write(cluster, follower, { type: 'deleteLink', dedup: dedup(201), code: 'a', ifRevision: undefined });
   await cluster.run(1);
-  expect(await api.read('lease')).toMatchObject({ hasAsked: true, result: { kind: 'gone' } });
-  expect(await api.read('lease', { type: 'kvGet', key: utf8('k') })).toMatchObject({ hasAsked: true });
+  expect(await api.read('lease')).toMatchObject({ usedBarrier: true, result: { kind: 'gone' } });
+  expect(await api.read('lease', { type: 'kvGet', key: utf8('k') })).toMatchObject({ usedBarrier: true });
 });
 
 it('lease: a change is not visible before it is released, even on a replica that has applied it', async () => {
@@ -102,7 +102,7 @@ it('lease: a change is not visible before it is released, even on a replica that
   await cluster.run(3);
   expect(isReleased).toBe(false);
   const seen = await api.read('lease');
-  expect(seen).toMatchObject({ hasAsked: true, result: { link: { url: next } } });
+  expect(seen).toMatchObject({ usedBarrier: true, result: { link: { url: next } } });
   expect(other?.deps.leaseBoard.read(shard) && other.replicas.byShard.get(shard)?.leases.isHeld).not.toBe(true);
 });
 
@@ -115,17 +115,17 @@ it('lease: a read uses a barrier if the link changes or the lease is withdrawn d
     if (!isChanging) linkVersions.changing(place);
     isChanging = true;
   });
-  expect(await recording.read('lease')).toMatchObject({ hasAsked: true });
+  expect(await recording.read('lease')).toMatchObject({ usedBarrier: true });
   linkVersions.changed(place);
-  expect(await recording.read('lease')).toMatchObject({ hasAsked: false });
+  expect(await recording.read('lease')).toMatchObject({ usedBarrier: false });
   const ending = apiAt(cluster, follower, () => leaseBoard.withdraw(shard));
-  expect(await ending.read('lease')).toMatchObject({ hasAsked: true });
+  expect(await ending.read('lease')).toMatchObject({ usedBarrier: true });
 });
 
 it('lease: a node without a lease uses a barrier', async () => {
   const cluster = await formedCluster(3, { hasLeases: false });
   await write(cluster, engineAt(cluster, 0), create('a', old));
-  expect(await apiAt(cluster, engineAt(cluster, 1)).read('lease')).toMatchObject({ hasAsked: true });
+  expect(await apiAt(cluster, engineAt(cluster, 1)).read('lease')).toMatchObject({ usedBarrier: true });
 });
 
 it('stale: a read reports the maximum staleness of its result', async () => {

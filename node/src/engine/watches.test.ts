@@ -113,12 +113,12 @@ describe('a watch', () => {
   });
 
   it('never sees the state of a destroyed replica', async () => {
-    let halves = 0;
+    let orphanedStateRows = 0;
     let slot: number | undefined = undefined;
     const onStep = (node: number, { engines }: TestCluster): void => {
       const kv = engines[node]?.deps.kv;
       if (node !== 0 || kv === undefined || slot === undefined || localSlot(kv, 1) !== undefined) return;
-      if (kv.get('state', shardStateKey({ shard: 1, slot })) !== undefined) halves++;
+      if (kv.get('state', shardStateKey({ shard: 1, slot })) !== undefined) orphanedStateRows++;
     };
     const cluster = new TestCluster(4, {}, { onStep });
     await cluster.until('cluster formation', () => cluster.engines.every((engine) => engine.health().ready));
@@ -126,7 +126,7 @@ describe('a watch', () => {
     slot = defined(localSlot(leaving.deps.kv, 1), 'replica').slot;
     engineAt(cluster, 1).admin({ type: 'removeNode', nodeId: leaving.nodeId }, () => {});
     await cluster.until('the replica is removed', () => localSlot(leaving.deps.kv, 1) === undefined, 1000);
-    expect(halves).toBe(0);
+    expect(orphanedStateRows).toBe(0);
   });
 
   it("reports the correct state after a snapshot replaces the local replica's rows", async () => {

@@ -20,32 +20,34 @@ function newRig(shards: readonly number[]) {
     return create(UploadResponseSchema, { results });
   };
   const requester = new UploadRequester(() => clock.nowMs);
-  return { clock, failing, requests, give: async () => requester.request({ upload }, options) };
+  return { clock, failing, requests, requestUpload: async () => requester.request({ upload }, options) };
 }
 
 it('retries the upload only for the shards that failed', async () => {
   const rig = newRig([2, 4]);
-  await expect(rig.give()).rejects.toThrow('failed for 2 shards: shard 2: no leader; shard 4: no leader');
+  await expect(rig.requestUpload()).rejects.toThrow('failed for 2 shards: shard 2: no leader; shard 4: no leader');
   rig.failing.delete(2);
-  await expect(rig.give()).rejects.toThrow('failed for 1 shard: shard 4: still no leader');
+  await expect(rig.requestUpload()).rejects.toThrow('failed for 1 shard: shard 4: still no leader');
   rig.failing.delete(4);
-  await rig.give();
+  await rig.requestUpload();
   expect(rig.requests).toEqual(['all', 2, 4, 4]);
-  await rig.give();
+  await rig.requestUpload();
   expect(rig.requests.at(-1)).toBe('all');
 });
 
 it('requests an upload from all shards again after a minute', async () => {
   const rig = newRig([2]);
-  await expect(rig.give()).rejects.toThrow('shard 2');
+  await expect(rig.requestUpload()).rejects.toThrow('shard 2');
   rig.clock.nowMs = 59_999;
-  await expect(rig.give()).rejects.toThrow('shard 2');
+  await expect(rig.requestUpload()).rejects.toThrow('shard 2');
   rig.clock.nowMs = 60_000;
-  await expect(rig.give()).rejects.toThrow('shard 2');
+  await expect(rig.requestUpload()).rejects.toThrow('shard 2');
   expect(rig.requests).toEqual(['all', 2, 'all']);
 });
 
 it('names only the first three failed shards in the error', async () => {
   const rig = newRig([1, 2, 3, 4, 5]);
-  await expect(rig.give()).rejects.toThrow(/shard 1: no leader; shard 2: no leader; shard 3: no leader; and 2 more$/);
+  await expect(rig.requestUpload()).rejects.toThrow(
+    /shard 1: no leader; shard 2: no leader; shard 3: no leader; and 2 more$/,
+  );
 });

@@ -56,7 +56,7 @@ function nextStep({ steps, fallbacks }: Plan, chance: () => number): Step | unde
 }
 
 /** Runs `rounds` iterations. Each iteration randomly executes either a plan step or a change in the simulated world. */
-function wander(
+function runRandomSteps(
   world: World,
   intent: Intent,
   { rounds, chance }: { readonly rounds: number; readonly chance: () => number },
@@ -108,7 +108,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
       intent = { ...intent, replicas, templateHash };
       world.template = templateHash;
       const rounds = Math.floor(chance() * 60);
-      wander(world, intent, { rounds, chance });
+      runRandomSteps(world, intent, { rounds, chance });
     }
     settle(world, intent, chance);
     expectConverged(world, intent);
@@ -126,7 +126,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
       intent = { ...intent, replicas, drainedPods, templateHash };
       world.template = templateHash;
       const rounds = Math.floor(chance() * 80);
-      wander(world, intent, { rounds, chance });
+      runRandomSteps(world, intent, { rounds, chance });
     }
     intent = { ...intent, drainedPods: [] };
     settle(world, intent, chance);
@@ -167,7 +167,7 @@ describe('plans executed to completion', { tags: ['slow'] }, () => {
       intent = { ...intent, replicas, templateHash };
       world.template = templateHash;
       const rounds = Math.floor(chance() * 100);
-      wander(world, intent, { rounds, chance });
+      runRandomSteps(world, intent, { rounds, chance });
     }
     world.crashes = false;
     intent = { ...intent, templateHash: 'a' };

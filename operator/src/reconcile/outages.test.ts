@@ -41,8 +41,8 @@ async function running(spec: Parameters<Scene['want']>[0] = {}) {
 
 describe('the status in an outage', () => {
   it('reports the loss of quorum, and lists both the lost and the surviving volumes', async () => {
-    const { suffer } = await running();
-    const { status, conditions } = await suffer(leaderless, empty, empty);
+    const { suffer: injectFaults } = await running();
+    const { status, conditions } = await injectFaults(leaderless, empty, empty);
     const message =
       'Quorum is lost for the meta group, shard 1, shard 2, shard 3. Lost or empty volumes: data-links-1, data-links-2. Keep these volumes, which hold the remaining data: data-links-0. If the missing nodes cannot be recovered, run "kubectl shortlink salvage --lost links-1,links-2 --dry-run". See docs/operations/node-failure.md#quorum-loss.';
     expect(conditions).toMatchObject({
@@ -52,7 +52,10 @@ describe('the status in an outage', () => {
     });
     expect(status?.nodes?.map(({ state }) => state)).toEqual(['UNKNOWN', 'UNKNOWN', 'UNKNOWN']);
     expect([status?.shards, status?.ring, status?.chunks]).toEqual([undefined, undefined, undefined]);
-    expect((await suffer()).conditions).toMatchObject({ Ready: { status: 'True' }, Degraded: { status: 'False' } });
+    expect((await injectFaults()).conditions).toMatchObject({
+      Ready: { status: 'True' },
+      Degraded: { status: 'False' },
+    });
   });
 
   it('suggests the salvage command if the cluster is recreated with only a minority of its old volumes', async () => {
@@ -70,11 +73,11 @@ describe('the status in an outage', () => {
   });
 
   it('does not claim that a replaced volume holds data while its pod is starting', async () => {
-    const { scene, suffer } = await running();
+    const { scene, suffer: injectFaults } = await running();
     const key = { namespace, name: 'data-links-1' };
     await scene.kubectl.delete(claims, key, {}, never);
     await scene.kubectl.delete(pods, { namespace, name: 'links-1' }, {}, never);
-    const { conditions } = await suffer(leaderless, down, down);
+    const { conditions } = await injectFaults(leaderless, down, down);
     expect(
       (await scene.kubectl.get(claims, key, never))?.metadata.annotations?.['shortlink.dev/node-id'],
     ).toBeUndefined();
@@ -84,15 +87,15 @@ describe('the status in an outage', () => {
   });
 
   it('advises recreating the cluster from the object store after a salvage', async () => {
-    const { suffer } = await running();
+    const { suffer: injectFaults } = await running();
     const salvaged: Fault = (report) => ({ ...leaderless(report), waitingFor: 'nothing: this cluster was salvaged' });
-    const { conditions } = await suffer(empty, empty, salvaged);
+    const { conditions } = await injectFaults(empty, empty, salvaged);
     expect(conditions['Degraded']?.message).toContain('re-create it with bootstrap.fromObjectStore');
   });
 
   it('distinguishes unavailable pods, lost volumes, an unreachable cluster and a rejected token', async () => {
-    const { suffer } = await running();
-    const ready = async (...faults: readonly Fault[]) => (await suffer(...faults)).conditions['Ready'];
+    const { suffer: injectFaults } = await running();
+    const ready = async (...faults: readonly Fault[]) => (await injectFaults(...faults)).conditions['Ready'];
     expect((await ready(leaderless, down, empty))?.message).toMatch(
       /volumes: data-links-2\. Keep .*: data-links-0, data-links-1\. .* pods: links-1\./,
     );
@@ -109,17 +112,17 @@ it(
   'with serveWithoutQuorum, a ready pod without a quorum blocks evictions and rolling updates',
   { tags: ['slow'] },
   async () => {
-    const { scene, suffer } = await running({ redirect: { serveWithoutQuorum: true } });
+    const { scene, suffer: injectFaults } = await running({ redirect: { serveWithoutQuorum: true } });
     const evict = async () => scene.kubectl.evict({ namespace, name: 'links-1' }, {}, never);
     const uids = async () => (await scene.kubectl.list(pods, {}, never)).items.map(({ metadata }) => metadata.uid);
-    expect((await suffer(leaderless)).status?.readyReplicas).toBe(2);
+    expect((await injectFaults(leaderless)).status?.readyReplicas).toBe(2);
     await expect(evict()).rejects.toMatchObject({ status: 429 });
 
     const before = await uids();
     await scene.want({ logLevel: 'debug' });
-    for (let i = 0; i < 4; i++) await suffer(leaderless);
+    for (let i = 0; i < 4; i++) await injectFaults(leaderless);
     expect((await uids()).slice(1)).toEqual(before.slice(1));
-    await suffer();
+    await injectFaults();
     await scene.settle();
     await expect(evict()).resolves.toBeUndefined();
   },

@@ -245,16 +245,16 @@ describe('a cluster', () => {
       const all = async () => (await scene.kubectl.list(pods, { namespace: 'default' }, never)).items;
       // The nodes reject uploads until all three pods are updated. This simulates nodes that started before the cluster
       // had an object store.
-      let news = 0;
-      scene.nodes.rejects = ({ kind }) => kind === 'upload' && news < 3;
+      let updatedPods = 0;
+      scene.nodes.rejects = ({ kind }) => kind === 'upload' && updatedPods < 3;
       const secret = { name: 'bucket-credentials' };
       await scene.secret(secret.name);
       const objectStore = { url: 's3://bucket/prefix', credentialsSecretRef: secret };
       await scene.want({ image: 'shortlink/node:next', objectStore }, { [uploadAnnotation]: '2030-01-01T01:00:00Z' });
       const reported: unknown[] = [];
-      for (let round = 0; round < 200 && news < 3; round++) {
+      for (let round = 0; round < 200 && updatedPods < 3; round++) {
         await scene.round();
-        news = (await all()).filter(isNew).length;
+        updatedPods = (await all()).filter(isNew).length;
         const degraded = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded');
         if (degraded?.reason === 'StepFailed') reported.push(degraded.message);
       }

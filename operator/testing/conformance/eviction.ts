@@ -19,7 +19,11 @@ function budget(spec: Partial<PodDisruptionBudget['spec']> = {}): PodDisruptionB
  * Creates three pods and a PodDisruptionBudget, makes the first `ready` pods ready, and waits until the budget's status
  * is up to date.
  */
-async function three(t: ScenarioTools, ready: number, spec: Partial<PodDisruptionBudget['spec']> = {}): Promise<void> {
+async function createPodsWithBudget(
+  t: ScenarioTools,
+  ready: number,
+  spec: Partial<PodDisruptionBudget['spec']> = {},
+): Promise<void> {
   await t.apply(statefulSets, statefulSet(t, { podManagementPolicy: 'Parallel' }));
   await t.apply(podDisruptionBudgets, budget(spec));
   for (let ordinal = 0; ordinal < ready; ordinal++) await t.becomesReady(`web-${ordinal}`);
@@ -36,7 +40,7 @@ export const eviction: readonly Scenario[] = [
     title: 'is granted if the disruption budget allows it, and is otherwise rejected with 429',
     source: `${sources.eviction}#how-api-initiated-eviction-works`,
     async run(t: ScenarioTools) {
-      await three(t, 3);
+      await createPodsWithBudget(t, 3);
       const first = await t.must(pods, 'web-0');
       await t.evict('web-0');
       t.equal(await t.rejection(() => t.evict('web-1')), '429 TooManyRequests', 'the second eviction');
@@ -60,7 +64,7 @@ export const eviction: readonly Scenario[] = [
     title: 'is rejected for a running but unready pod if too few other pods are ready',
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
-      await three(t, 1);
+      await createPodsWithBudget(t, 1);
       t.equal(await t.rejection(() => t.evict('web-2')), '429 TooManyRequests', 'the response');
     },
   },
@@ -68,7 +72,7 @@ export const eviction: readonly Scenario[] = [
     title: 'is always granted for a running but unready pod if the policy is AlwaysAllow',
     source: `${sources.disruptionBudget}#unhealthy-pod-eviction-policy`,
     async run(t: ScenarioTools) {
-      await three(t, 1, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });
+      await createPodsWithBudget(t, 1, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });
       t.equal(await t.rejection(() => t.evict('web-2')), 'done', 'the eviction of an unready pod');
       t.equal(await t.rejection(() => t.evict('web-0')), '429 TooManyRequests', 'the eviction of a ready pod');
     },

@@ -33,7 +33,7 @@ describe.skipIf(missing.length > 0)('the API server validates objects against th
   let kube: ReturnType<typeof connectTestKube>;
 
   /** Applies an object as a dry run and returns the server's error, if any. */
-  async function objection(object: KubeObject): Promise<string | undefined> {
+  async function dryRunError(object: KubeObject): Promise<string | undefined> {
     const placed = { ...object, metadata: { ...object.metadata, namespace } };
     const options = { fieldManager: 'neighbours', force: true, dryRun: true };
     return kube.api.apply(resourceOf(definitionOf(object)), placed, options, signal).then(() => undefined, String);
@@ -62,7 +62,7 @@ describe.skipIf(missing.length > 0)('the API server validates objects against th
   ];
 
   test("a cluster's Certificate and PodMonitor are accepted", async () => {
-    expect(await Promise.all(objects.map(objection))).toEqual(objects.map(() => undefined));
+    expect(await Promise.all(objects.map(dryRunError))).toEqual(objects.map(() => undefined));
   });
 
   test("the chart's ServiceMonitor and PrometheusRule are accepted", async () => {
@@ -70,15 +70,15 @@ describe.skipIf(missing.length > 0)('the API server validates objects against th
     const values = { metrics: { serviceMonitor: { enabled: true } }, monitoring: { rules: { enabled: true } } };
     const manifests = (await chart.render(values)).filter(({ apiVersion }) => apiVersion.startsWith('monitoring.'));
     expect(manifests.map(({ kind }) => kind).toSorted()).toEqual(['PrometheusRule', 'ServiceMonitor']);
-    expect(await Promise.all(manifests.map(objection))).toEqual([undefined, undefined]);
+    expect(await Promise.all(manifests.map(dryRunError))).toEqual([undefined, undefined]);
   });
 
   test('an unknown field and a value of the wrong type are rejected', async () => {
     for (const object of objects) {
       const { spec } = object as KubeObject & { readonly spec: object };
       const [field = ''] = Object.keys(spec);
-      expect(await objection({ ...object, spec: { ...spec, noSuchField: 1 } } as KubeObject)).toMatch(/noSuchField/);
-      expect(await objection({ ...object, spec: { ...spec, [field]: 7 } } as KubeObject)).toMatch(field);
+      expect(await dryRunError({ ...object, spec: { ...spec, noSuchField: 1 } } as KubeObject)).toMatch(/noSuchField/);
+      expect(await dryRunError({ ...object, spec: { ...spec, [field]: 7 } } as KubeObject)).toMatch(field);
     }
   });
 });

@@ -38,14 +38,14 @@ test('records an event for every revision, and compacts the oldest events when t
   expect(store.eventAfter(first - 1)).toMatchObject({ revision: first, before: undefined });
   expect(store.eventAfter(first)).toBeUndefined();
   for (let i = 1; i <= 10; i++) put(store, 'a', `${i}`);
-  expect(store.forgotten).toBeGreaterThan(first);
-  const rest = store.eventsAfter(store.forgotten);
+  expect(store.compactedRevision).toBeGreaterThan(first);
+  const rest = store.eventsAfter(store.compactedRevision);
   expect(rest.map((one) => one.revision)).toEqual(
-    Array.from({ length: store.revision - store.forgotten }, (_each, i) => store.forgotten + 1 + i),
+    Array.from({ length: store.revision - store.compactedRevision }, (_each, i) => store.compactedRevision + 1 + i),
   );
   expect(store.eventAfter(store.revision - 1)).toMatchObject({ revision: store.revision });
   store.compact();
-  expect([store.forgotten, store.eventsAfter(0)]).toEqual([store.revision, []]);
+  expect([store.compactedRevision, store.eventsAfter(0)]).toEqual([store.revision, []]);
 });
 
 test('notifies listeners only if a write changes something', () => {

@@ -34,7 +34,7 @@ export class EtcdDouble {
   readonly #listeners = new Set<() => void>();
   #history: StoredEvent[] = [];
   #revision = firstRevision;
-  #forgotten = firstRevision;
+  #compactedRevision = firstRevision;
 
   constructor(maxHistory: number) {
     this.#maxHistory = maxHistory;
@@ -45,8 +45,8 @@ export class EtcdDouble {
   }
 
   /** The newest compacted revision. Older states cannot be read. */
-  get forgotten(): number {
-    return this.#forgotten;
+  get compactedRevision(): number {
+    return this.#compactedRevision;
   }
 
   get(resource: Resource, key: ObjectKey): KubeObject | undefined {
@@ -96,19 +96,19 @@ export class EtcdDouble {
   }
 
   eventsAfter(revision: number): readonly StoredEvent[] {
-    return this.#history.slice(Math.max(0, revision - this.#forgotten));
+    return this.#history.slice(Math.max(0, revision - this.#compactedRevision));
   }
 
   /** Returns the event that follows `revision`, regardless of its resource. Every revision has exactly one event. */
   eventAfter(revision: number): StoredEvent | undefined {
-    return this.#history[Math.max(0, revision - this.#forgotten)];
+    return this.#history[Math.max(0, revision - this.#compactedRevision)];
   }
 
   /** Drops all but the newest `keep` events, as etcd does every few minutes. */
   compact(keep = 0): void {
     const compacted = this.#history.length - keep;
     if (compacted <= 0) return;
-    this.#forgotten = this.#history[compacted - 1]?.revision ?? this.#forgotten;
+    this.#compactedRevision = this.#history[compacted - 1]?.revision ?? this.#compactedRevision;
     this.#history = this.#history.slice(compacted);
   }
 

@@ -26,12 +26,12 @@ export function evictPod(core: Core, key: ObjectKey, options: DeleteOptions): vo
     throw failure(500, 'InternalError', why);
   }
   const [budget] = budgets;
-  if (budget !== undefined && !isEvictable(pod, budget)) takeFrom(core, budget, pod);
+  if (budget !== undefined && !isExemptFromBudget(pod, budget)) takeFrom(core, budget, pod);
   core.delete(pods, key, options);
 }
 
 /** Returns whether the pod is exempt from the budget because it is already unhealthy. */
-function isEvictable(pod: Pod, budget: PodDisruptionBudget): boolean {
+function isExemptFromBudget(pod: Pod, budget: PodDisruptionBudget): boolean {
   if (hasEnded(pod) || pod.status?.phase === 'Pending' || isTerminating(pod)) return true;
   if (isReady(pod)) return false;
   if (budget.spec.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true;

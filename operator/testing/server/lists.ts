@@ -44,7 +44,7 @@ function textAt(object: KubeObject, path: string): string {
 export function listPage(store: EtcdDouble, resource: Resource, options: ListOptions, visible: number): ListPage {
   const from = options.continue === undefined ? undefined : decode(options.continue);
   const revision = from?.revision ?? visible;
-  if (revision < store.forgotten) throw expired('The provided continue parameter');
+  if (revision < store.compactedRevision) throw expired('The provided continue parameter');
   const isWanted = selectorTest(options.labelSelector);
   const rest = store
     .allAt(resource, revision)

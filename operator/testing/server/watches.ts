@@ -17,7 +17,7 @@ export interface WatchSource {
 }
 
 export function visibleRevision(source: WatchSource): number {
-  return Math.max(source.store.revision - source.lag.events, source.store.forgotten);
+  return Math.max(source.store.revision - source.lag.events, source.store.compactedRevision);
 }
 
 function eventOf(event: StoredEvent, isWanted: (object: KubeObject) => boolean): WatchEvent | undefined {
@@ -85,7 +85,7 @@ export async function* watchEvents(
   try {
     for (;;) {
       signal.throwIfAborted();
-      if (position < store.forgotten) throw expired(`resource version ${position}`);
+      if (position < store.compactedRevision) throw expired(`resource version ${position}`);
       const event = store.eventAfter(position);
       if (event !== undefined && event.revision <= visibleRevision(source)) {
         position = event.revision;

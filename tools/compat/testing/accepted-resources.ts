@@ -15,14 +15,14 @@ interface Accepted {
  * limits can. Running the current rules on these objects takes the place of that comparison.
  */
 export async function rejectedResources(schema: DescribedSchema, directory: string): Promise<string[]> {
-  const judge = celValidator(schema);
+  const validate = celValidator(schema);
   const completeObjects: Accepted[] = ['minimal.yaml', 'full.yaml'].map((name) => ({
     name,
     after: readFixture(directory, name),
   }));
   const cases = readRuleCases(directory).filter(({ isAccepted }) => isAccepted);
   const verdicts = [...completeObjects, ...cases].map(async ({ name, before, after }) =>
-    (await judge(before, after)).map((verdict) => `${name} > is rejected: ${verdict}`),
+    (await validate(before, after)).map((verdict) => `${name} > is rejected: ${verdict}`),
   );
   return (await Promise.all(verdicts)).flat();
 }

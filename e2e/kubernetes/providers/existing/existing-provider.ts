@@ -23,7 +23,7 @@ function existingPlatform({ namespace, objectStore }: Installed, objects: Object
     name: 'existing',
     machines: { off: unsupported, on: unsupported, disconnect: unsupported, reconnect: unsupported },
     apiServer: { stop: unsupported, start: unsupported },
-    objectStore: objectStore === undefined ? undefined : { ...objectStore, away: unsupported, back: unsupported },
+    objectStore: objectStore === undefined ? undefined : { ...objectStore, stop: unsupported, start: unsupported },
     route: async (nodePort) => routeTo(objects, nodePort),
     whyNot: (capability) => whyNot(capability, { namespace, objectStore }),
     versions: async () => ({}),

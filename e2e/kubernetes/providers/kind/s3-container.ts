@@ -39,8 +39,8 @@ export function s3Container(cluster: string, store: Omit<ObjectStore, 'away' | '
   const name = containerOf(cluster);
   return {
     ...store,
-    away: async () => void (await docker('stop', '--time', '1', name)),
-    back: async () => void (await docker('start', name)),
+    stop: async () => void (await docker('stop', '--time', '1', name)),
+    start: async () => void (await docker('start', name)),
   };
 }
 

@@ -149,7 +149,7 @@ export class ProcessProvider implements Provider {
     this.#s3.push(server);
     const { bucket, endpoint, region } = server.place('');
     const { credentials } = server;
-    return { bucket, endpoint, region, credentials, away: () => server.down(), back: () => server.up() };
+    return { bucket, endpoint, region, credentials, stop: () => server.down(), start: () => server.up() };
   }
 
   async podLog(namespace: string, pod: string): Promise<string> {

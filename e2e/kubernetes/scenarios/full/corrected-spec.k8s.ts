@@ -11,7 +11,7 @@ scenario(
   { limitMs: 900_000, needs: ['rules'] },
   async (world) => {
     const { images } = world.provider;
-    const cluster = await world.request({ image: images.bad, scheduling: { hostSpread: 'Required' } });
+    const cluster = await world.createWithoutWaiting({ image: images.bad, scheduling: { hostSpread: 'Required' } });
     await cluster.until(
       'the status to name the wrong image',
       (seen) => condition(seen, 'Degraded')?.message?.includes(images.bad) === true,

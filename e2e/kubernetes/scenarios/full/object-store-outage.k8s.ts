@@ -15,7 +15,7 @@ scenario(
     await using load = await world.load(cluster);
     await cluster.requestUpload();
     await cluster.untilUploaded(180_000);
-    await store.away();
+    await store.stop();
     try {
       await cluster.requestUpload();
       await cluster.until(
@@ -34,7 +34,7 @@ scenario(
       });
       await load.waitForProgress();
     } finally {
-      await store.back();
+      await store.start();
     }
     await world.timed('upload after the outage', async () => cluster.untilUploaded(180_000));
     await cluster.until(

@@ -74,7 +74,11 @@ async function deleteWithVolumes({ provider, namespace }: World, cluster: Tested
 async function misconfigure({ first, other, authority, spec }: Regions): Promise<void> {
   const host = hostOf(first, 'links', 'links-0');
   await issue(other, 'links', nodePki.newAuthority('another CA', validity));
-  const twin = await other.request({ ...spec, replicas: 1, region: { name: 'us', join: [`${host}:8099`] } });
+  const twin = await other.createWithoutWaiting({
+    ...spec,
+    replicas: 1,
+    region: { name: 'us', join: [`${host}:8099`] },
+  });
   await untilReason(twin, 'PeersUnreachable', `${host}:8099`);
   await twin.apply({ region: { join: [`${host}:8083`] } });
   await untilReason(twin, 'CertificateRejected');
@@ -92,7 +96,7 @@ async function requestSecond(
 ): Promise<TestedCluster> {
   const join = [0, 1, 2].map((i) => `${hostOf(first, 'links', `links-${i}`)}:8083`);
   const region = { name: 'us', join, peerHost: hostOf(other, host, '{pod}'), peerCIDRs };
-  return other.request({ ...spec, region, ...fields }, 'links-us');
+  return other.createWithoutWaiting({ ...spec, region, ...fields }, 'links-us');
 }
 
 async function untilReaders(us: TestedCluster): Promise<void> {
@@ -157,7 +161,10 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
   await us.delete();
   await eventually('the old pods to terminate', async () => (await us.pods()).length === 0, limitMs);
   const bootstrap = { fromObjectStore: { clusterID } };
-  const salvaged = await other.request({ ...spec, replicas: 3, region: { name: 'us' }, bootstrap }, 'links-us');
+  const salvaged = await other.createWithoutWaiting(
+    { ...spec, replicas: 3, region: { name: 'us' }, bootstrap },
+    'links-us',
+  );
   await untilReason(salvaged, 'Connected', '1 region: us.');
   await salvaged.untilConverged(limitMs);
   await expectLinks(far);

@@ -16,7 +16,7 @@ scenario(
     if (provider.whyNot('helm') === undefined)
       await world.timed('installation by Helm', async () => provider.operator.reinstall());
     const startMs = performance.now();
-    const cluster = await world.request();
+    const cluster = await world.createWithoutWaiting();
     // Expose the Service while the pods are starting, so that its creation does not add to the measured time.
     const [exposed] = await Promise.all([
       world.expose(cluster),

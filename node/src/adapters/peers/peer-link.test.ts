@@ -13,10 +13,10 @@ function newLink() {
 }
 
 it('a flush does not wait for messages that were already sent', () => {
-  const { link, send, leaveOne } = newLink();
+  const { link, send, leaveOne: completeOneWrite } = newLink();
   send();
   send();
-  leaveOne();
+  completeOneWrite();
   expect(link.takeUnflushed()).toBe(1);
 });
 

@@ -61,24 +61,28 @@ test('the files of a mounted Secret are reloaded together when the Secret is upd
 test('keeps the previous value if the new content is invalid, and reports one error per change', async () => {
   const path = join(directory, 'f');
   writeFileSync(path, 'one');
-  const { files, seen, troubles } = follow(['f'], ([text]) => {
+  const {
+    files,
+    seen,
+    troubles: errors,
+  } = follow(['f'], ([text]) => {
     if (text === undefined || text === 'bad') throw new Error(`cannot use ${text}`);
     return text;
   });
   writeFileSync(path, 'bad');
-  await vi.waitUntil(() => troubles.length > 0, { timeout: 15_000 });
+  await vi.waitUntil(() => errors.length > 0, { timeout: 15_000 });
   unlinkSync(path);
-  await vi.waitUntil(() => troubles.length > 1, { timeout: 15_000 });
+  await vi.waitUntil(() => errors.length > 1, { timeout: 15_000 });
   writeFileSync(path, 'three');
   await vi.waitUntil(() => seen.length > 0, { timeout: 15_000 });
-  expect(troubles).toEqual(['cannot use bad', 'cannot use undefined']);
+  expect(errors).toEqual(['cannot use bad', 'cannot use undefined']);
   expect([files.value, seen]).toEqual(['three', ['three']]);
 });
 
 test('reports a repeated read error once, and applies the change when the file becomes readable', async () => {
   const path = join(directory, 'f');
   writeFileSync(path, 'one');
-  const { files, seen, troubles } = follow(['f'], ([text]) => text ?? '');
+  const { files, seen, troubles: errors } = follow(['f'], ([text]) => text ?? '');
   writeFileSync(path, 'three');
   const read = vi.spyOn(fs, 'readFileSync');
   for (let i = 0; i < 3; i++) {
@@ -93,7 +97,7 @@ test('reports a repeated read error once, and applies the change when the file b
     read.mockRestore();
     syncBuiltinESMExports();
   }
-  expect([files.value, troubles]).toEqual(['three', [`cannot read ${path}: EMFILE`]]);
+  expect([files.value, errors]).toEqual(['three', [`cannot read ${path}: EMFILE`]]);
 });
 
 test('throws if the initial content is invalid', () => {

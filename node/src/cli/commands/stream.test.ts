@@ -164,7 +164,7 @@ test.each([
 function follow(args: readonly string[], addresses = `127.0.0.1:${grpc.port}`) {
   const cli = startCli(['stream', 'follow', ...args, '--grpc', addresses], { SHORTLINK_TOKEN: apiToken });
   const stop = async (): Promise<number> => {
-    cli.leave();
+    cli.closeOutput();
     await stream('append', 'news', 'stop');
     return cli.ended;
   };

@@ -27,7 +27,7 @@ async function put(key: string, value: string | Uint8Array): Promise<void> {
 function watch(args: readonly string[], addresses = `127.0.0.1:${grpc.port}`) {
   const cli = startCli(['watch', ...args, '--grpc', addresses], { SHORTLINK_TOKEN: apiToken });
   const stop = async (): Promise<number> => {
-    cli.leave();
+    cli.closeOutput();
     // The command notices the closed pipe only when it prints. Trigger output now, because bookmarks arrive only every
     // few seconds.
     await put('stop', `${Math.random()}`);

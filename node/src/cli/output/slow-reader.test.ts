@@ -48,13 +48,13 @@ test.each([[follow], [['watch', '--key', 'news']]])('the command %j respects out
   await write('first');
   const taken = Promise.withResolvers<void>();
   const outDrained = vi.fn<() => Promise<void>>(async () => taken.promise);
-  const { out, ended, leave } = startCli(args, env, { outDrained });
+  const { out, ended, closeOutput } = startCli(args, env, { outDrained });
   await expect.poll(() => outDrained).toHaveBeenCalled();
   await write('second');
   expect(out.join('\n')).not.toContain('second');
   taken.resolve();
   await expect.poll(() => out.join('\n')).toContain('second');
-  leave();
+  closeOutput();
   await write('third');
   expect(await ended).toBe(0);
 });

@@ -20,5 +20,5 @@ export function startCli(args: readonly string[], env: Io['env'], more: Pick<Io,
     env,
     ...more,
   };
-  return { out, err, ended: runProgram(shortlink, args, io), leave: () => void (isClosed = true) };
+  return { out, err, ended: runProgram(shortlink, args, io), closeOutput: () => void (isClosed = true) };
 }

@@ -42,7 +42,7 @@ class LoadedCluster {
 
 describe('balancing by load (P-I16)', () => {
   /** Creates a cluster in which one node leads two busy shards, and then runs the balancer for one minute. */
-  function separated(): { cluster: LoadedCluster; busy: number[]; load: (shard: number) => number } {
+  function clusterWithBusyShards(): { cluster: LoadedCluster; busy: number[]; load: (shard: number) => number } {
     const cluster = new LoadedCluster(3, 9);
     const busy = cluster.ledBy('n0').slice(0, 2);
     const load = (shard: number): number => (busy.includes(shard) ? 2000 : 0);
@@ -51,13 +51,13 @@ describe('balancing by load (P-I16)', () => {
   }
 
   it('moves leaders until each busy shard is the only shard that its node leads, and then stops', () => {
-    const { cluster, busy, load } = separated();
+    const { cluster, busy, load } = clusterWithBusyShards();
     for (const shard of busy) expect(cluster.ledBy(cluster.groups.leaderNode(shard) ?? '')).toEqual([shard]);
     expect(cluster.run(120, load)).toBe(0);
   });
 
   it('moves nothing if measurements are incomplete, the cluster is idle, or the load history was reset', () => {
-    const { cluster, load } = separated();
+    const { cluster, load } = clusterWithBusyShards();
     expect(cluster.run(90, () => 0, false)).toBe(0);
     expect(cluster.run(12 * 60, () => 0)).toBe(0);
     cluster.history = new LoadHistory(testBalancing);
@@ -73,7 +73,7 @@ describe('balancing by load (P-I16)', () => {
   });
 
   it('rebalances after the load has permanently shifted to other shards', () => {
-    const { cluster } = separated();
+    const { cluster } = clusterWithBusyShards();
     const crowded = ['n0', 'n1', 'n2'].map((node) => cluster.ledBy(node)).find((led) => led.length > 2) ?? [];
     const busy = crowded.slice(0, 3);
     cluster.run(90, (shard) => (busy.includes(shard) ? 2000 : 0));

@@ -13,11 +13,11 @@ import { decodeChunkProperties } from './tail/chunk-properties.ts';
 import type { ChunkTail } from './tail/chunk-tail.ts';
 import { FuseFilter } from './tail/fuse-filter.ts';
 import { buildChunk, BytesSource, codec, openBytes, sortedRows, verifyBytes } from './testing/chunks.ts';
-import { deadRow, kvRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
+import { linkTombstoneRow, kvRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
 
 const rows: readonly ChunkRow[] = sortedRows([
   ...rowsOfLinks(plausibleLinks(24)),
-  deadRow('gone', 50, 1_800_000_000_000),
+  linkTombstoneRow('gone', 50, 1_800_000_000_000),
   ...Array.from({ length: 8 }, (_, i) => kvRow(Uint8Array.of(1, i), new Uint8Array(i * 9).fill(i), 60 + i)),
 ]);
 const { bytes, summary } = buildChunk(rows);

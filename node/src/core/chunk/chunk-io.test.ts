@@ -16,7 +16,7 @@ import {
   testOrigin,
   verifyBytes,
 } from './testing/chunks.ts';
-import { deadRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
+import { linkTombstoneRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
 
 const links = plausibleLinks(4000);
 const rows = rowsOfLinks(links);
@@ -72,7 +72,7 @@ describe('reading a chunk', () => {
     }
     source.reads.length = 0;
     for (let i = 0; i < 1000; i++) {
-      expect(await reader.get(deadRow(`absent${i}`, 1, 1).key)).toBeUndefined();
+      expect(await reader.get(linkTombstoneRow(`absent${i}`, 1, 1).key)).toBeUndefined();
     }
     expect(source.reads.length).toBeLessThan(20);
   });
@@ -190,7 +190,7 @@ describe('writing a chunk', () => {
     const expiring = ['aaaaaaaa', 'bbbbbbbb'].map((code, i) => linkRow({ ...link, code, expiresAtMs: day * (i + 1) }));
     const { index } = (await openBytes(buildChunk(expiring).bytes)).tail;
     expect(index.entry(0).latestExpiryMs).toBe(2 * day);
-    const withTombstone = [...expiring, deadRow('cccccccc', 9, day)];
+    const withTombstone = [...expiring, linkTombstoneRow('cccccccc', 9, day)];
     const other = (await openBytes(buildChunk(withTombstone).bytes)).tail;
     expect(other.index.entry(0).latestExpiryMs).toBeUndefined();
     expect(other.properties.namespaces[0]?.tombstoneCount).toBe(1);

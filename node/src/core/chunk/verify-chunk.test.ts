@@ -14,14 +14,14 @@ import { encodeChunkProperties } from './tail/chunk-properties.ts';
 import type { ChunkProperties } from './tail/chunk-properties.ts';
 import type { ChunkTail } from './tail/chunk-tail.ts';
 import { buildChunk, codec, openBytes, sortedRows, verifyBytes } from './testing/chunks.ts';
-import { deadRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
+import { linkTombstoneRow, kvRow, linkRow, plausibleLinks, rowsOfLinks } from './testing/state-rows.ts';
 
 const expiring = plausibleLinks(12).map((link, i) => linkRow({ ...link, expiresAtMs: 1_900_000_000_000 + i }));
 const { bytes, summary } = buildChunk(
   sortedRows([
     ...rowsOfLinks(plausibleLinks(20)).filter((row) => row.key[0] !== 0x10),
     ...expiring,
-    deadRow('zzzzzzzz', 900, 1_800_000_000_000),
+    linkTombstoneRow('zzzzzzzz', 900, 1_800_000_000_000),
     kvRow(Uint8Array.of(1), Uint8Array.of(2), 901),
   ]),
 );

@@ -36,7 +36,7 @@ function settleSlowly(cluster: FakeGroups, afterRound?: () => void): void {
 describe('replicas that share a zone (P-I16)', () => {
   it('are spread over all zones again when a failed zone recovers, even in the meta group', () => {
     const cluster = new FakeGroups(formed({ nodes: 6, shards: 2, zones: ['a', 'b', 'c', 'a', 'b', 'c'] }));
-    for (const id of ['n2', 'n5']) cluster.lose(id);
+    for (const id of ['n2', 'n5']) cluster.failAndMarkOut(id);
     cluster.settle();
     expect(zoneCounts(cluster)).toEqual([2, 2, 2]);
     cluster.silent.clear();
@@ -49,9 +49,9 @@ describe('replicas that share a zone (P-I16)', () => {
   it('are not moved while the unused zone has no ALIVE node, or while data movement is paused', () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 1, zones: ['a', 'a', 'b'] }));
     cluster.state = run(cluster.state, { type: 'putNode', node: nodeInfo('n3', 'c') });
-    cluster.unheard.add('n3');
+    cluster.noHeartbeatYet.add('n3');
     expect(cluster.plan()).toEqual([]);
-    cluster.unheard.clear();
+    cluster.noHeartbeatYet.clear();
     cluster.brake = 'too many are down';
     expect(cluster.plan()).toEqual([]);
   });
@@ -67,7 +67,7 @@ describe('replicas that share a zone (P-I16)', () => {
           const { nodes } = cluster.map;
           const nodeId = kind === 'join' ? `m${i}` : (nodes[pick % nodes.length]?.id ?? '');
           if (kind === 'return') {
-            cluster.lose(nodeId);
+            cluster.failAndMarkOut(nodeId);
             settleSlowly(cluster);
             cluster.silent.clear();
             cluster.state = run(cluster.state, { type: 'markBack', nodeId });

@@ -182,7 +182,7 @@ describe('repair', () => {
   it("promotes a learner and removes the OUT node's voter in one joint configuration change (P-I8)", () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 4 }));
     cluster.settle();
-    cluster.lose('n0');
+    cluster.failAndMarkOut('n0');
     cluster.settle();
     expect(cluster.replicasOn('n0')).toBe(0);
     cluster.expectVoters(3);
@@ -195,7 +195,7 @@ describe('repair', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 6 }));
     cluster.settle();
     for (const id of ['n0', 'n3']) {
-      cluster.lose(id);
+      cluster.failAndMarkOut(id);
       cluster.settle();
       cluster.expectVoters(3);
       expect(cluster.replicasOn(id)).toBe(0);
@@ -205,7 +205,7 @@ describe('repair', () => {
   it("keeps a failed node's voter until a replacement node joins", () => {
     const cluster = new FakeGroups(formed({ nodes: 3, shards: 2 }));
     cluster.settle();
-    cluster.lose('n1');
+    cluster.failAndMarkOut('n1');
     cluster.settle();
     cluster.expectVoters(3);
     expect(cluster.replicasOn('n1')).toBe(3);
@@ -219,7 +219,7 @@ describe('repair', () => {
   it('moves nothing while the brake is on, and resumes when the brake is off (P-I7)', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 4 }));
     cluster.settle();
-    cluster.lose('n0');
+    cluster.failAndMarkOut('n0');
     for (let i = 0; i < 3; i++) for (const { action } of cluster.plan()) cluster.act(action);
     const held = cluster.history.length;
     cluster.brake = 'too many are down';
@@ -244,7 +244,7 @@ describe('repair', () => {
     expect(cluster.history.filter((line) => !line.includes('transfer'))).toEqual([]);
     const other = new FakeGroups(formed({ nodes: 5, shards: 1 }));
     other.silent.add('n3');
-    other.lose('n0');
+    other.failAndMarkOut('n0');
     other.settle();
     other.expectVoters(3);
     expect(other.replicasOn('n3')).toBe(0);
@@ -253,7 +253,7 @@ describe('repair', () => {
 
   it('chooses another node if the learner’s node stops sending heartbeats', () => {
     const cluster = new FakeGroups(formed({ nodes: 5, shards: 1 }));
-    cluster.lose('n0');
+    cluster.failAndMarkOut('n0');
     for (let i = 0; i < 2; i++) for (const { action } of cluster.plan()) cluster.act(action);
     const learner = cluster.map.shards[0]?.replicas.find(({ role }) => role === 'learner')?.nodeId ?? '';
     expect(learner).not.toBe('');
@@ -265,11 +265,11 @@ describe('repair', () => {
 
   it('assigns nothing to nodes that have not sent a heartbeat yet', () => {
     const cluster = new FakeGroups(formed({ nodes: 4, shards: 1 }));
-    cluster.unheard.add('n3');
-    cluster.lose('n1');
+    cluster.noHeartbeatYet.add('n3');
+    cluster.failAndMarkOut('n1');
     cluster.settle();
     expect(cluster.replicasOn('n3')).toBe(0);
-    cluster.unheard.clear();
+    cluster.noHeartbeatYet.clear();
     cluster.settle();
     expect(cluster.replicasOn('n3')).toBe(2);
   });
@@ -277,7 +277,7 @@ describe('repair', () => {
   it('leaves three voters in each group if a failed node recovers while its replicas are being moved', () => {
     const cluster = new FakeGroups(formed({ nodes: 4, shards: 3 }));
     cluster.settle();
-    cluster.lose('n0');
+    cluster.failAndMarkOut('n0');
     for (let i = 0; i < 4; i++) for (const { action } of cluster.plan()) cluster.act(action);
     cluster.silent.clear();
     cluster.state = run(cluster.state, { type: 'markBack', nodeId: 'n0' });

@@ -73,7 +73,7 @@ describe('readers (RG-I1)', () => {
 
   it('are not promoted to replace a failed voter', () => {
     const groups = settled(new FakeGroups(withUs(3, 1)));
-    groups.lose('n0');
+    groups.failAndMarkOut('n0');
     expect(layout(settled(groups).map)).toEqual(['3 - voter', '3 - voter, 2 us reader']);
   });
 

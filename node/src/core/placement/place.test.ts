@@ -121,7 +121,7 @@ describe('a ring change (P-I2)', () => {
     (_name, zoneOf) => {
       const chunks = Array.from({ length: 2000 }, (_, i) => `1/${i}/0`);
       fc.assert(
-        fc.property(fc.uniqueArray(nodeId, { minLength: 100, maxLength: 100 }), fc.nat(), (ids, lot) => {
+        fc.property(fc.uniqueArray(nodeId, { minLength: 100, maxLength: 100 }), fc.nat(), (ids, removedIndex) => {
           const nodes = ids.map((id, i): RingMember => ({ id, zone: zoneOf(i), weight: 100 }));
           let before = chunks.map((id) => place(buildRing(2, nodes.slice(0, 2)), id, 2));
           for (let n = 3; n <= 100; n++) {
@@ -129,7 +129,7 @@ describe('a ring change (P-I2)', () => {
             const after = chunks.map((id) => place(ring, id, 2));
             const bound = (1 / n + 0.05) * chunks.length * 2;
             expect(countMoved(before, after), `adding node ${n}`).toBeLessThanOrEqual(bound);
-            const without = buildRing(0, nodes.slice(0, n).toSpliced(lot % n, 1));
+            const without = buildRing(0, nodes.slice(0, n).toSpliced(removedIndex % n, 1));
             const left = chunks.map((id) => place(without, id, 2));
             expect(countMoved(after, left), `removing one of ${n} nodes`).toBeLessThanOrEqual(bound);
             before = after;

@@ -4,7 +4,7 @@ import { namespaces } from './rows/keys.ts';
 import { createLink, dedup, deleteLink, kvBatch, kvDelete, kvPut, operation, updateLink } from './testing/commands.ts';
 import { TestShard, testWindowMs } from './testing/test-shard.ts';
 
-function remembered(shard: TestShard): number {
+function idempotencyRowCount(shard: TestShard): number {
   return shard.memory.rows().filter(({ key }) => key[0] === namespaces.idempotency).length;
 }
 
@@ -116,7 +116,7 @@ describe('the idempotency table', () => {
       shard.timeMs += testWindowMs / 10;
       shard.apply(kvPut('k', `${i}`));
       expect(shard.state.idempotencyEpochs.length).toBeLessThanOrEqual(2);
-      expect(remembered(shard)).toBeLessThanOrEqual(20);
+      expect(idempotencyRowCount(shard)).toBeLessThanOrEqual(20);
     }
   });
 
@@ -128,11 +128,11 @@ describe('the idempotency table', () => {
       shard.timeMs += testWindowMs / 10;
       shard.apply(kvPut('k', `${i}`));
     }
-    expect(remembered(shard)).toBe(50);
+    expect(idempotencyRowCount(shard)).toBe(50);
     shard.memory.deleteRange = range;
     shard.timeMs += testWindowMs;
     shard.apply(kvPut('k', 'last'));
-    expect(remembered(shard)).toBeLessThanOrEqual(20);
+    expect(idempotencyRowCount(shard)).toBeLessThanOrEqual(20);
   });
 
   it('applies a new window length starting with the next log entry', () => {

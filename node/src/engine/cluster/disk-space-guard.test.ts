@@ -15,7 +15,7 @@ it('if a node crashes with a full disk, its disk counts as full until the node i
   const record = { clusterId: 'x', founders: ['a', 'b', 'c'].map(node), initialShards: 1, policy };
   const { map } = applyMetaCommand(emptyMetaState, { type: 'initialize', record }).state;
   let nowMs = 0;
-  const room = new DiskSpaceGuard({
+  const guard = new DiskSpaceGuard({
     nodeId: 'a',
     clock: { nowMs: () => nowMs, monotonicMs: () => nowMs },
     map: () => map,
@@ -24,19 +24,19 @@ it('if a node crashes with a full disk, its disk counts as full until the node i
     config: { ring: { downAfterMs } },
     ring: { isSilent: () => false },
   });
-  expect(room.of(1)).toBe('streams');
-  room.onHeartbeat('b', 'rows');
-  expect(room.of(1)).toBe('rows');
+  expect(guard.of(1)).toBe('streams');
+  guard.onHeartbeat('b', 'rows');
+  expect(guard.of(1)).toBe('rows');
   nowMs += 100 * downAfterMs;
-  expect(room.of(1)).toBe('rows');
-  room.onHeartbeat('b', 'rows');
+  expect(guard.of(1)).toBe('rows');
+  guard.onHeartbeat('b', 'rows');
   nowMs += downAfterMs;
-  room.onContact('b');
-  expect(room.of(1)).toBe('rows');
+  guard.onContact('b');
+  expect(guard.of(1)).toBe('rows');
   nowMs++;
-  room.onContact('b');
-  expect(room.of(1)).toBe('streams');
-  expect(room.wasFull('b'), 'the node still counts as full for replica placement').toBe(true);
+  guard.onContact('b');
+  expect(guard.of(1)).toBe('streams');
+  expect(guard.wasFull('b'), 'the node still counts as full for replica placement').toBe(true);
   nowMs += 600_000;
-  expect(room.wasFull('b'), 'the node no longer counts as full after ten minutes').toBe(false);
+  expect(guard.wasFull('b'), 'the node no longer counts as full after ten minutes').toBe(false);
 });

@@ -27,7 +27,7 @@ async function expectConverged(lifecycle: LifecycleCluster, node: ChunkNode): Pr
  * Checks that the node takes part in the generation lifecycle. The check waits for the sealed generations to retire,
  * and then seals a new generation that cannot retire without this node's vote.
  */
-async function expectDuties(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
+async function expectTakesPartInLifecycle(lifecycle: LifecycleCluster, node: ChunkNode): Promise<void> {
   const replica = lifecycle.replica(node)?.key.replicaId;
   await lifecycle.chunks.until('the node to vote on every generation', () =>
     lifecycle.records().generations.every(({ votes }) => votes.some((vote) => vote.replica === replica)),
@@ -100,7 +100,7 @@ describe('C9 and CL-I15: a replica that was partitioned', () => {
     node.isUnavailable = false;
     await lifecycle.rounds(1);
     expect(lifecycle.stage()).toBe(absence.to);
-    await expectDuties(lifecycle, node);
+    await expectTakesPartInLifecycle(lifecycle, node);
   });
 });
 
@@ -134,7 +134,7 @@ describe('C9 and CL-I15: a new learner', () => {
       lifecycle.leave(leaving, false);
       await lifecycle.rounds(1);
       expect(lifecycle.stage()).toBe(stage);
-      await expectDuties(lifecycle, node);
+      await expectTakesPartInLifecycle(lifecycle, node);
     },
   );
 });

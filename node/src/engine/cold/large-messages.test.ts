@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { create, engineAt, write } from '../testing/engine-client.ts';
-import { digestOf, during, video, servingThread } from '../testing/large-messages.ts';
+import { digestOf, during, incompressibleBytes, servingThread } from '../testing/large-messages.ts';
 import { ChunkCluster } from './testing/chunk-cluster.ts';
 
 const mib = 2 ** 20;
@@ -46,7 +46,7 @@ it(
 
     const threads = cluster.engines.map((_, i) => servingThread(engineAt(cluster, i), chunks.nodes[i]?.cold));
     const { streams, large } = defined(threads[1], 'serving thread');
-    const message = { headers: [], pieces: video(5 * mib) };
+    const message = { headers: [], pieces: incompressibleBytes(5 * mib) };
     const appended = large.append('films', { create: settings }, message, options);
     expect(await during(chunks, appended)).toMatchObject({ verdict: 'done' });
     await fill();
@@ -54,7 +54,7 @@ it(
     const page = await during(chunks, streams.read('films', 0, query));
     const found = defined(page?.messages[0], 'message');
     const digest = await during(chunks, digestOf(large.valueOf('films', found, query)));
-    expect(digest).toBe(await digestOf(video(5 * mib)));
+    expect(digest).toBe(await digestOf(incompressibleBytes(5 * mib)));
     expect(chunks.nodes[1]?.tiers).not.toEqual([]);
 
     const before = storedBytes();

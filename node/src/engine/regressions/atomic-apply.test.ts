@@ -43,7 +43,7 @@ const stages = ['a', 'b', 'learner'] as const;
  * Runs `count` stages, and simulates a power failure in which only `keep` unsynced records survive. Then compares the
  * surviving rows with the applied index.
  */
-async function apartAfter(count: number, keep: number, options: CrashClusterOptions): Promise<Outcome> {
+async function inconsistentStagesAfter(count: number, keep: number, options: CrashClusterOptions): Promise<Outcome> {
   const cluster = await new CrashCluster(options).form();
   const indexes = new Map<string, number>();
   for (const stage of stages.slice(0, count)) {
@@ -60,21 +60,23 @@ async function apartAfter(count: number, keep: number, options: CrashClusterOpti
   const { appliedIndex, confState } = cluster.replica(0).machine;
   const has = (stage: string): boolean =>
     stage === 'learner' ? confState.learners.includes(learner) : cluster.holds(0, stage);
-  const apart = [...indexes].filter(([stage, index]) => has(stage) !== index <= appliedIndex).map(([stage]) => stage);
-  return { records, apart, appliedIndex };
+  const inconsistent = [...indexes]
+    .filter(([stage, index]) => has(stage) !== index <= appliedIndex)
+    .map(([stage]) => stage);
+  return { records, inconsistent, appliedIndex };
 }
 
 interface Outcome {
   readonly records: number;
-  readonly apart: readonly string[];
+  readonly inconsistent: readonly string[];
   readonly appliedIndex: number;
 }
 
 async function atEveryRecord(options: CrashClusterOptions): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   for (let count = 1; count <= stages.length; count++) {
-    const { records } = await apartAfter(count, 0, options);
-    for (let keep = 0; keep <= records; keep++) outcomes.push(await apartAfter(count, keep, options));
+    const { records } = await inconsistentStagesAfter(count, 0, options);
+    for (let keep = 0; keep <= records; keep++) outcomes.push(await inconsistentStagesAfter(count, keep, options));
   }
   return outcomes;
 }
@@ -82,13 +84,13 @@ async function atEveryRecord(options: CrashClusterOptions): Promise<readonly Out
 describe('the rows, the applied index and the Raft configuration (etcd#13766, dragonboat#187)', () => {
   it('are persisted atomically, regardless of where a power failure truncates the write-ahead log', async () => {
     const outcomes = await atEveryRecord({});
-    expect(outcomes.flatMap(({ apart }) => apart)).toEqual([]);
+    expect(outcomes.flatMap(({ inconsistent }) => inconsistent)).toEqual([]);
     // Confirms that the power failures actually lost some records.
     expect(new Set(outcomes.map(({ appliedIndex }) => appliedIndex)).size).toBeGreaterThan(stages.length);
   });
 
   it('become inconsistent if the store does not write batches atomically', async () => {
     const outcomes = await atEveryRecord({ wrapStore: rowByRow });
-    expect(new Set(outcomes.flatMap(({ apart }) => apart))).toEqual(new Set(['a', 'b']));
+    expect(new Set(outcomes.flatMap(({ inconsistent }) => inconsistent))).toEqual(new Set(['a', 'b']));
   });
 });

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { FakeDisk } from '../../../sim/disk/disk.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import { LifecycleCluster } from '../cold/testing/lifecycle-stages.ts';
-import type { Left } from '../cold/testing/lifecycle-stages.ts';
+import type { StoppedClusterState } from '../cold/testing/lifecycle-stages.ts';
 import { write } from '../testing/engine-client.ts';
 import { appliedIndex, liveRows, strayRows } from '../testing/shard-rows.ts';
 import type { TestCluster } from '../testing/test-cluster.ts';
@@ -15,7 +15,7 @@ const shard = 1;
 const values = { count: 2, bytes: 140_000 };
 
 interface OneBehind {
-  readonly left: Left;
+  readonly left: StoppedClusterState;
   readonly node: number;
   /** The rows of each node. */
   readonly slots: readonly SlotRows[];

@@ -31,9 +31,9 @@ export function create(code: string, url: string): Command {
 }
 
 /** Advances time until a condition holds. */
-export type Mover = Pick<TestCluster, 'until'>;
+export type ClockDriver = Pick<TestCluster, 'until'>;
 
-export async function write(cluster: Mover, engine: Engine, command: Command): Promise<CommandResult> {
+export async function write(cluster: ClockDriver, engine: Engine, command: Command): Promise<CommandResult> {
   let outcome: CommandResult | undefined;
   let problem: string | undefined;
   engine.submit(
@@ -52,13 +52,17 @@ export async function read(cluster: TestCluster, engine: Engine, code: string): 
   return readOne(cluster, engine, { type: 'link', code });
 }
 
-export async function readOne(cluster: Mover, engine: Engine, operation: ReadOp): Promise<ReadResult> {
+export async function readOne(cluster: ClockDriver, engine: Engine, operation: ReadOp): Promise<ReadResult> {
   const [result] = await readMany(cluster, engine, [operation]);
   return defined(result, 'result');
 }
 
 /** Runs all read operations in one request. */
-export async function readMany(cluster: Mover, engine: Engine, operations: readonly ReadOp[]): Promise<ReadResult[]> {
+export async function readMany(
+  cluster: ClockDriver,
+  engine: Engine,
+  operations: readonly ReadOp[],
+): Promise<ReadResult[]> {
   let outcome: ReadResult[] | undefined;
   let problem: string | undefined;
   const payload = concatBytes(Uint8Array.of(0), encodeList(operations, encodeReadOp));

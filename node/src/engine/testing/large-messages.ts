@@ -8,7 +8,7 @@ import { StreamJanitor } from '../../services/streams/maintenance/stream-janitor
 import { newStreamService } from '../../services/streams/streams.ts';
 import { ShardsClient } from '../client/shards-client.ts';
 import type { Engine } from '../engine.ts';
-import type { Mover } from './engine-client.ts';
+import type { ClockDriver } from './engine-client.ts';
 
 const maxMessageBytes = 64 * 2 ** 20;
 const newSha256 = () => createHash('sha256');
@@ -31,7 +31,7 @@ export function servingThread(engine: Engine, coldTier = noColdTier) {
 }
 
 /** Advances time until `work` settles. */
-export async function during<T>(cluster: Mover, work: Promise<T>): Promise<T> {
+export async function during<T>(cluster: ClockDriver, work: Promise<T>): Promise<T> {
   let isOver = false;
   const end = (): void => void (isOver = true);
   work.then(end, end);
@@ -49,7 +49,7 @@ export async function digestOf(pieces: Pieces): Promise<string> {
  * Yields deterministic, incompressible bytes. Before each piece, `onPiece` is called with the number of bytes consumed
  * so far.
  */
-export async function* video(bytes: number, onPiece: (taken: number) => void = () => undefined): Pieces {
+export async function* incompressibleBytes(bytes: number, onPiece: (taken: number) => void = () => undefined): Pieces {
   for (let taken = 0; taken < bytes; taken += 64 * 1024) {
     onPiece(taken);
     yield createHash('shake256', { outputLength: 64 * 1024 })

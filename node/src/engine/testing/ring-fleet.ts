@@ -13,7 +13,7 @@ import type { TestCluster } from './test-cluster.ts';
 /** A node becomes SUSPECT after ten ticks without a heartbeat. */
 const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
 /** The nodes support only feature level 1, so the level is never raised and all cluster events come from the ring. */
-const short: Partial<EngineConfig> = { ring, supportedLevel: 1 };
+const fastRingConfig: Partial<EngineConfig> = { ring, supportedLevel: 1 };
 export const outTicks = 200;
 
 /** A cluster in which a test can stop and start nodes. */
@@ -26,7 +26,7 @@ export class RingFleet {
   }
 
   static async of(nodes: number, more: Partial<EngineConfig> = {}, seed?: number): Promise<RingFleet> {
-    const fleet = new RingFleet(await formedCluster(nodes, { ...short, ...more }, seed));
+    const fleet = new RingFleet(await formedCluster(nodes, { ...fastRingConfig, ...more }, seed));
     await fleet.cluster.run(30);
     return fleet;
   }

@@ -4,7 +4,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { bodyOf, call, kindOf, listAll, namesIn, pattern, putText, textOf } from './object-store-kit.ts';
 import type { ObjectStoreFixture, Stores, StoreTraits } from './object-store-kit.ts';
-import { describeUploadEnds, describeUploads } from './object-upload-contract.ts';
+import { describeUploadCompletion, describeUploads } from './object-upload-contract.ts';
 
 const writers = 12;
 
@@ -28,7 +28,7 @@ export function describeObjectStoreContract(
     describeLists(stores);
     describeDeletes(stores, traits);
     describeUploads(stores);
-    describeUploadEnds(stores, traits);
+    describeUploadCompletion(stores, traits);
   });
 }
 

@@ -6,7 +6,7 @@ import type { ObjectStore, ObjectUpload } from '../object-store.ts';
 import { bodyOf, call, kindOf, listAll, namesIn, pattern, putText, textOf } from './object-store-kit.ts';
 import type { Stores, StoreTraits } from './object-store-kit.ts';
 
-interface Begun {
+interface StartedUpload {
   readonly upload: ObjectUpload;
   readonly partBytes: number;
   readonly parts: readonly Uint8Array[];
@@ -14,7 +14,7 @@ interface Begun {
 }
 
 /** Starts an upload of `count` parts. The last part is shorter than the others. */
-async function begin(store: ObjectStore, name: string, count = 2, seed = 1): Promise<Begun> {
+async function begin(store: ObjectStore, name: string, count = 2, seed = 1): Promise<StartedUpload> {
   const partBytes = Math.max(store.minPartBytes, 1000);
   const lengths = Array.from({ length: count }, (_, i) => (i === count - 1 ? 123 : partBytes));
   const parts = lengths.map((length, i) => pattern(length, seed * 100 + i));
@@ -26,7 +26,7 @@ async function begin(store: ObjectStore, name: string, count = 2, seed = 1): Pro
   };
 }
 
-async function writeAll({ upload, parts }: Begun): Promise<void> {
+async function writeAll({ upload, parts }: StartedUpload): Promise<void> {
   for (const [i, part] of parts.entries()) await upload.writePart(i + 1, part, call);
 }
 
@@ -126,7 +126,7 @@ export function describeUploads(stores: Stores): void {
   });
 }
 
-export function describeUploadEnds(stores: Stores, traits: StoreTraits): void {
+export function describeUploadCompletion(stores: Stores, traits: StoreTraits): void {
   describe('an upload', () => {
     it('never overwrites an existing object', async () => {
       const { store, other } = stores();

@@ -32,11 +32,11 @@ describe.skipIf(!hasOpenssl())('TLS (requires openssl to generate certificates)'
   afterEach(async () => fixture?.close());
 
   /** Starts a server that accepts either the operator's client certificate or a token. */
-  async function start(shown: Pair | undefined) {
+  async function start(clientCertificate: Pair | undefined) {
     fixture = await startGrpc({
       authenticator: newAuthenticator(() => testTokens, true),
       tls: { cert: node.cert, key: node.key, ca: operator.cert, requestCert: true, rejectUnauthorized: false },
-      channel: credentials.createSsl(node.cert, shown?.key, shown?.cert),
+      channel: credentials.createSsl(node.cert, clientCertificate?.key, clientCertificate?.cert),
     });
     return {
       admin: serviceClient(AdminService, fixture.client),

@@ -25,7 +25,7 @@ class FakeExchange implements Exchange<string> {
   isCancelled = false;
   readonly timeoutMs: number;
   readonly actor: Caller;
-  readonly ends: unknown[] = [];
+  readonly outcomes: unknown[] = [];
 
   constructor(timeoutMs = 1000, name = 'app') {
     this.timeoutMs = timeoutMs;
@@ -33,11 +33,11 @@ class FakeExchange implements Exchange<string> {
   }
 
   succeed(outcome: string): void {
-    this.ends.push(outcome);
+    this.outcomes.push(outcome);
   }
 
   fail(error: unknown): void {
-    this.ends.push(error);
+    this.outcomes.push(error);
   }
 }
 
@@ -64,7 +64,7 @@ test('create requests from one event loop turn form one batch, which uses the lo
   expect(calls).toEqual([]);
   await turn();
   expect(calls.map(([rows, options]) => [rows.length, options])).toEqual([[2, { timeoutMs: 3000 }]]);
-  expect(exchanges.map(({ ends }) => ends)).toEqual([['abc'], [failure]]);
+  expect(exchanges.map(({ outcomes }) => outcomes)).toEqual([['abc'], [failure]]);
 });
 
 test('create requests in a batch are grouped by actor, and keep their order within each group', async () => {
@@ -87,7 +87,7 @@ test('a cancelled create request is not executed', async () => {
   disconnected.isCancelled = true;
   await turn();
   expect(calls.map(([rows]) => rows.length)).toEqual([1]);
-  expect([disconnected.ends, waiting.ends]).toEqual([[], ['abc']]);
+  expect([disconnected.outcomes, waiting.outcomes]).toEqual([[], ['abc']]);
   const last = new FakeExchange();
   batcher.add(create, last);
   last.isCancelled = true;
@@ -108,5 +108,5 @@ test('an unexpected exception fails the current batch, but does not affect the n
   isBroken = false;
   batcher.add(create, second);
   await turn();
-  expect([first.ends, second.ends]).toEqual([[defect], ['abc']]);
+  expect([first.outcomes, second.outcomes]).toEqual([[defect], ['abc']]);
 });

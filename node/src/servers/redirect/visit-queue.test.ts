@@ -7,7 +7,7 @@ import type { Visit } from './visit-queue.ts';
 const queueBytes = 64 * 1024;
 const small: Visit = { code: 'a', createRevision: 1, creatorId: 'ann', peerAddress: '', head: 'GET' };
 
-function ends() {
+function newQueuePair() {
   const memory = newVisitMemory(queueBytes);
   const [writer, reader] = [new VisitQueue(memory), new VisitQueue(memory)];
   const add = ({ code, peerAddress, head, ...link }: Visit, start = 0): boolean => {
@@ -27,7 +27,7 @@ test('returns accepted visits intact and in order, and never rejects a visit whi
   });
   fc.assert(
     fc.property(fc.array(fc.option(visit, { freq: 2, nil: undefined }), { size: 'large' }), (steps) => {
-      const { add, reader } = ends();
+      const { add, reader } = newQueuePair();
       const queued: Visit[] = [];
       for (const [i, step] of steps.entries()) {
         if (step === undefined) expect(reader.take()).toEqual(queued.shift());
@@ -39,7 +39,7 @@ test('returns accepted visits intact and in order, and never rejects a visit whi
 });
 
 test('rejects visits while the queue is full, and accepts visits again after a read', () => {
-  const { add, reader } = ends();
+  const { add, reader } = newQueuePair();
   const visit = { ...small, head: 'x'.repeat(1000) };
   const accepted = Array.from({ length: 100 }, () => add(visit)).filter(Boolean).length;
   expect(accepted).toBeLessThan(queueBytes / 1000);
@@ -48,7 +48,7 @@ test('rejects visits while the queue is full, and accepts visits again after a r
 });
 
 test('wakes the reader when a visit arrives', async () => {
-  const { add, reader } = ends();
+  const { add, reader } = newQueuePair();
   const waiting = reader.whenReadable().then(() => reader.take());
   await Promise.resolve();
   add(small);

@@ -12,12 +12,12 @@ import type { CheckScope, StoreReport } from './check-object-store.ts';
 
 const minPartBytes = 1000;
 
-interface Setting {
+interface Fixture {
   readonly bucket: MemoryBucket;
   readonly store: ObjectStore;
 }
 
-function conforming(): Setting {
+function conforming(): Fixture {
   const bucket = new MemoryBucket();
   return { bucket, store: new SimObjectStore({ bucket, clock: systemClock, timers: systemTimers, minPartBytes }) };
 }
@@ -81,7 +81,7 @@ describe.each<CheckScope>(['short', 'full'])('the %s check of a correct store', 
 
 const bodyless = { timeoutMs: 1000 };
 
-type Break = (setting: Setting) => ObjectStore;
+type Break = (setting: Fixture) => ObjectStore;
 
 const overwrites: Break = ({ bucket, store }) =>
   changed(store, {
@@ -190,9 +190,10 @@ const remembersObjects: Break = ({ store }) => {
   });
 };
 
-const listsArePast: Break = ({ bucket, store }) => changed(store, { list: async (query) => bucket.list(query, 1) });
+const returnsStaleListings: Break = ({ bucket, store }) =>
+  changed(store, { list: async (query) => bucket.list(query, 1) });
 
-const pagesLoseTheirLast: Break = ({ store }) =>
+const dropsLastObjectOfPage: Break = ({ store }) =>
   changed(store, {
     list: async (query, options) => {
       const page = await store.list(query, options);
@@ -200,7 +201,7 @@ const pagesLoseTheirLast: Break = ({ store }) =>
     },
   });
 
-const foldsLetters: Break = ({ store }) =>
+const lowercasesNames: Break = ({ store }) =>
   changed(store, { put: async (name, body, options) => store.put(name.toLowerCase(), body, options) });
 
 const ignoresChecksums: Break = ({ store }) =>
@@ -229,9 +230,9 @@ describe('a store that violates a guarantee', () => {
     ['range reads return the whole object', ignoresRanges, 'ranges'],
     ['a cache keeps reporting a new object as missing', remembersAbsence, 'read-after-write'],
     ['a cache returns outdated objects', remembersObjects, 'read-after-write'],
-    ['listings are stale', listsArePast, 'list-after-write'],
-    ['pagination skips an object', pagesLoseTheirLast, 'pages'],
-    ['object names are converted to lowercase', foldsLetters, 'names'],
+    ['listings are stale', returnsStaleListings, 'list-after-write'],
+    ['pagination skips an object', dropsLastObjectOfPage, 'pages'],
+    ['object names are converted to lowercase', lowercasesNames, 'names'],
   ])('the full check reports "unsafe" if %s', async (_, breakIt, id) => {
     const setting = conforming();
     const report = await check(breakIt(setting));
@@ -258,7 +259,7 @@ describe('a store that violates a guarantee', () => {
     ['uploads overwrite objects', completionReplaces],
     ['range reads are off by one byte', rangesAreOffByOne],
     ['a cache keeps reporting a new object as missing', remembersAbsence],
-    ['listings are stale', listsArePast],
+    ['listings are stale', returnsStaleListings],
   ])('the short check reports "unsafe" if %s', async (_, breakIt) => {
     expect((await check(breakIt(conforming()), 'short')).verdict).toBe('unsafe');
   });

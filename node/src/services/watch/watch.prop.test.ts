@@ -170,7 +170,7 @@ function failOnce(shard: ShardId): Action {
 }
 
 /** Delays some read responses, so they arrive out of order with stale data. */
-function withOvertaking(shards: FakeShards, time: FakeTime): Shards {
+function withReorderedReads(shards: FakeShards, time: FakeTime): Shards {
   let reads = 0;
   return {
     map: () => shards.map(),
@@ -192,7 +192,7 @@ function newWorld() {
   const time = new FakeTime();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
-  const watches = newWatchService({ ...dependencies, shards: withOvertaking(shards, time) });
+  const watches = newWatchService({ ...dependencies, shards: withReorderedReads(shards, time) });
   const client = new WatchingClient();
   const connect = (): void => client.connect(watches, interest);
   const kv = newKvService(dependencies);

@@ -40,8 +40,8 @@ describe('environmentProxy', () => {
     ['[2001:db8::1]:443', 'https://[2001:db8::1]:6443', false],
     ['1', 'https://10.0.0.1', false],
     [',', 'https://api.example', false],
-  ])('with NO_PROXY=%s, decides whether %s bypasses the proxy (expected: %s)', (exceptions, server, isLeftOut) => {
+  ])('with NO_PROXY=%s, decides whether %s bypasses the proxy (expected: %s)', (exceptions, server, isBypassed) => {
     const env = { HTTPS_PROXY: proxy, NO_PROXY: exceptions };
-    expect(environmentProxy(server, env)).toBe(isLeftOut ? undefined : proxy);
+    expect(environmentProxy(server, env)).toBe(isBypassed ? undefined : proxy);
   });
 });

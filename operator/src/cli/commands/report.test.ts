@@ -44,7 +44,7 @@ async function secret(name: string, data: Readonly<Record<string, string>>): Pro
 }
 
 /** Returns all known secrets, each in every encoding in which it might appear in a log. */
-function careless(): string {
+function encodedSecrets(): string {
   const known = [adminToken, seeds.s3Id, seeds.s3Key, seeds.ownToken, seeds.registry];
   return known.flatMap((one) => [one, Buffer.from(one).toString('base64'), encodeURIComponent(one)]).join(' ');
 }
@@ -69,7 +69,7 @@ beforeAll(async () => {
   const token = await scene.kubectl.get(resources.secret, { namespace, name: 'links-admin-token' }, never);
   const found = token as { readonly stringData?: { token: string }; readonly data?: { token: string } } | undefined;
   adminToken = found?.stringData?.token ?? Buffer.from(found?.data?.token ?? '', 'base64').toString('utf8');
-  const note = `${careless()} Authorization: Bearer ${seeds.bearer}`;
+  const note = `${encodedSecrets()} Authorization: Bearer ${seeds.bearer}`;
   // Also put secrets on the cluster object: in an annotation and in kubectl's last-applied configuration.
   await scene.want(
     {},

@@ -86,7 +86,7 @@ export class World {
     if (action.kind === 'setReplicas') this.replicas = action.replicas;
     else if (action.kind === 'deletePod') {
       const pod = [...this.pods.values()].find(({ uid }) => uid === action.version.uid);
-      if (pod !== undefined) this.#take(pod);
+      if (pod !== undefined) this.#terminatePod(pod);
     } else if (action.kind === 'deleteClaim') {
       const claim = [...this.claims.values()].find(({ uid }) => uid === action.version.uid);
       if (claim !== undefined) claim.isDeleting = true;
@@ -107,8 +107,8 @@ export class World {
   step(): void {
     const moves = [
       () => this.#pods(),
-      () => this.#starts(),
-      () => this.#ends(),
+      () => this.#startOnePod(),
+      () => this.#finishOneDeletion(),
       () => this.cluster.drain(),
       () => this.cluster.elect(),
     ];
@@ -124,18 +124,18 @@ export class World {
     pod.isStopped = true;
     pod.problem = 'CrashLoopBackOff';
     pod.startsIn = 3;
-    this.#silence(pod);
+    this.#markNodeDown(pod);
   }
 
-  #silence({ ordinal }: Pod): void {
+  #markNodeDown({ ordinal }: Pod): void {
     const claim = this.claims.get(ordinal);
     for (const node of this.cluster.nodes) if (node.id === claim?.data) node.liveness = 'down';
   }
 
-  #take(pod: Pod): void {
+  #terminatePod(pod: Pod): void {
     pod.isDeleting = true;
     pod.isReady = false;
-    this.#silence(pod);
+    this.#markNodeDown(pod);
   }
 
   /** Runs one step of the StatefulSet controller. */
@@ -167,7 +167,7 @@ export class World {
       return;
     }
     const above = [...this.pods.values()].find((pod) => pod.ordinal >= replicas && !pod.isDeleting);
-    if (above !== undefined) this.#take(above);
+    if (above !== undefined) this.#terminatePod(above);
   }
 
   #newClaim(ordinal: number): Claim {
@@ -185,7 +185,7 @@ export class World {
     return { uid, resourceVersion: '1', name: `data-${this.#name}-${ordinal}`, ordinal, ...size, ...state };
   }
 
-  #starts(): void {
+  #startOnePod(): void {
     for (const pod of this.pods.values()) {
       if (pod.isReady || pod.isDeleting || this.bad.has(pod.templateHash) || pod.startsIn-- > 0) continue;
       const claim = defined(this.claims.get(pod.ordinal), 'the volume claim of the pod');
@@ -200,7 +200,7 @@ export class World {
     }
   }
 
-  #ends(): void {
+  #finishOneDeletion(): void {
     for (const pod of this.pods.values()) {
       if (!pod.isDeleting) continue;
       this.pods.delete(pod.ordinal);

@@ -56,7 +56,7 @@ function optionalRig(serves: () => boolean) {
     running,
     stopping,
     notified,
-    questions: () => probes,
+    discoveryCalls: () => probes,
     isSettled: () => isSettled,
   };
 }
@@ -68,8 +68,8 @@ test('does not watch a kind that is not installed, and repeats discovery periodi
   expect(rig.informer.absence).toBe('the Widget CRD (test.dev/v1) is not installed');
   expect(rig.informer.list()).toEqual([]);
   await rig.clock.advance(60 * minuteMs);
-  expect(rig.questions()).toBeGreaterThan(8);
-  expect(rig.questions()).toBeLessThan(16);
+  expect(rig.discoveryCalls()).toBeGreaterThan(8);
+  expect(rig.discoveryCalls()).toBeLessThan(16);
   expect(lists(rig)).toBe(0);
 });
 

@@ -18,7 +18,7 @@ const firstPauseMs = 5;
 const maxPauseMs = 1_000_000;
 
 /** The backoff after a rejected pod creation. It ends early if the set or one of its pods changes. */
-interface Pause {
+interface Backoff {
   readonly failures: number;
   readonly untilMs: number;
   readonly seen: string;
@@ -29,7 +29,7 @@ export class StatefulSetController implements Controller {
   readonly name = 'stateful-sets';
   readonly #client: CoreClient;
   readonly #onDeleteFinishes: boolean;
-  readonly #pauses = new Map<string, Pause>();
+  readonly #pauses = new Map<string, Backoff>();
 
   constructor(core: Core, options: { readonly onDeleteFinishes: boolean }) {
     this.#client = new CoreClient(core, 'kube-controller-manager');

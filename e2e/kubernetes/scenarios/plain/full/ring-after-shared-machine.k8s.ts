@@ -12,7 +12,11 @@ scenario(
   async (world) => {
     const { namespace, provider } = world;
     const { spec: objectStore } = await world.objectStoreSpec();
-    const cluster = await world.request({ replicas: 5, objectStore, scheduling: { zoneLabel: 'example.com/no-zone' } });
+    const cluster = await world.createWithoutWaiting({
+      replicas: 5,
+      objectStore,
+      scheduling: { zoneLabel: 'example.com/no-zone' },
+    });
     await cluster.untilConverged(stepMs);
     await using load = await world.load(cluster, { visitors: 1, pauseMs: 200 });
     await cluster.requestUpload();

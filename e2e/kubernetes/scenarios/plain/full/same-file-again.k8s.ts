@@ -29,7 +29,7 @@ scenario(
     const claims = async () => world.objects.list(kinds.claims, namespace, cluster.selector);
     await eventually('the volumes to be deleted', async () => (await claims()).length === 0, goneMs);
 
-    const again = await world.request({ objectStore: spec });
+    const again = await world.createWithoutWaiting({ objectStore: spec });
     await again.until(
       'the status to explain how to restore the links',
       (seen) =>

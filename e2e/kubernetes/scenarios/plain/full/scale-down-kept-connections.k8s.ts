@@ -15,7 +15,7 @@ scenario(
   'a scale-down causes no errors for clients that use keep-alive connections',
   { limitMs: 900_000 },
   async (world) => {
-    const cluster = await world.request({
+    const cluster = await world.createWithoutWaiting({
       replicas: 4,
       resources: { requests: { cpu: '50m', memory: '1Gi' }, limits: { memory: '512Mi' } },
     });

@@ -9,8 +9,8 @@ scenario(
   { limitMs: 420_000 },
   async (world) => {
     const { quota = {} } = world.provider;
-    await world.limit({ ...quota, pods: '2' });
-    const cluster = await world.request();
+    await world.setQuota({ ...quota, pods: '2' });
+    const cluster = await world.createWithoutWaiting();
     const words = `exceeded quota: ${quotaName}, requested: pods=1, used: pods=2, limited: pods=2`;
     await cluster.until(
       'the status to name the quota',
@@ -21,7 +21,7 @@ scenario(
     );
     expect(await cluster.condition('Degraded')).toMatchObject({ status: 'True', reason: 'PodRefused' });
     await world.timed('startup of the third pod after the quota is raised', async () => {
-      await world.limit(quota);
+      await world.setQuota(quota);
       await cluster.untilConverged(180_000);
     });
   },

@@ -4,7 +4,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import { encodeIndexRow, indexTombstone } from '../../statemachine/rows/index-row.ts';
 import { creatorIndexSuffix, expiryIndexSuffix, namespaces, shardStateKey } from '../../statemachine/rows/keys.ts';
-import { deadRow, kvRow, linkRow, plausibleLinks, rowKey } from '../testing/state-rows.ts';
+import { linkTombstoneRow, kvRow, linkRow, plausibleLinks, rowKey } from '../testing/state-rows.ts';
 import { describeStateRow } from './describe-state-row.ts';
 
 const [link] = plausibleLinks(1);
@@ -17,7 +17,7 @@ describe('describeStateRow', () => {
   it.each([
     ['a link', linkRow({ ...link, revision: 9, expiresAtMs: undefined }), { revision: 9, tombstone: false }],
     ['a link that expires', linkRow({ ...link, revision: 9, expiresAtMs: 5 }), { revision: 9, expiresAtMs: 5 }],
-    ['a link tombstone', deadRow('x', 8, 1), { revision: 8, expiresAtMs: undefined, tombstone: true }],
+    ['a link tombstone', linkTombstoneRow('x', 8, 1), { revision: 8, expiresAtMs: undefined, tombstone: true }],
     ['a key-value pair', kvRow(key, key, 7), { revision: 7, expiresAtMs: undefined, tombstone: false }],
     ['a deleted key-value pair', kvRow(key, undefined, 6), { revision: 6, tombstone: true }],
     ['an index row', { key: byCreator, value: encodeIndexRow(utf8('abc')) }, { revision: 77, tombstone: false }],

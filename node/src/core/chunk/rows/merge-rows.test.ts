@@ -6,7 +6,7 @@ import { indexTombstone } from '../../statemachine/rows/index-row.ts';
 import { creatorIndexSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { codec, sortedRows } from '../testing/chunks.ts';
-import { deadRow, kvRow, linkRow, plausibleLinks, rowKey, stateRows } from '../testing/state-rows.ts';
+import { linkTombstoneRow, kvRow, linkRow, plausibleLinks, rowKey, stateRows } from '../testing/state-rows.ts';
 import { describeStateRow } from './describe-state-row.ts';
 import { mergeRows } from './merge-rows.ts';
 import type { MergeOptions, SortedRows } from './merge-rows.ts';
@@ -101,7 +101,7 @@ describe('a merge', () => {
   });
 
   it('never drops the tombstone of a link', async () => {
-    const dead = deadRow('gone', 7, 1_000);
+    const dead = linkTombstoneRow('gone', 7, 1_000);
     const merged = await merge([[dead], [link('gone', 3)]], () => true);
     expect(merged).toEqual({ rows: [dead], dropped: [link('gone', 3)] });
   });

@@ -6,7 +6,7 @@ import { defaultChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { buildChunk } from './chunks.ts';
 import type { BuiltChunk } from './chunks.ts';
-import { deadRow, kvRow, linkRow, rowKey } from './state-rows.ts';
+import { linkTombstoneRow, kvRow, linkRow, rowKey } from './state-rows.ts';
 
 const createdAtMs = Date.UTC(2026, 0, 1);
 
@@ -26,7 +26,7 @@ export const exampleRows: readonly ChunkRow[] = [
     createRevision: 1,
     revision: 1,
   }),
-  deadRow('0000000b', 3, createdAtMs),
+  linkTombstoneRow('0000000b', 3, createdAtMs),
   {
     key: rowKey(namespaces.linkByCreator, creatorIndexSuffix(utf8('ann'), 1)),
     value: encodeIndexRow(utf8('0000000a')),

@@ -4,7 +4,7 @@ import { defaultChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { buildChunk, sortedRows } from './chunks.ts';
 import type { BuiltChunk } from './chunks.ts';
-import { deadRow, kvRow, plausibleLinks, rowsOfLinks } from './state-rows.ts';
+import { linkTombstoneRow, kvRow, plausibleLinks, rowsOfLinks } from './state-rows.ts';
 
 /**
  * The path of a chunk that uses every feature of the format: all namespaces, tombstones, dictionaries, a timeline and
@@ -18,8 +18,8 @@ export const goldenZstd = '1.5.7';
 export function goldenRows(): ChunkRow[] {
   return sortedRows([
     ...rowsOfLinks(plausibleLinks(250, 42)),
-    deadRow('dead0000', 300, Date.UTC(2026, 5, 1)),
-    deadRow('Gone-for-good', 301, Date.UTC(2026, 5, 2)),
+    linkTombstoneRow('dead0000', 300, Date.UTC(2026, 5, 1)),
+    linkTombstoneRow('Gone-for-good', 301, Date.UTC(2026, 5, 2)),
     { key: Uint8Array.of(0x10, 0x7a, 0x7a), value: Uint8Array.of(1, 0, 5, 0, 0x85, 0, 0, 1, 0x61, 1, 0x62) },
     ...Array.from({ length: 80 }, (_, i) => kvRow(utf8(`settings/team-${i}/locale`), localeOf(i), 400 + i)),
   ]);

@@ -20,7 +20,7 @@ export function linkRow(link: Link): ChunkRow {
   return { key: rowKey(namespaces.link, linkSuffix(link.code)), value: encodeLiveLink(link) };
 }
 
-export function deadRow(code: string, revision: number, timeMs: number): ChunkRow {
+export function linkTombstoneRow(code: string, revision: number, timeMs: number): ChunkRow {
   const value = encodeDeadLink({ reason: 'deleted', revision, timeMs });
   return { key: rowKey(namespaces.link, linkSuffix(code)), value };
 }
@@ -131,7 +131,9 @@ export const linkRows: fc.Arbitrary<ChunkRow[]> = fc
       { weight: 4, arbitrary: link.map(linkRow) },
       {
         weight: 1,
-        arbitrary: fc.tuple(code, number, number).map(([name, revision, time]) => deadRow(name, revision, time)),
+        arbitrary: fc
+          .tuple(code, number, number)
+          .map(([name, revision, time]) => linkTombstoneRow(name, revision, time)),
       },
     ),
     { maxLength: 60 },

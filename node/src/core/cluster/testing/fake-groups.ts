@@ -24,7 +24,7 @@ export class FakeGroups {
   readonly leaders = new Map<number, number>();
   readonly history: string[] = [];
   readonly silent = new Set<NodeId>();
-  readonly unheard = new Set<NodeId>();
+  readonly noHeartbeatYet = new Set<NodeId>();
   /** Nodes whose disks are full. */
   readonly full = new Set<NodeId>();
   /** Nodes that count as ALIVE, although their replicas do not respond to the leaders. */
@@ -67,7 +67,7 @@ export class FakeGroups {
   }
 
   /** Marks the node as silent and OUT. Each group that the node led elects another leader. */
-  lose(id: NodeId): void {
+  failAndMarkOut(id: NodeId): void {
     this.silent.add(id);
     this.state = applyMetaCommand(this.state, { type: 'markOut', nodeId: id, ringEpoch: this.map.ringEpoch }).state;
     for (const shard of this.shards()) {
@@ -80,7 +80,7 @@ export class FakeGroups {
   liveness(): ClusterLiveness {
     const nodes = this.map.nodes.map(({ id, isOut }) => {
       const isSilent = this.silent.has(id);
-      const hasHeartbeat = !isSilent && !this.unheard.has(id);
+      const hasHeartbeat = !isSilent && !this.noHeartbeatYet.has(id);
       const heartbeats = { silentMs: isSilent ? 100_000 : 0, steadyMs: hasHeartbeat ? 100_000 : 0, hasHeartbeat };
       return {
         id,

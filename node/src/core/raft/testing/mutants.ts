@@ -154,7 +154,7 @@ function lateHeartbeatResponses(cluster: Cluster): void {
 /**
  * Replica 2 has replaced replica 1 as leader, but replica 1 has not noticed. Replica 3 then sends a read to replica 1.
  */
-function readBesideDeposedLeader(cluster: Cluster): void {
+function readAtDeposedLeader(cluster: Cluster): void {
   elect(cluster, 1, everywhere);
   elect(cluster, 2, among(2, 3));
   cluster.propose(cluster.node(2));
@@ -256,7 +256,7 @@ export const mutants: readonly Mutant[] = [
         },
       },
     }),
-    run: readBesideDeposedLeader,
+    run: readAtDeposedLeader,
   },
   {
     name: 'a leader that reads under a lease that may have expired',

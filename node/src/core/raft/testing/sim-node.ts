@@ -113,8 +113,8 @@ export class SimNode {
     this.#guard(() => {
       while (raw.hasReady()) {
         const ready = raw.ready();
-        if (this.#options.config.asyncStorageWrites === true) this.#take(raw, ready);
-        else this.#takeSync(raw, ready);
+        if (this.#options.config.asyncStorageWrites === true) this.#handleReady(raw, ready);
+        else this.#handleReadySync(raw, ready);
       }
       this.#options.checker.observe({ id: this.id, status: raw.basicStatus(), log: this.mirror });
     });
@@ -137,8 +137,8 @@ export class SimNode {
     this.#respond(message);
   }
 
-  #take(raw: RawNode, ready: Ready): void {
-    this.#show(raw, ready);
+  #handleReady(raw: RawNode, ready: Ready): void {
+    this.#reportToChecker(raw, ready);
     for (const message of ready.messages) {
       if (message.to === localApplyThread) this.applies.push(message);
       else if (message.to !== localAppendThread) this.#send(message);
@@ -147,8 +147,8 @@ export class SimNode {
   }
 
   /** Does all work of a Ready at once, like a driver without storage threads. */
-  #takeSync(raw: RawNode, ready: Ready): void {
-    this.#show(raw, ready);
+  #handleReadySync(raw: RawNode, ready: Ready): void {
+    this.#reportToChecker(raw, ready);
     const write = newMessage('MsgStorageAppend', localAppendThread);
     this.#write({ ...write, ...ready.hardState, entries: ready.entries, snapshot: ready.snapshot });
     for (const message of ready.messages) this.#send(message);
@@ -158,7 +158,7 @@ export class SimNode {
   }
 
   /** Reports the log entries and reads of a Ready to the checker. */
-  #show(raw: RawNode, ready: Ready): void {
+  #reportToChecker(raw: RawNode, ready: Ready): void {
     const { checker } = this.#options;
     for (const read of ready.readStates) checker.readServed(this.id, read);
     if (ready.snapshot !== undefined) {

@@ -48,7 +48,7 @@ function rowsOf({ memory, state }: TestShard) {
   return structuredClone({ rows, revision: state.revision, generations: state.generations });
 }
 
-function goToChunks(shard: TestShard): void {
+function moveToChunk(shard: TestShard): void {
   shard.seal();
   retireOldest(shard);
 }
@@ -63,7 +63,7 @@ function filled(isCold: boolean): TestShard {
     appendStream(log, ['old'], { producer: { id: 'p', epoch: 0, sequence: 0 } }),
     changeStream(log, 'fence', { text: 'mine' }),
   );
-  if (isCold) goToChunks(shard);
+  if (isCold) moveToChunk(shard);
   expect(shard.coldLinks()).toEqual(isCold ? ['hello'] : []);
   return shard;
 }
@@ -133,7 +133,7 @@ describe.each([
     const command = change(appendStream('{hello}.new', ['half']), kvPut('hello', 'new', { ifRevision: 2 }));
     const checked = shard.coldChecked(command);
     shard.apply(shard.coldChecked(kvPut('filler', '')));
-    goToChunks(shard);
+    moveToChunk(shard);
     const before = rowsOf(shard);
     expect(shard.apply(checked)).toEqual({ kind: 'lookAgain' });
     expect(rowsOf(shard)).toEqual(before);

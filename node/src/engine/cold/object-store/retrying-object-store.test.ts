@@ -30,7 +30,7 @@ describeObjectStoreContract('RetryingObjectStore', async () => {
 const owner = { isAlive: true, pausedUntilUs: 0, failed: (error: unknown) => expect(error).toBeUndefined() };
 
 /** Creates retrying object stores that share one bucket and run in virtual time. */
-class Setting {
+class StoreFixture {
   readonly world: World;
   readonly bucket = new MemoryBucket();
   /** The operations that reached the bucket, in order. */
@@ -92,7 +92,7 @@ describe('a put', () => {
   it.each<ObjectFault>(['timeoutBefore', 'timeoutAfter', 'torn', 'lostResponse', 'throttled', 'conflict'])(
     'is retried after the fault %s, and returns "created"',
     async (fault) => {
-      const setting = new Setting();
+      const setting = new StoreFixture();
       expect(await setting.settle(setting.scripted(fault).put('a', body, call))).toBe('created');
       expect(setting.bucket.get('a')).toEqual(body);
       expect(setting.calls.filter((operation) => operation === 'put')).toHaveLength(2);
@@ -100,7 +100,7 @@ describe('a put', () => {
   );
 
   it('returns "created" if the "exists" error was caused by a duplicate of its own request', async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     expect(await setting.settle(setting.scripted('existsAfterOwn').put('a', body, call))).toBe('created');
     expect(setting.calls).toEqual(['put', 'head', 'get']);
   });
@@ -109,7 +109,7 @@ describe('a put', () => {
     'returns "exists" if another writer has created the object (injected fault: %s)',
     async (fault) => {
       for (const theirs of [other, utf8('mind')]) {
-        const setting = new Setting();
+        const setting = new StoreFixture();
         setting.bucket.put('a', theirs, 0);
         expect(await setting.settle(setting.scripted(fault).put('a', body, call))).toBe('exists');
         expect(setting.bucket.get('a')).toEqual(theirs);
@@ -118,7 +118,7 @@ describe('a put', () => {
   );
 
   it('fails as unavailable if it cannot read the existing object', async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     setting.bucket.put('a', utf8('mind'), 0);
     const outage = Array.from({ length: 20 }, (): ObjectFault => 'torn');
     const outcome = await setting.settle(setting.scripted(undefined, ...outage).put('a', body, call));
@@ -127,7 +127,7 @@ describe('a put', () => {
 });
 
 describe('an upload', () => {
-  async function upload(setting: Setting, faults: readonly (ObjectFault | undefined)[], theirs?: Uint8Array) {
+  async function upload(setting: StoreFixture, faults: readonly (ObjectFault | undefined)[], theirs?: Uint8Array) {
     const store = setting.scripted(undefined, undefined, undefined, ...faults);
     const begun = await setting.settle(store.startUpload('a', { ...call, partBytes: 3 }));
     if (begun instanceof ObjectStoreError) throw begun;
@@ -140,7 +140,7 @@ describe('an upload', () => {
   it.each<ObjectFault>(['timeoutAfter', 'lostResponse', 'existsAfterOwn', 'timeoutBefore', 'conflict'])(
     'returns "created" even if the request to complete it hits the fault %s',
     async (fault) => {
-      const setting = new Setting();
+      const setting = new StoreFixture();
       const begun = await upload(setting, [fault]);
       expect(await setting.settle(begun.complete(call))).toBe('created');
       expect(setting.bucket.get('a')).toEqual(body);
@@ -150,7 +150,7 @@ describe('an upload', () => {
   it.each([other, utf8('mind'), utf8('find')])(
     'returns "exists" if another writer has created the object (%s)',
     async (theirs) => {
-      const setting = new Setting();
+      const setting = new StoreFixture();
       const begun = await upload(setting, ['lostResponse'], theirs);
       expect(await setting.settle(begun.complete(call))).toBe('exists');
       expect(setting.bucket.get('a')).toEqual(theirs);
@@ -158,7 +158,7 @@ describe('an upload', () => {
   );
 
   it('returns "gone" if it is completed after it was aborted', async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     const begun = await upload(setting, []);
     setting.bucket.abortUploads({ prefix: '', startedBeforeMs: 1e15 });
     expect(await setting.settle(begun.complete(call))).toBe('gone');
@@ -166,7 +166,7 @@ describe('an upload', () => {
   });
 
   it('of a large object may take longer to complete than the request timeout', { tags: ['slow'] }, async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     const store = setting.open({
       next: (operation) => ({ delayMs: operation === 'complete' ? 90_000 : 10, fault: undefined }),
     });
@@ -178,7 +178,7 @@ describe('an upload', () => {
   });
 
   it('retries a part until it is stored', async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     const store = setting.scripted('lostResponse', 'torn', 'timeoutAfter', 'throttled');
     const begun = await setting.settle(store.startUpload('a', { ...call, partBytes: 10 }));
     if (begun instanceof ObjectStoreError) throw begun;
@@ -192,14 +192,14 @@ describe('retry attempts', () => {
   const torn = (count: number): ObjectFault[] => Array.from({ length: count }, () => 'torn');
 
   it('are limited, and the error reports their number', async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     const outcome = await setting.settle(setting.scripted(...torn(99)).head('a', call));
     expect(outcome).toMatchObject({ kind: 'unavailable', message: expect.stringContaining('(attempt 6)') });
     expect(setting.calls).toHaveLength(usualRetryPolicy.maxAttempts);
   });
 
   it("and their backoff delays stop at the call's deadline", async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     expect(await setting.settle(setting.scripted(...torn(99)).head('a', { timeoutMs: 300 }))).toMatchObject({
       kind: 'unavailable',
     });
@@ -216,7 +216,7 @@ describe('retry attempts', () => {
       faults: readonly (ObjectFault | undefined)[],
       run: (store: RetryingObjectStore) => Promise<unknown>,
     ): Promise<number> => {
-      const setting = new Setting();
+      const setting = new StoreFixture();
       setting.bucket.put('a', new Uint8Array(size), 0);
       await setting.settle(run(setting.scripted(...faults)));
       return setting.nowMs;
@@ -236,7 +236,7 @@ describe('retry attempts', () => {
 
   it('back off exponentially with jitter', async () => {
     const pauses = async (seed: number): Promise<number[]> => {
-      const setting = new Setting(seed);
+      const setting = new StoreFixture(seed);
       const at: number[] = [];
       const store = setting.open({
         next: () => {
@@ -257,7 +257,7 @@ describe('retry attempts', () => {
   });
 
   it('stop after a permanent failure', async () => {
-    const setting = new Setting();
+    const setting = new StoreFixture();
     setting.bucket.put('a/b', body, 0);
     expect(await setting.settle(setting.scripted().put('a', body, call))).toMatchObject({ kind: 'invalid' });
     expect(setting.calls).toEqual(['put']);
@@ -274,7 +274,7 @@ describe('under random faults', () => {
   it('at most one writer creates a given object, and each writer is told the correct outcome', async () => {
     const counts = { created: 0, exists: 0, failed: 0 };
     for (let seed = 1; seed <= 150; seed++) {
-      const setting = new Setting(seed);
+      const setting = new StoreFixture(seed);
       const faults = new SeededFaults(setting.world.random('faults'), rates);
       const bodies = [1, 2, 3].map((writer) => utf8(`the body of writer ${writer}`));
       const runs = bodies.map(async (mine, i) => {

@@ -37,7 +37,7 @@ const exitCommands: Readonly<Record<Stage, readonly Command['type'][]>> = {
 };
 
 /** The data that stopped nodes leave behind. */
-export interface Left {
+export interface StoppedClusterState {
   readonly platters: readonly FakePlatter[];
   readonly bucket: MemoryBucket;
   readonly links: number;
@@ -65,7 +65,7 @@ export class LifecycleCluster {
   }
 
   /** Starts three nodes that reuse the disks and the bucket of a stopped cluster. */
-  static async open(left: Left, onStep: TestVolumes['onStep']): Promise<LifecycleCluster> {
+  static async open(left: StoppedClusterState, onStep: TestVolumes['onStep']): Promise<LifecycleCluster> {
     const { links, bucket } = left;
     const platters = left.platters.map((platter) => platter.fork());
     const options = { nodes: 3, bucket, platters, onStep, config: { compactEntries } };
@@ -190,7 +190,7 @@ export class LifecycleCluster {
   }
 
   /** Stops all nodes gracefully. */
-  async end(): Promise<Left> {
+  async end(): Promise<StoppedClusterState> {
     const { cluster, bucket } = this.chunks;
     for (const i of cluster.engines.keys()) await cluster.stop(i);
     return { platters: cluster.platters, bucket, links: this.#links };

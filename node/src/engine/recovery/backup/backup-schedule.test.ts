@@ -165,16 +165,16 @@ it('keeps the newest cluster manifests and the last manifest of the previous day
   const epochs = (): number[] =>
     chunks.objects('/manifests/cluster/').map((name) => Number(/(\d+)\.json$/.exec(name)?.[1]));
   const published: number[] = [];
-  const isNextDay = 24;
+  const nextDayIndex = 24;
   for (let i = 0; i < 48; i++) {
     const before = epochs().at(-1) ?? 0;
     const node = { ...engine.self.current, weight: 101 + i };
     // Advances the clock from 22:15 to after midnight.
-    if (i === isNextDay) chunks.cluster.nowMs += 2 * 60 * 60_000;
+    if (i === nextDayIndex) chunks.cluster.nowMs += 2 * 60 * 60_000;
     const proposed = engine.member.driver.propose({ type: 'putNode', node });
     await chunks.until('the new cluster map reaches the object store', () => (epochs().at(-1) ?? 0) > before);
     await proposed;
     published.push(epochs().at(-1) ?? 0);
   }
-  expect(epochs()).toEqual(published.slice(isNextDay - 1));
+  expect(epochs()).toEqual(published.slice(nextDayIndex - 1));
 });

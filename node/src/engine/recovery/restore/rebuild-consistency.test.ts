@@ -11,7 +11,7 @@ import type { CommandResult } from '../../../core/statemachine/results/command-r
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { Engine } from '../../engine.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
-import type { Mover } from '../../testing/engine-client.ts';
+import type { ClockDriver } from '../../testing/engine-client.ts';
 import { getDocument, listSequence } from '../backup/documents.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
@@ -39,7 +39,7 @@ const merges = { maxCandidates: 2, targetBytes: 4000 };
 type Seen = readonly string[];
 
 /** Returns a `Mover` that advances the cluster but does not run the chunk drivers. */
-function resting(chunks: ChunkCluster): Mover {
+function resting(chunks: ChunkCluster): ClockDriver {
   return { until: async (what, done) => chunks.untilAtRest(what, done) };
 }
 

@@ -118,7 +118,7 @@ it.each([
  * Stores a large message, which is read back in pages. Runs `action` when the second page is read. Returns a function
  * that reports how many pages have been read.
  */
-async function whileItIsRead(action: () => unknown): Promise<() => number> {
+async function onSecondPageRead(action: () => unknown): Promise<() => number> {
   await fixture.request('PUT', 'a', { headers: { ...binary, 'stream-closed': 'true' }, body: Buffer.alloc(8 * mib) });
   const read = fixture.shards.read.bind(fixture.shards);
   let pages = 0;
@@ -132,14 +132,14 @@ async function whileItIsRead(action: () => unknown): Promise<() => number> {
 const largeReads = ['a', 'a?offset=-1&live=long-poll', 'a?offset=-1&live=sse'];
 
 it.each(largeReads)('a read of a large message is aborted when the token is revoked: %s', async (path) => {
-  const pages = await whileItIsRead(fixture.forbid);
+  const pages = await onSecondPageRead(fixture.forbid);
   await expect(bytesOf(path)).rejects.toThrow('terminated');
   expect(pages()).toBe(2);
 });
 
 it.each(largeReads)('a read of a large message stops when the client disconnects: %s', async (path) => {
   const client = new AbortController();
-  const pages = await whileItIsRead(async () => {
+  const pages = await onSecondPageRead(async () => {
     client.abort();
     await once(defined(handle.mock.lastCall, 'request')[0].response, 'close');
   });

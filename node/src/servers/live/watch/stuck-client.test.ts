@@ -59,7 +59,7 @@ class StuckClient {
    * Resumes reading, and waits for the first bookmark that follows a change to `key`. Returns a map from each key to
    * the first letter of its latest value.
    */
-  async valuesOnce(key: string): Promise<ReadonlyMap<string, string>> {
+  async resumeUntilChanged(key: string): Promise<ReadonlyMap<string, string>> {
     this.#isStuck = false;
     this.#socket.resume();
     const isNotified = (): boolean => {
@@ -123,7 +123,7 @@ it(
 it('a paused client receives the current state once it resumes', { tags: ['slow'] }, async () => {
   const { live, stuck } = await startStuck(2);
   await live.kv.put({ key: utf8('kend'), value: utf8('end') }, { timeoutMs: 5000 });
-  for (const known of await Promise.all(stuck.map(async (client) => client.valuesOnce('kend'))))
+  for (const known of await Promise.all(stuck.map(async (client) => client.resumeUntilChanged('kend'))))
     expect(keys.filter((key) => known.get(key) !== sweeps.at(-1))).toEqual([]);
   for (const client of stuck) client.close();
   await live.server.close();

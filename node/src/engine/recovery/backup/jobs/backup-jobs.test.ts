@@ -15,7 +15,7 @@ import type { TestBackups } from '../../../cold/testing/backup-ports.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { engineAt } from '../../../testing/engine-client.ts';
-import { digestOf, during, video, servingThread } from '../../../testing/large-messages.ts';
+import { digestOf, during, incompressibleBytes, servingThread } from '../../../testing/large-messages.ts';
 import { clusterWithBackups, firstNameIn, keysOf, namesIn, putKey, restoreInto } from '../testing/keys.ts';
 
 const dayMs = 86_400_000;
@@ -77,7 +77,10 @@ describe('a backup (M-I10)', () => {
     const { large } = servingThread(defined(chunks.cluster.engines[0], 'engine'), chunks.nodes[0]?.cold);
     const settings = { contentType: 'video/mp4', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
     const size = 2 ** 20 + 2 ** 16;
-    await during(chunks, large.append('films', { create: settings }, { headers: [], pieces: video(size) }, call));
+    await during(
+      chunks,
+      large.append('films', { create: settings }, { headers: [], pieces: incompressibleBytes(size) }, call),
+    );
     const revision = await putKey(chunks, 1, 'last');
     expect(await run('create', 'first')).toMatchObject({ state: 'done' });
     await putKey(chunks, 1, 'too late');
@@ -88,7 +91,7 @@ describe('a backup (M-I10)', () => {
     const reader = servingThread(defined(restored.cluster.engines[0], 'engine'), restored.nodes[0]?.cold);
     const found = defined((await during(restored, reader.streams.read('films', 0, query)))?.messages[0], 'message');
     expect(await during(restored, digestOf(reader.large.valueOf('films', found, query)))).toBe(
-      await digestOf(video(size)),
+      await digestOf(incompressibleBytes(size)),
     );
     expect(await putKey(restored, 2, 'new')).toBeGreaterThan(revision + 30 * 86_400 * 2 ** 16);
     expect(namesIn(bucket)).toEqual(before);
