@@ -1291,7 +1291,7 @@ spec:
                           message: must be between 1Mi and 1Ti
                     memtableSize:
                       type: string
-                      description: Size of each of the four RocksDB memtables.
+                      description: Memory budget for the RocksDB memtables of shard state.
                       default: 32Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1417,8 +1417,8 @@ spec:
                     hostSpread:
                       type: string
                       description: >-
-                        How strictly pods are kept on separate machines. Preferred is best effort. With Required, a pod
-                        stays Pending until the constraint can be met.
+                        How strictly pods are spread over machines. Preferred is best effort. With Required, a pod stays
+                        Pending if its machine would have two pods more than another eligible machine.
                       enum: [Preferred, Required, Disabled]
                       default: Preferred
                     nodeSelector:

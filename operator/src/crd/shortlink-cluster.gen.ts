@@ -645,7 +645,7 @@ export interface LimitsSpec {
   readonly snapshotBandwidth: string;
   /** Size of the RocksDB block cache. */
   readonly storeCacheSize: string;
-  /** Size of each of the four RocksDB memtables. */
+  /** Memory budget for the RocksDB memtables of shard state. */
   readonly memtableSize: string;
 }
 
@@ -690,8 +690,8 @@ export interface SchedulingSpec {
   /** Kubernetes node label that identifies the zone. Replicas and chunk copies are also spread across these zones. */
   readonly zoneLabel: string;
   /**
-   * How strictly pods are kept on separate machines. Preferred is best effort. With Required, a pod stays Pending until
-   * the constraint can be met.
+   * How strictly pods are spread over machines. Preferred is best effort. With Required, a pod stays Pending if its
+   * machine would have two pods more than another eligible machine.
    */
   readonly hostSpread: 'Preferred' | 'Required' | 'Disabled';
   /** Labels that the machines must have. */
