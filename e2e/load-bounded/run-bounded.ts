@@ -171,7 +171,7 @@ async function loadAndMeasure(run: LoadAndMeasure) {
   }
   await writer.close();
   await input.links.return(undefined);
-  return { created, createdPerSecond: created / seconds, measurements, whileCut: defined(duringOutage, 'reads') };
+  return { created, createdPerSecond: created / seconds, measurements, duringOutage: defined(duringOutage, 'reads') };
 }
 
 async function aliveRedirects(cluster: TestCluster): Promise<string[]> {

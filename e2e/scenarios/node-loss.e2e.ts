@@ -58,7 +58,7 @@ it(
       await eventually('the node to be OUT', async () => (await stateOf(cluster, victim)) === 'OUT', waitTimeoutMs);
     }
     const survivors = cluster.nodes.filter((node) => !lost.includes(node));
-    const [queriedNode, returningNode] = [defined(survivors[0], 'a surviving node'), defined(lost[0], 'a lost node')];
+    const returningNode = defined(lost[0], 'a lost node');
     const known = (await ringStatus(cluster))?.nodes.map(({ id }) => id);
     returningNode.start();
     await eventually(

@@ -71,7 +71,11 @@ async function measureTimes(visitor: Visitor, clients: IdleClients, times: numbe
     rounds.push({ allBookmarkedMs, p99BeforeMs, p99MeanwhileMs: (await visitor.take()).p99Ms });
   }
   const of = (name: keyof ReconnectTimes): number => median(rounds.map((round) => round[name]));
-  return { allBookmarkedMs: of('markedMs'), p99BeforeMs: of('p99BeforeMs'), p99MeanwhileMs: of('p99MeanwhileMs') };
+  return {
+    allBookmarkedMs: of('allBookmarkedMs'),
+    p99BeforeMs: of('p99BeforeMs'),
+    p99MeanwhileMs: of('p99MeanwhileMs'),
+  };
 }
 
 async function bytesAtRest(pid: number): Promise<number> {

@@ -15,7 +15,7 @@ export interface Installed {
   readonly quota?: Quota | undefined;
   /** True if the CRD is already installed and is not managed by the operator's chart. */
   readonly ownCrd: boolean;
-  readonly objectStore?: Omit<ObjectStore, 'away' | 'back'> | undefined;
+  readonly objectStore?: Omit<ObjectStore, 'stop' | 'start'> | undefined;
 }
 
 declare module 'vitest' {

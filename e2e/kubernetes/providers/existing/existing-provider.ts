@@ -71,7 +71,7 @@ async function routeTo(objects: Objects, nodePort: number): Promise<string | und
 }
 
 /** Returns the S3 server that is configured by the E2E_S3_* variables, or undefined if they are not set. */
-export function objectStoreOfEnvironment(): Omit<ObjectStore, 'away' | 'back'> | undefined {
+export function objectStoreOfEnvironment(): Omit<ObjectStore, 'stop' | 'start'> | undefined {
   const endpoint = process.env['E2E_S3_ENDPOINT'];
   if (endpoint === undefined) return undefined;
   return {

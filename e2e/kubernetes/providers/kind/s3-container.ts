@@ -18,7 +18,7 @@ const region = 'us-east-1';
 const credentials = { AWS_ACCESS_KEY_ID: 'shortlink-e2e', AWS_SECRET_ACCESS_KEY: 'of-the-tests-only' } as const;
 
 /** Starts the server on the kind network, where pods reach it by its container name. */
-export async function startS3Container(cluster: string): Promise<Omit<ObjectStore, 'away' | 'back'>> {
+export async function startS3Container(cluster: string): Promise<Omit<ObjectStore, 'stop' | 'start'>> {
   const name = containerOf(cluster);
   if ((await inspect('container', name, '{{.State.Running}}')) === undefined) {
     const env = ['-e', `ROOT_ACCESS_KEY=${credentials.AWS_ACCESS_KEY_ID}`];
@@ -35,7 +35,7 @@ export async function removeS3Container(cluster: string): Promise<void> {
   await docker('rm', '--force', '--volumes', containerOf(cluster));
 }
 
-export function s3Container(cluster: string, store: Omit<ObjectStore, 'away' | 'back'>): ObjectStore {
+export function s3Container(cluster: string, store: Omit<ObjectStore, 'stop' | 'start'>): ObjectStore {
   const name = containerOf(cluster);
   return {
     ...store,

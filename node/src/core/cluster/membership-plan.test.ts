@@ -59,7 +59,7 @@ describe('the membership plan', () => {
     for (const shard of cluster.shards()) expect(cluster.voters.get(shard)).toHaveLength(2);
   });
 
-  it.each(['stalled', 'unheard', 'silent'] as const)(
+  it.each(['stalled', 'noHeartbeatYet', 'silent'] as const)(
     'keeps a draining voter to preserve the quorum while another voter is unavailable (case: %s; P-I15)',
     (absence) => {
       const cluster = new FakeGroups(formed({ nodes: 3, shards: 1 }));

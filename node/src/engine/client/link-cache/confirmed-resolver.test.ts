@@ -37,7 +37,7 @@ function shardOf(response: (code: string) => ReadResult | Error | 'outdated') {
   const reads: ShardReads = {
     withView: async (_view, operations) => read(operations),
     withNewView: async (operations) => {
-      requests.push('anew');
+      requests.push('new view');
       return operations.map((operation) => linkOf(operation.type === 'link' ? operation.code : ''));
     },
   };
@@ -73,7 +73,7 @@ it('if the chunk set changes during a read, the code is read again through a new
   const [a] = (await new ConfirmedResolver(cache, reads, shard, ['a']).resolve(cold)) ?? [];
   open('a');
   expect(await a).toEqual(found('a'));
-  expect(requests).toEqual(['a', 'anew']);
+  expect(requests).toEqual(['a', 'new view']);
   expect(cache.find('a', cold)).toBeUndefined();
 });
 
