@@ -123,7 +123,7 @@ export async function benchWatchers(plan: WatchersPlan, processes: Processes): P
   await clients.open(watchers);
   const reconnects = await measureReconnects(node, clients, plan.rounds);
   clients.close();
-  const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, comeBack: reconnects };
+  const result = { watchers, without, withWatchers, bytesPerWatcher, fanOutMs, reconnects: reconnects };
   return { ...result, text: render(result) };
 }
 

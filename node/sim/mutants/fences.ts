@@ -160,7 +160,7 @@ export const fenceMutants: readonly Mutant[] = [
   {
     name: 'no fence across tiers',
     knownFrom:
-      'SlateDB #352, #1622: a check was trusted after a pause (docs/spec/chunk-lifecycle.md: existence across tiers)',
+      'SlateDB #352, #1622: a process paused after a check, and then acted on the stale result (see "Existence checks across tiers" in docs/spec/chunk-lifecycle.md)',
     breaks: 'linearizability',
     alsoAccepts: ['unique codes', 'durability'],
     mutation: {

@@ -86,7 +86,7 @@ export const exportCommand = command({
 });
 
 function report(io: Io, out: string, count: number): void {
-  if (out !== '-') io.err(`exported ${count} links to ${out}`);
+  if (out !== '-') io.err(`exported ${count} ${count === 1 ? 'link' : 'links'} to ${out}`);
 }
 
 async function write(io: Io, out: string, texts: AsyncIterable<string>): Promise<void> {

@@ -69,7 +69,9 @@ describe('ring status', () => {
     const api = await apiWithBodies(cluster);
     const { out } = await runCli(['ring', 'status', '--api', api.url]);
     expect(out).toMatch(/^brake +off$/m);
-    expect(out).toMatch(/^last change +moves 33\.4 % of the copies \(one node of equal weight: at most 50\.0 %\)$/m);
+    expect(out).toMatch(
+      /^last change +moves 33\.4 % of the copies \(adding or removing one node of equal weight moves at most 50\.0 %\)$/m,
+    );
     expect(out).toMatch(/^b +bb +z2 +50 +OUT \(draining\) /m);
     expect(out).toMatch(/^2030\S+ +4 +nodeOut +b +silent$/m);
   });

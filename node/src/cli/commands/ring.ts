@@ -160,5 +160,5 @@ function statusText(status: RingStatus): string {
 
 function changeText(change: NonNullable<RingStatus['lastChange']>): string {
   const percent = (value: number): string => `${(value * 100).toFixed(1)} %`;
-  return `moves ${percent(change.movedShare)} of the copies (one node of equal weight: at most ${percent(change.bound)})`;
+  return `moves ${percent(change.movedShare)} of the copies (adding or removing one node of equal weight moves at most ${percent(change.bound)})`;
 }

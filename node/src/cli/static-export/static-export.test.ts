@@ -84,7 +84,7 @@ test('omits every restricted link, and reports the reason for each', async () =>
     'omitted locked, because it has a password',
     '7 links omitted',
     '1 link exported without rules, templates or forwarding',
-    `exported 1 links to ${site}`,
+    `exported 1 link to ${site}`,
   ]);
   expect(codesIn(site)).toEqual(['open']);
   expect(readFileSync(join(site, 'index.html'), 'utf8')).not.toContain('open');

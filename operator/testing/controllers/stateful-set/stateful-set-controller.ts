@@ -17,7 +17,7 @@ import { statusOf } from './status.ts';
 const firstPauseMs = 5;
 const maxPauseMs = 1_000_000;
 
-/** The backoff after a rejected pod creation. It ends early if the set or one of its pods changes. */
+/** The backoff after a rejected pod creation. It ends early if the set or any pod in its namespace changes. */
 interface Backoff {
   readonly failures: number;
   readonly untilMs: number;
