@@ -109,7 +109,7 @@ async function untilReaders(us: TestedCluster): Promise<void> {
 
 async function addHome(eu: TestedCluster, us: TestedCluster): Promise<void> {
   await eu.apply({ regions: { homes: ['eu', 'us'] } });
-  await untilReason(eu, 'TooFewNodes', 'Region us has 2 nodes');
+  await untilReason(eu, 'TooFewNodes', 'spec.regions is not applied: region us has 2 nodes');
   await us.apply({ replicas: 3 });
   await us.until(
     'a shard leader in the new home region',
@@ -157,7 +157,7 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
 
   using manual = new Manual(other, 'operations/regions-kubernetes.md');
   const printed = await manual.run('Recover from a lost home');
-  expect(printed.at(-1)).toContain('without spec.region.join');
+  expect(printed.at(-1)).toContain('remove spec.region.join');
   await us.delete();
   await eventually('the old pods to terminate', async () => (await us.pods()).length === 0, limitMs);
   const bootstrap = { fromObjectStore: { clusterID } };
