@@ -42,7 +42,7 @@ services:
       # SHORTLINK_OIDC_ROLES: link-admins=admin,staff=contributor
     volumes:
       - data:/data
-      # The file must be readable by the container's user.
+      # Write the client secret to this file, and make it readable by the container's user.
       # - ./oidc-client-secret:/run/oidc-client-secret:ro,z
     healthcheck:
       test: [CMD, wget, -q, -Y, 'off', -O, /dev/null, 'http://127.0.0.1:9090/readyz']
