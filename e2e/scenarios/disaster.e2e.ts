@@ -109,7 +109,8 @@ async function disaster(store: TestStore): Promise<void> {
     const rebuilt = await runProgram(['cluster', 'rebuild', ...args, ...set]);
     expect(rebuilt).toMatchObject({
       exitCode: 0,
-      err: expect.stringMatching(/^.*no authentication.*\n.*no backups.*\s*$/),
+      // Progress lines precede the warnings if the rebuild is slow.
+      err: expect.stringMatching(/no authentication.*\n.*no backups.*\s*$/),
     });
     const report = JSON.parse(rebuilt.out) as Record<string, unknown>;
     process.stderr.write(`rebuilt ${inChunks + inCheckpoint} links in ${Math.round(rebuilt.durationMs)} ms\n`);
