@@ -55,7 +55,7 @@ it('a long object store outage blocks writes but not reads, and writes resume wh
   renameSync(directory, `${directory}.away`);
   // Some nodes may never have connected to the object store. Digests, metrics and the hot data limit must still work on
   // those nodes.
-  const { created, rejection: rejection } = await fill(cluster);
+  const { created, rejection } = await fill(cluster);
   expect(rejection).toMatchObject({
     type: 'https://shortlink.dev/problems/overloaded',
     detail: expect.stringMatching(/16 generations .* object store/),
