@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
-/** Scenarios on Kubernetes, by how much of them is wanted; each level has those of the levels before it. */
+/** The levels of the Kubernetes scenarios. Each level includes the scenarios of the levels before it. */
 const levels = ['smoke', 'full', 'soak'];
 const level = process.env['LEVEL'] ?? 'smoke';
 function scenariosOf(last: string, folder = 'scenarios'): string[] {
@@ -30,13 +30,15 @@ const withoutProcesses = {
   setupFiles: ['tools/ci/property-seed.ts'],
   testTimeout: 30_000,
   hookTimeout: 120_000,
-  // A shared machine may stand still for longer than the default of a second.
+  // A shared machine can stall for longer than the default of one second.
   expect: { poll: { timeout: 15_000 } },
 };
-/** CI keeps the message of a failure, and a failure among real nodes may never come again: the message shows the values. */
+/** A failure with real nodes may not be reproducible, so its message must show the full values. */
 const chaiConfig = { truncateThreshold: 600 };
+const setupFiles = ['e2e/harness/cleanup-on-sigterm.ts'];
 const withProcesses = {
   tags: [...tags, smoke],
+  setupFiles,
   chaiConfig,
   fileParallelism: false,
   testTimeout: 180_000,
@@ -46,9 +48,10 @@ const withProcesses = {
 const isolated = '{client,node}/**/*.isolated.test.ts';
 const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 
-// `unit` and `operator` are everything that needs no process of its own. `charts` renders charts with Helm and tries their alerts.
-// `object-store` starts real S3 servers and `processes` real nodes, one file after the other, so that their ports and the two cores of CI
-// are theirs. `kubernetes` and `operator-processes` are the same scenarios, the one on a real Kubernetes, the other on its double with real nodes.
+// `unit` and `operator` contain the tests that start no nodes. `charts` renders the charts with Helm and tests their
+// alerts. `object-store` starts real S3 servers, and `processes` starts real nodes; both run one file at a time, so that
+// tests do not compete for ports and CPU. `kubernetes` runs its scenarios on a real Kubernetes cluster, and
+// `operator-processes` runs the same scenarios on a test double with real nodes.
 export default defineConfig({
   test: {
     projects: [
@@ -70,7 +73,7 @@ export default defineConfig({
         test: {
           name: 'charts',
           include: ['e2e/charts/**/*.helm.test.ts', alerts],
-          // Two of them at once would fetch Helm twice.
+          // Concurrent files would each download Helm.
           fileParallelism: false,
           testTimeout: 180_000,
           // The first run fetches Helm and builds kubeconform.
@@ -118,7 +121,7 @@ export default defineConfig({
       },
       {
         test: {
-          // Installs what `make krew` leaves, and starts programs as npm does.
+          // Installs the npm and krew archives, and runs the installed programs.
           name: 'package',
           include: ['e2e/package/**/*.package.ts'],
           fileParallelism: false,
@@ -130,6 +133,7 @@ export default defineConfig({
         test: {
           name: 'platforms',
           include: ['e2e/platforms/*.platform.ts'],
+          setupFiles,
           chaiConfig,
           fileParallelism: false,
           testTimeout: 30 * 60_000,
@@ -147,7 +151,7 @@ export default defineConfig({
       },
       {
         test: {
-          // On machines without zone labels: the global setup goes by this name.
+          // The global setup recognizes this name, and creates machines without zone labels.
           name: 'kubernetes-plain',
           include: scenariosOf(level, 'scenarios/plain'),
           globalSetup: ['e2e/kubernetes/global-setup.ts'],
@@ -158,6 +162,7 @@ export default defineConfig({
         test: {
           name: 'operator-processes',
           env: { E2E_PROVIDER: 'process' },
+          setupFiles,
           chaiConfig,
           include: scenariosOf(level),
           fileParallelism: false,
