@@ -93,7 +93,7 @@ export class Engine implements EngineApi, PeerHandler {
     const clockGuard = new ClockGuard(clock, config.clockMaxJumpMs);
     const readNowMs = (): number => clockGuard.trustedNowMs(map()?.nodes.length ?? 1) ?? 0;
     const self = new OwnDescription(config, volume);
-    const peerAddresses = new PeerAddresses({ config, self, volume, peers, observer });
+    const peerAddresses = new PeerAddresses({ config, self, volume, maps, peers, observer });
     const replicas = new Replicas(peerAddresses);
     const outbox = new Outbox(peers, clock, (messages) => observer.count('messageSent', messages));
     const forwarder = new Forwarder(outbox, clock, random);

@@ -67,6 +67,8 @@ export type FormationResponse =
       readonly clusterId: ClusterId;
       /** Other members whose addresses differ from those in the map. */
       readonly moved?: readonly MemberAddress[] | undefined;
+      /** The receiver's map, if the sender of `hello` claims to be a member but is not in that map. */
+      readonly map?: ClusterMap | undefined;
     }
   | { readonly kind: 'joined'; readonly clusterId: ClusterId; readonly map: ClusterMap }
   | { readonly kind: 'refused'; readonly message: string; readonly reason?: JoinProblem['reason'] | undefined };
@@ -100,6 +102,7 @@ const isResponse = isVariant<'kind', FormationResponse>('kind', {
     node: isNodeDescription,
     clusterId: isText,
     moved: isOptional(isListOf(isMemberAddress)),
+    map: isOptional(isClusterMap),
   }),
   joined: hasFields<FieldsOf<FormationResponse, 'joined'>>({ clusterId: isText, map: isClusterMap }),
   refused: hasFields<FieldsOf<FormationResponse, 'refused'>>({

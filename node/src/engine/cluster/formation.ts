@@ -110,7 +110,7 @@ export class Formation {
     switch (request?.kind) {
       case 'hello':
         if (request.member !== undefined) this.#options.onMemberAddress(request.member);
-        return this.#describeSelf();
+        return this.#describeSelf(request.member);
       case 'promise':
         if (volume.clusterId === undefined && this.#mayPromise(request.record)) volume.promiseTo(request.record);
         return this.#describeSelf();
@@ -133,10 +133,14 @@ export class Formation {
     }
   }
 
-  #describeSelf(): FormationResponse {
+  #describeSelf(sender?: MemberAddress): FormationResponse {
     const { volume, self, moved, supportedLevel, region } = this.#options;
     const node = self();
-    if (volume.clusterId !== undefined) return { kind: 'member', node, clusterId: volume.clusterId, moved: moved() };
+    const { clusterId, map } = volume;
+    if (clusterId !== undefined) {
+      const isRemoved = sender?.clusterId === clusterId && map?.nodes.every(({ id }) => id !== sender.nodeId) === true;
+      return { kind: 'member', node, clusterId, moved: moved(), map: isRemoved ? map : undefined };
+    }
     if (volume.promise !== undefined)
       return { kind: 'promised', node, clusterId: volume.promise.clusterId, supportedLevel };
     return { kind: 'empty', node, supportedLevel, region };

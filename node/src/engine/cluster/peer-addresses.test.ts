@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { decodeJson, encodeJson } from '../../core/cluster/map-codec.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
+import type { Engine } from '../engine.ts';
 import { create, engineAt, formedCluster, read, write } from '../testing/engine-client.ts';
 import type { TestCluster } from '../testing/test-cluster.ts';
 import type { FormationResponse } from './formation-messages.ts';
@@ -119,4 +120,16 @@ describe('nodes whose addresses have changed', () => {
     await cluster.run(50);
     await expectConverged(cluster, places);
   });
+});
+
+// Only the node with the smaller ID dials, so no member connects to a removed node that has the largest ID.
+it.each([0, 1, 2, 3])('a removed node learns of its removal, whatever its node ID (n%i)', async (i) => {
+  const cluster = await clusterWithLink(4);
+  const removed = engineAt(cluster, i);
+  const other = engineAt(cluster, (i + 1) % 4);
+  const isListedBy = (engine: Engine) => engine.volume.map?.nodes.some(({ id }) => id === removed.nodeId);
+  other.admin({ type: 'removeNode', nodeId: removed.nodeId }, () => {});
+  await cluster.until('the removal', () => isListedBy(other) === false, 1000);
+  await cluster.until('the node to learn of it', () => isListedBy(removed) === false);
+  expect(removed.health().waitingFor).toContain('this node was removed from the cluster');
 });

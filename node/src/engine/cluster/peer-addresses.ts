@@ -6,6 +6,7 @@ import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import { callNode } from './formation-messages.ts';
 import type { FormationResponse, MemberAddress } from './formation-messages.ts';
+import type { MapFeed } from './map-feed.ts';
 import type { OwnDescription } from './own-description.ts';
 import type { Volume } from './volume.ts';
 
@@ -13,6 +14,7 @@ export interface PeerAddressesOptions {
   readonly config: Pick<EngineConfig, 'initialNodes' | 'joinAddresses'>;
   readonly self: OwnDescription;
   readonly volume: Volume;
+  readonly maps: MapFeed;
   readonly peers: Peers;
   readonly observer: EngineObserver;
 }
@@ -158,13 +160,16 @@ export class PeerAddresses {
 
   /** Resolves with the member of this cluster that responds at `address`, or undefined if there is none. */
   async #memberAt(address: string, announcesSelf: boolean): Promise<Member | undefined> {
-    const { peers, self, volume } = this.#options;
+    const { maps, peers, self, volume } = this.#options;
     const { clusterId } = volume;
     if (clusterId === undefined) return undefined;
     const { id, name, addresses } = self.current;
     const member = announcesSelf ? { clusterId, nodeId: id, address: addresses.peer } : undefined;
     const response = await callNode(peers, address, { kind: 'hello', name, member });
-    return response?.kind === 'member' && response.clusterId === clusterId ? response : undefined;
+    if (response?.kind !== 'member' || response.clusterId !== clusterId) return undefined;
+    // Members do not dial a removed node, so this may be the only way for it to learn of its removal.
+    if (response.map !== undefined) maps.learn(response.map);
+    return response;
   }
 }
 
