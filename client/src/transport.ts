@@ -20,6 +20,7 @@ import {
   UsageError,
   webPageError,
 } from './errors.ts';
+import { followSafeRedirects } from './redirects.ts';
 import { RoutingHints } from './routing-hint.ts';
 import type { HintedAttempt } from './routing-hint.ts';
 
@@ -231,10 +232,14 @@ export class Transport {
     if (this.#options.session === true) authorization['x-shortlink-session'] = '1';
     const team = typeof this.#options.team === 'function' ? this.#options.team() : this.#options.team;
     if (team !== undefined) authorization['x-shortlink-team'] = team;
-    // A redirect can rewrite the key in a path, or turn a write into a GET. A watch is safe from both.
+    // A watch is a GET without a key in its path, so any redirect is safe.
     const redirect = path.startsWith(watchPath) ? 'follow' : 'manual';
     const send = async (hint = {}): Promise<Response> =>
-      this.#fetch(base, path, { ...init, redirect, headers: { ...authorization, ...headers, ...hint } });
+      followSafeRedirects(
+        { base, path },
+        { ...init, redirect, headers: { ...authorization, ...headers, ...hint } },
+        async (to, sent) => this.#fetch(to, path, sent),
+      );
     const response = await (hinted?.(send) ?? send());
     if (isRedirect(response)) throw await redirectError(response);
     if (!response.ok) throw await errorOf(response);
