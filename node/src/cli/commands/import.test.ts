@@ -210,6 +210,14 @@ test.each(['ndjson', 'csv'])('%s exports preserve domains, Unicode codes and opt
   expect((await source.exported('shlink-csv')).split('\r\n')).toHaveLength(2);
 });
 
+test.each(['ndjson', 'csv'])('%s exports preserve blocks', async (format) => {
+  const [source, target] = [await start(adminToken), await start(adminToken)];
+  await source.request('POST', '/api/v1/links', { body: { code: 'scam', url } });
+  await source.request('POST', '/api/v1/links:block', { token: adminToken, body: { code: 'scam' } });
+  expect(await target.report(await source.exported(format))).toMatchObject({ created: 1, rows: [], notices: [] });
+  expect((await target.get('scam')).body).toMatchObject({ blocked: true });
+});
+
 test('NDJSON exports preserve history and tombstones, so imported changes and deletions can be undone', async () => {
   const [source, target] = [await start(), await start()];
   const expiring = { expiresAt: '2030-01-01T00:00:01Z', expiredUrl: `${url}late` };

@@ -22,7 +22,7 @@ export function linkTransferHandlers(
   search: SearchService,
 ): Handlers<typeof linkTransferOperations> {
   return {
-    importLinks: async ({ body: { links: rows, ...settings } }, { options }) => {
+    importLinks: async ({ body: { links: rows, ...settings } }, { options, principal }) => {
       const imported = rows.map((row) => ({
         ...row,
         createdAtMs: row.createdAt,
@@ -33,7 +33,8 @@ export function linkTransferHandlers(
         importedVisits: row.usedVisits,
         history: row.history?.map(versionOf),
       }));
-      return { results: await transfer.import(imported, { ...options, ...settings }) };
+      const mayBlock = principal?.scope === 'admin';
+      return { results: await transfer.import(imported, { ...options, ...settings, mayBlock }) };
     },
     exportLinks: async ({ cursor = '', ...given }, { options, principal }) => {
       const filter = filterOf(given);

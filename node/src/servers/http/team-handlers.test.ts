@@ -145,6 +145,14 @@ test('rejects invalid names and nested teams', async () => {
   await expect(admin.setTeam({ name: 'ops', body: { members: ['team:hr'] } })).rejects.toThrow('cannot be a member');
 });
 
+test('only an administrator can import a blocked link, and a link that is merely disabled is a conflict', async () => {
+  const body = { links: [{ code: 'a', url, disabled: true, blocked: true }] };
+  const member = as(await keyOf('ann'));
+  expect((await member.importLinks({ body })).results).toMatchObject([{ status: 'invalid' }]);
+  await member.importLinks({ body: { links: [{ code: 'a', url, disabled: true }] } });
+  expect((await admin.importLinks({ body })).results).toMatchObject([{ status: 'conflict' }]);
+});
+
 test('a blocked link stays blocked after it is exported and imported', async () => {
   await admin.createLink({ body: { url, code: 'a' } });
   await admin.blockLink({ body: { code: 'a' } });

@@ -36,6 +36,8 @@ export interface ImportResult {
 export interface ImportOptions extends WriteOptions, OwnerRestriction {
   readonly onConflict?: 'skip' | 'fail' | 'rename' | undefined;
   readonly dryRun?: boolean | undefined;
+  /** Whether rows may be blocked. Only an administrator can block a link. */
+  readonly mayBlock?: boolean | undefined;
 }
 
 export type ImportLinks = (links: readonly ImportedLink[], options: ImportOptions) => Promise<readonly ImportResult[]>;
@@ -59,6 +61,7 @@ type Holders = Map<string, Link | 'removed' | 'foreign'>;
 const hashedRestrictions = ['disabled', 'expiresAtMs', 'validFromMs', 'passwordHash', 'maxVisits'] as const;
 const restrictions = [
   ...hashedRestrictions,
+  'block' as const,
   ...booleanOptionNames.filter((name) => booleanOptions[name].isRestriction),
 ];
 
@@ -76,6 +79,8 @@ export function newImportLinks(context: CreateContext): ImportLinks {
     const left = timeLeft(context.clock, options);
     await requireLevel(context, { level: recordLevel, feature: 'imports' }, options);
     const checked = links.map((link): Row => {
+      if (link.blocked === true && options.mayBlock !== true)
+        return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
       try {
         return candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired' };
       } catch (error) {
