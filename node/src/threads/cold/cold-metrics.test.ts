@@ -37,10 +37,12 @@ it('counts damaged cache entries and missing objects, and logs each missing obje
   expect(lines.join('')).toContain('object x is not in the store, but the shard still references it');
 });
 
-it('counts a corrupt local copy in the metric that the corruption alert uses', () => {
+it('counts corrupt copies and objects in the metric that the corruption alert uses', () => {
   const metrics = new LocalMetrics();
-  meteredReads(metrics, pino({ enabled: false })).onCorruptCopy('x');
+  const meters = meteredReads(metrics, pino({ enabled: false }));
+  meters.onCorruptCopy('x', true);
+  meters.onCorruptObject('x');
   expect(metrics.snapshot().find(({ name }) => name === 'shortlink_node_chunk_events_total')?.values).toEqual([
-    { labels: { event: 'corrupt' }, value: 1 },
+    { labels: { event: 'corrupt' }, value: 2 },
   ]);
 });

@@ -82,8 +82,9 @@ root.run(async () => {
     blockHeapBytes: heapCacheBytes(getHeapStatistics().heap_size_limit),
     diskCache,
     onRead: meters.onRead,
-    onCorruptCopy: (name) => {
-      meters.onCorruptCopy(name);
+    onCorruptObject: meters.onCorruptObject,
+    onCorruptCopy: (name, isLocal) => {
+      meters.onCorruptCopy(name, isLocal);
       copies.post([{ name }]);
     },
   });

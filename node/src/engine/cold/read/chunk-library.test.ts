@@ -68,7 +68,8 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     blockCacheBytes: 0,
     diskCache,
     onRead: (tier, bytes) => void reads.push({ tier, bytes }),
-    onCorruptCopy: (object) => void reported.push(object),
+    onCorruptCopy: (object, isLocal) => void reported.push(`${isLocal ? 'local' : 'remote'} copy of ${object}`),
+    onCorruptObject: (object) => void reported.push(`stored ${object}`),
   });
   const { chunkBytes: sizeBytes, tailBytes } = built.summary;
   const chunk: HeldObject = { object: { ...chunkObject(name), sizeBytes, tailBytes }, holders };
@@ -123,12 +124,12 @@ it.each([
   expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['holder', 'holder'] });
 });
 
-it('reports a corrupt copy only once, even if the stored object is also corrupt', async () => {
+it('reports a corrupt copy on another node, and a corrupt stored object, once each', async () => {
   const { lookUp, bucket, copies, reported } = newLibrary({ holders: ['other'] });
   bucket.corrupt(name, built.bytes.length - 1);
   copies.files.set(name, new Uint8Array(built.bytes.length));
   for (let i = 0; i < 3; i++) await expect(lookUp(rowOf(0).key)).rejects.toMatchObject({ kind: 'unavailable' });
-  expect(reported).toEqual([name]);
+  expect(reported).toEqual([`remote copy of ${name}`, `stored ${name}`]);
 });
 
 it('skips holders that have left the cluster', async () => {

@@ -34,8 +34,10 @@ export interface ChunkLibraryOptions {
   /** The local disk cache for data from other nodes and the object store. */
   readonly diskCache?: DiskCache | undefined;
   readonly onRead: (tier: ReadTier, bytes: number) => void;
-  /** Called when a copy may be damaged. The library stops reading that copy. */
-  readonly onCorruptCopy: (name: string) => void;
+  /** Called when a copy on this or another node may be damaged. The library stops reading the chunk's copies. */
+  readonly onCorruptCopy: (name: string, isLocal: boolean) => void;
+  /** Called once for each damaged object in the object store. */
+  readonly onCorruptObject?: (name: string) => void;
 }
 
 /**
@@ -52,6 +54,7 @@ export class ChunkLibrary {
    * store is also damaged, so reads must still try the copies.
    */
   readonly #corruptCopies = new Map<string, 'skipped' | 'needed'>();
+  readonly #corruptObjects = new Set<string>();
 
   constructor(options: ChunkLibraryOptions) {
     this.#options = options;
@@ -105,7 +108,10 @@ export class ChunkLibrary {
     const mayBeCopy = usedTiers.size > 1 || !usedTiers.has('store');
     const isKnown = this.#corruptCopies.has(name);
     if (mayBeCopy || isKnown) this.#corruptCopies.set(name, mayBeCopy ? 'skipped' : 'needed');
-    if (mayBeCopy && !isKnown) this.#options.onCorruptCopy(name);
+    if (mayBeCopy && !isKnown) this.#options.onCorruptCopy(name, usedTiers.has('local'));
+    if (mayBeCopy || this.#corruptObjects.has(name)) return;
+    this.#corruptObjects.add(name);
+    this.#options.onCorruptObject?.(name);
   }
 
   async #open(chunk: HeldObject, usedTiers: Set<ReadTier>): Promise<ChunkReader> {
