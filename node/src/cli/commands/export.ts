@@ -74,10 +74,10 @@ export const exportCommand = command({
         showProgress(io, `${(count += links)} links`, 0, 0);
       }
       clearProgress(io);
-      if (plain > 0) io.err(`shortlink: ${plain} links were exported without their rules, template or forwarding`);
+      if (plain > 0) io.err(`shortlink: omitted the rules, template or forwarding of ${linkCount(plain)}`);
       if (locked > 0)
         io.err(
-          `shortlink: ${locked} links lack their password and will be imported as disabled; export with an admin token to keep the passwords`,
+          `shortlink: omitted the password of ${linkCount(locked)}, which will be imported as disabled; export with an admin token to keep the passwords`,
         );
     }
     await write(io, out, texts());
@@ -86,7 +86,11 @@ export const exportCommand = command({
 });
 
 function report(io: Io, out: string, count: number): void {
-  if (out !== '-') io.err(`exported ${count} ${count === 1 ? 'link' : 'links'} to ${out}`);
+  if (out !== '-') io.err(`exported ${linkCount(count)} to ${out}`);
+}
+
+function linkCount(count: number): string {
+  return `${count} ${count === 1 ? 'link' : 'links'}`;
 }
 
 async function write(io: Io, out: string, texts: AsyncIterable<string>): Promise<void> {

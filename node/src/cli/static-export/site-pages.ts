@@ -15,5 +15,5 @@ export function redirectPage(url: string): string {
 }
 
 export function isRedirectPage(html: string): boolean {
-  return html.includes(redirectTitle);
+  return html.startsWith(head) && html.includes(redirectTitle);
 }

@@ -121,9 +121,10 @@ test.each(['photos/2020/cat.jpg', 'about/index.html', 'a/notes.txt', 'work/.git/
     writeFileSync(join(site, 'a/.DS_Store'), '');
     expect((await exportFrom(site, page)).exitCode).toBe(0);
     mkdirSync(dirname(join(site, name)), { recursive: true });
-    writeFileSync(join(site, name), 'kept');
+    const content = '<!doctype html><title>Redirecting</title>';
+    writeFileSync(join(site, name), content);
     const { exitCode, err } = await exportFrom(site, page);
-    expect(readFileSync(join(site, name), 'utf8')).toBe('kept');
+    expect(readFileSync(join(site, name), 'utf8')).toBe(content);
     expect(err).toContain(`${join(site, name)} is not a page of an export`);
     expect(exitCode).toBe(2);
   },
