@@ -124,6 +124,7 @@ export default defineConfig({
           // Installs the npm and krew archives, and runs the installed programs.
           name: 'package',
           include: ['e2e/package/**/*.package.ts'],
+          setupFiles,
           fileParallelism: false,
           testTimeout: 10 * 60_000,
           hookTimeout: 10 * 60_000,
