@@ -18,6 +18,6 @@ test('the page references only bundled files and uses relative URLs', () => {
   expect(files['console.css']).not.toMatch(/@import|url\(/);
 });
 
-test('the licence file covers direct and indirect dependencies', () => {
+test('the license file covers direct and indirect dependencies', () => {
   for (const name of ['preact', 'fflate']) expect(files['licenses.txt']).toMatch(new RegExp(`^${name}\n\n.`, 'm'));
 });

@@ -33,8 +33,8 @@ services:
       # There is no other node to move traffic to.
       SHORTLINK_SHUTDOWN_LAME_DUCK_MS: '0'
       SHORTLINK_API_PUBLIC_URL: https://${CONSOLE_HOST:-console.localhost}
-      # Single sign-on (docs/sign-in.md): uncomment these settings and the volume below. Register the redirect URI
-      # https://CONSOLE_HOST/api/v1/session:callback with your provider.
+      # Single sign-on (docs/sign-in.md): copy these settings and the volume below into compose.override.yaml. Register
+      # the redirect URI https://CONSOLE_HOST/api/v1/session:callback with your provider.
       # SHORTLINK_OIDC_ISSUER: https://id.example.com/realms/company
       # SHORTLINK_OIDC_CLIENT_ID: shortlink
       # SHORTLINK_OIDC_CLIENT_SECRET_FILE: /run/oidc-client-secret
@@ -42,7 +42,7 @@ services:
       # SHORTLINK_OIDC_ROLES: link-admins=admin,staff=contributor
     volumes:
       - data:/data
-      # Write the client secret to this file, and make it readable by the container's user.
+      # Write the client secret to this file, and make it readable by the container's user, UID 1000.
       # - ./oidc-client-secret:/run/oidc-client-secret:ro,z
     healthcheck:
       test: [CMD, wget, -q, -Y, 'off', -O, /dev/null, 'http://127.0.0.1:9090/readyz']

@@ -38,7 +38,7 @@ async function followFirstLink(at: Installation): Promise<string | null> {
 }
 
 describe('npm archive', () => {
-  test('contains bundles and licences, but no sources or tests', () => {
+  test('contains bundles and licenses, but no sources or tests', () => {
     const files = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8' }).trim().split('\n');
     expect(files).toContain('package/lib/node/engine-thread.mjs');
     expect(files).toContain('package/lib/LICENSES-npm');

@@ -50,7 +50,7 @@ test('an import that cannot be resolved fails the build', async () => {
   await expect(bundle({ 'src/cli/main.ts': `import 'missing';` })).rejects.toThrow('missing');
 });
 
-test('a package without a licence file is rejected', async () => {
+test('a package without a license file is rejected', async () => {
   const modules = await bundle({
     'src/cli/main.ts': `import '@a/b';`,
     'node_modules/@a/b/package.json': '{ "name": "@a/b", "version": "1.0.0", "license": "MIT" }',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Identifies the npm packages in a bundle from the paths of its modules. A bundle has no node_modules directory, so the
-// licence list and SBOM generated here are the only record of its third-party code.
+// license list and SBOM generated here are the only record of its third-party code.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -8,19 +8,19 @@ interface BundledPackage {
   readonly name: string;
   readonly version: string;
   readonly license: string;
-  /** The contents of the package's licence and notice files. */
+  /** The contents of the package's license and notice files. */
   readonly texts: readonly string[];
 }
 
 /**
- * Returns the licence texts of the packages that contain these modules.
- * @throws Error if a package has no licence file. Apache-2.0 packages are exempt, because the project's own LICENSE
+ * Returns the license texts of the packages that contain these modules.
+ * @throws Error if a package has no license file. Apache-2.0 packages are exempt, because the project's own LICENSE
  * contains that text.
  */
 export function licensesOf(modules: readonly string[]): string {
   const sections = packagesOf(modules).map(({ name, version, license, texts }) => {
     if (texts.length === 0 && !license.includes('Apache-2.0'))
-      throw new Error(`${name} ${version} cannot be bundled, because it has no licence file`);
+      throw new Error(`${name} ${version} cannot be bundled, because it has no license file`);
     return `${name} ${version}: ${license}\n\n${texts.join('\n\n')}\n`;
   });
   return sections.join('\n');
@@ -51,5 +51,5 @@ function readPackage(directory: string): BundledPackage {
   };
   const files = readdirSync(directory).filter((file) => /^(?:(?:un)?licen[cs]e|notice|copying)/i.test(file));
   const texts = files.toSorted().map((file) => readFileSync(join(directory, file), 'utf8').trim());
-  return { name, version, license: license ?? 'see the licence file', texts };
+  return { name, version, license: license ?? 'see the license file', texts };
 }

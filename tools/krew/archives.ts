@@ -29,8 +29,8 @@ export async function makeArchives(root: string, platforms: readonly string[], u
   const content = mkdtempSync(join(tmpdir(), 'shortlink-krew-'));
   mkdirSync(dist, { recursive: true });
   try {
-    const licences = await bundlePlugin(root, join(content, 'kubectl-shortlink.mjs'));
-    writeFileSync(join(content, 'LICENSES-npm'), licences);
+    const licenses = await bundlePlugin(root, join(content, 'kubectl-shortlink.mjs'));
+    writeFileSync(join(content, 'LICENSES-npm'), licenses);
     copyFileSync(join(root, 'LICENSE'), join(content, 'LICENSE'));
     copyFileSync(join(import.meta.dirname, 'kubectl-shortlink'), join(content, 'kubectl-shortlink'));
     const version = versionOf(root);

@@ -9,7 +9,7 @@ const versionModule = 'operator/src/cli/output/version.ts';
 
 /**
  * Bundles the plugin and its dependencies into one file.
- * @returns the licence texts of the bundled dependencies
+ * @returns the license texts of the bundled dependencies
  */
 export async function bundlePlugin(root: string, file: string): Promise<string> {
   const version = JSON.stringify(buildVersion(fs, root));

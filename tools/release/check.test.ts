@@ -68,7 +68,7 @@ test('accepts a complete release, and reports missing and unexpected files', asy
   ]);
 });
 
-test('reports missing licences in the images and the npm package', async () => {
+test('reports missing licenses in the images and the npm package', async () => {
   const { 'opt/shortlink/LICENSES-npm': _, 'usr/share/doc/libc6/copyright': __, ...files } = licensed;
   save('node', 'arm64', files);
   packLicenses([
@@ -80,9 +80,9 @@ test('reports missing licences in the images and the npm package', async () => {
   ]);
   await writeChecksums(directory);
   expect((await checkRelease(directory, version)).problems).toEqual([
-    'shortlink-platform-1.2.3.tgz has no licence like licenses\\/zstd',
-    'shortlink-node-1.2.3-linux-arm64.tar has no licence text of libc6',
-    'shortlink-node-1.2.3-linux-arm64.tar has no licence text of a',
+    'shortlink-platform-1.2.3.tgz has no license like licenses\\/zstd',
+    'shortlink-node-1.2.3-linux-arm64.tar has no license text of libc6',
+    'shortlink-node-1.2.3-linux-arm64.tar has no license text of a',
   ]);
 });
 

@@ -10,7 +10,7 @@ import { bundledPackages, imageProblems } from './image-problems.ts';
 
 /** Key components that the SBOM must list. */
 const requiredComponents = ['Node.js', 'rocksdb', 'zstd', 'libc6'];
-/** The licence files that the npm package must contain. */
+/** The license files that the npm package must contain. */
 const licensesInPackage = [
   /^package\/LICENSE$/,
   /\/LICENSES-npm$/,
@@ -61,7 +61,7 @@ function packageProblems(directory: string, version: string): string[] {
   const file = packageFile(version);
   const names = execFileSync('tar', ['-tzf', join(directory, file)], { encoding: 'utf8' }).split('\n');
   const absent = licensesInPackage.filter((pattern) => !names.some((name) => pattern.test(name)));
-  return absent.map(({ source }) => `${file} has no licence like ${source}`);
+  return absent.map(({ source }) => `${file} has no license like ${source}`);
 }
 
 function checkImages(directory: string, version: string, bill: Bill): Findings[] {

@@ -13,7 +13,7 @@ export interface Expected {
 
 /**
  * Checks a release image, and returns its problems: a wrong architecture or version label, a missing SBOM, or missing
- * licences.
+ * licenses.
  */
 export function imageProblems(image: ImageArchive, { version, architecture }: Expected): string[] {
   const labelled = image.labels['org.opencontainers.image.version'] ?? 'no version';
@@ -22,7 +22,7 @@ export function imageProblems(image: ImageArchive, { version, architecture }: Ex
     // Builds between releases append `+COMMIT` to the version.
     ...(labelled.split('+')[0] === version ? [] : [`has the wrong version label: ${labelled}`]),
     ...(image.files.includes(sbomFile) ? [] : [`has no ${sbomFile}`]),
-    ...softwareWithoutLicense(image).map((name) => `has no licence text of ${name}`),
+    ...softwareWithoutLicense(image).map((name) => `has no license text of ${name}`),
   ];
 }
 

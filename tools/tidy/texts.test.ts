@@ -17,7 +17,7 @@ function linesMatching(paths: readonly string[], pattern: RegExp): string[] {
 }
 
 describe('project files', () => {
-  test('every code file starts with the SPDX licence line, after an optional shebang', () => {
+  test('every code file starts with the SPDX license line, after an optional shebang', () => {
     const scripts = ours.filter(
       (path) => path.endsWith('.proto') || /^(?:node\/bin|operator\/bin|tools\/bin|\.ci)\//.test(path),
     );

@@ -271,7 +271,7 @@ describe('under random faults', () => {
     maxDelayMs: 20_000,
   };
 
-  it('at most one writer creates a given object, and each writer is told the correct outcome', async () => {
+  it('at most one writer creates a given object, and each writer receives the correct result', async () => {
     const counts = { created: 0, exists: 0, failed: 0 };
     for (let seed = 1; seed <= 150; seed++) {
       const setting = new StoreFixture(seed);
