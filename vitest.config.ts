@@ -36,7 +36,10 @@ const withoutProcesses = {
 /** A failure with real nodes may not be reproducible, so its message must show the full values. */
 const chaiConfig = { truncateThreshold: 600 };
 const setupFiles = ['e2e/harness/cleanup-on-sigterm.ts'];
+const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 const withProcesses = {
+  include: ['{e2e,compat}/**/*.e2e.ts'],
+  exclude: ['**/node_modules/**', alerts],
   tags: [...tags, smoke],
   setupFiles,
   chaiConfig,
@@ -46,7 +49,6 @@ const withProcesses = {
 };
 /** Tests that replace modules with `vi.mock`, or read their global state, need a module registry of their own. */
 const isolated = '{client,node}/**/*.isolated.test.ts';
-const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 
 // `unit` and `operator` contain the tests that start no nodes. `charts` renders the charts with Helm and tests their
 // alerts. `object-store` starts real S3 servers, and `processes` starts real nodes; both run one file at a time, so that
@@ -105,8 +107,6 @@ export default defineConfig({
         test: {
           name: 'processes',
           ...withProcesses,
-          include: ['{e2e,compat}/**/*.e2e.ts'],
-          exclude: ['**/node_modules/**', alerts],
         },
       },
       {
@@ -114,7 +114,6 @@ export default defineConfig({
           // The process scenarios again, with the bundles of the npm package instead of the sources.
           name: 'bundles',
           ...withProcesses,
-          include: ['e2e/scenarios/*.e2e.ts'],
           globalSetup: ['e2e/harness/bundled-program.ts'],
           env: { E2E_PROGRAM: join(import.meta.dirname, '.data/bundles/bin/shortlink') },
         },

@@ -56,7 +56,7 @@ export function quickStages(): Stage[] {
 
 /**
  * The stages of `make test-integration`. The stages named `build-*` compile tools the first time that they run, so that
- * no test has to compete with a compiler.
+ * no test has to compete with a compiler. The longer scenarios run the bundles, which start faster than the sources.
  */
 export function integrationStages(): Stage[] {
   const scenarios = ['smoke/install', 'smoke/scale', 'smoke/upload', 'full/ring-after-death'];
@@ -65,8 +65,8 @@ export function integrationStages(): Stage[] {
     onKind(stage('build-kind', ['kind', 'version'])),
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
-    vitest('mixed-versions', ['processes'], fast, files.mixedVersions),
-    vitest('features', ['processes'], '--tagsFilter=smoke', ...smokeFiles()),
+    vitest('mixed-versions', ['bundles'], fast, files.mixedVersions),
+    vitest('features', ['bundles'], '--tagsFilter=smoke', ...smokeFiles()),
     vitest('browser', ['processes'], files.browser),
     onKind(vitest('kind', ['kubernetes'], ...scenarios.map((name) => `${name}.k8s.ts`)), 'full'),
   ];
@@ -93,7 +93,7 @@ export function fullStages(): Stage[] {
     stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
     vitest('processes', ['processes'], ...scenarios),
     stage('processes-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
-    vitest('processes-bundles', ['bundles']),
+    vitest('processes-bundles', ['bundles'], 'e2e/scenarios/'),
     vitest('mixed-versions-slow', ['processes'], slow, files.mixedVersions),
     vitest('operator-processes', ['operator-processes']),
     vitest('package', ['package']),
