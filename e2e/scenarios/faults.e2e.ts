@@ -38,12 +38,19 @@ describe.skipIf(why !== undefined)(
         expect(trial.problems, trial.what).toEqual([]);
       },
     );
+  },
+);
 
-    // This test must run last, because it breaks the cluster.
-    it('the checker detects lost writes when disks ignore fsync', { timeout: limitMs }, async () => {
-      const stage = { cluster, random: seededRandom(0), lastsMs };
-      const { trial } = await tryFault(lyingDisks, stage, known);
-      expect(trial.problems.join('\n')).toMatch(/was acknowledged as|cannot be placed/);
-    });
+// If RocksDB writes a table while fsync is ignored, the node may be unable to restart, and the checker has nothing to
+// read. A new cluster has no pending flush or compaction.
+it.skipIf(why !== undefined)(
+  'the checker detects lost writes if disks ignore fsync',
+  { timeout: limitMs },
+  async () => {
+    await using cluster = await FaultyCluster.start(3);
+    const stage = { cluster, random: seededRandom(0), lastsMs };
+    const { trial, histories } = await tryFault(lyingDisks, stage, new KnownLinks());
+    saveEvidence(`.reports/faults/${lyingDisks.name}`, cluster, trial, histories);
+    expect(trial.problems.join('\n')).toMatch(/was acknowledged as|cannot be placed/);
   },
 );
