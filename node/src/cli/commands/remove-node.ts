@@ -74,7 +74,7 @@ async function waitForRemoval(removal: Removal, timeoutMs: number, io: Io): Prom
 }
 
 /**
- * Reads the cluster status from a node other than the one being removed, which may never learn of its own removal.
+ * Reads the cluster status from a node other than the one being removed, which may be the last to learn of it.
  * Returns undefined if no other node responds.
  */
 async function readFromOtherNodes({ api, cluster, node }: Removal): Promise<ClusterView | undefined> {

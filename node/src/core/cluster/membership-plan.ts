@@ -101,6 +101,11 @@ function enlistReader(home: Fleet, { shard, planned }: GroupView): PlannedAction
   return reader && meta({ type: 'enlistReader', shard, replicaId: reader.id }, `reader ${reader.id} is in the home`);
 }
 
+/** Returns true if the group's next step only records a completed configuration change in the map. */
+export function isMapBehind(group: GroupView): boolean {
+  return syncMapWithRaft(group)?.action.type === 'meta';
+}
+
 /** Updates the map to match the group's committed Raft configuration, which is authoritative. */
 function syncMapWithRaft(group: GroupView): PlannedAction | undefined {
   const { shard, planned, observed } = group;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
+import { confChangeV2 } from '../../core/raft/model/conf-change.ts';
 import { ChunkCluster } from '../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../cold/testing/chunk-cluster.ts';
 import { create, engineAt, read, write } from '../testing/engine-client.ts';
@@ -86,6 +87,23 @@ describe('removing a node', () => {
       2000,
     );
     expect(retired(chunks)).toBe(0);
+  });
+
+  // Such a replica receives no entries, so its node would never fetch the chunk for which the removal is waiting.
+  it('while it waits for an upload, a replica that has left its Raft group is still removed from the map', async () => {
+    const faults = { next: () => ({ delayMs: 0, fault: 'torn' as const }) };
+    const chunks = await loaded({ faults, config: { drainUploadMs: 10_000_000 } });
+    const removal = remove(chunks);
+    for (let round = 0; round < 20; round++) await chunks.round();
+    const hosted = chunks.nodes.flatMap(({ engine }) => {
+      const replica = engine.host.replicasByShard.get(1);
+      return replica === undefined ? [] : [{ nodeId: engine.nodeId, replica }];
+    });
+    const leaving = hosted.find(({ nodeId, replica }) => nodeId !== removal && !replica.isLeader) ?? expect.fail();
+    const change = confChangeV2([{ type: 'removeNode', nodeId: leaving.replica.key.replicaId }]);
+    expect(hosted.find(({ replica }) => replica.isLeader)?.replica.raw.proposeConfChange(change)).toBe('ok');
+    await chunks.until('the map to follow', () => replicas(chunks).length === 2, 200);
+    expect(replicas(chunks).map(({ nodeId }) => nodeId)).not.toContain(leaving.nodeId);
   });
 
   it('does not wait for uploads if the node is unresponsive', async () => {

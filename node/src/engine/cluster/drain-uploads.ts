@@ -3,6 +3,7 @@ import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import type { ClusterLiveness } from '../../core/cluster/liveness.ts';
+import { isMapBehind } from '../../core/cluster/membership-plan.ts';
 import { withoutReaders } from '../../core/cluster/regions.ts';
 
 /** The observed state of the cluster. */
@@ -62,7 +63,8 @@ export class DrainUploads {
         const upload = this.#uploads.get(shard) ?? this.#begin(group, nowMs, messages);
         if (!areHealthy(nodes, liveness)) upload.isOver = true;
         if (upload.isOver || this.#isOver(upload, group, { nowMs, messages })) continue;
-        waiting.add(shard);
+        // A replica that has left the group must leave the map, or its node never learns of the chunk that it must copy.
+        if (!isMapBehind({ shard, planned: replicas, observed: group })) waiting.add(shard);
         const [active] = group.generations;
         if (active?.id === upload.generation) seals.push({ shard, generation: active.id });
       }
