@@ -72,8 +72,9 @@ test('an install from Git uses the compiled binding, and skips the install scrip
   await installation.run('env', ...env, 'npm', 'install', '--no-audit', '--allow-git=root', source);
   const installed = join(installation.folder, 'node_modules/shortlink-platform/lib/rocksdb', binding);
   expect(readFileSync(installed).equals(readFileSync(join(rocksdb, binding)))).toBe(true);
-  await installation.startDev(await freeBasePort(1));
-  expect(await installation.run('npx', 'shortlink', 'link', 'create', 'https://example.com', '--code=hi')).toContain(
-    '/hi',
-  );
+  const basePort = await freeBasePort(1);
+  await installation.startDev(basePort);
+  await installation.run('npx', 'shortlink', 'link', 'create', 'https://example.com/', '--code=hi');
+  const visit = await fetch(`http://127.0.0.1:${basePort}/hi`, { redirect: 'manual' });
+  expect(visit.headers.get('location')).toBe('https://example.com/');
 });

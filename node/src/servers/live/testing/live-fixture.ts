@@ -21,7 +21,7 @@ interface LiveFixtureOptions {
 
 /** Starts a live server on a free loopback port, backed by a fake cluster with two shards. */
 export async function startLive(options: LiveFixtureOptions = {}) {
-  const services = fakeServices(true, 60_000);
+  const services = fakeServices(true, 86_400_000);
   const errors: unknown[] = [];
   const metrics = new LocalMetrics();
   const onError = (error: unknown): void => void errors.push(error);
