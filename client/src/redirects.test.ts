@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
+import { followSafeRedirects } from './redirects.ts';
 import { Transport } from './transport.ts';
 
 /** Starts a server that redirects paths beneath `/old` to the base URL `to`, and echoes all other requests. */
@@ -37,6 +38,16 @@ it('a 301 redirect is followed by a read, but not by a write', async () => {
 
 it('the token is not sent to another origin', async () => {
   expect(await send(await server(307, await server()), put)).toEqual(['PUT', path, 'v', null]);
+});
+
+it.each([
+  { from: 'http', to: 'https', status: 200 },
+  { from: 'https', to: 'http', status: 308 },
+])('a redirect from $from to $to results in status $status', async ({ from, to, status }) => {
+  const respond = async (base: string): Promise<Response> =>
+    base.startsWith(`${to}:`) ? new Response() : Response.redirect(`${to}://localhost${path}`, 308);
+  const response = await followSafeRedirects({ base: `${from}://localhost`, path }, { headers: {} }, respond);
+  expect(response.status).toBe(status);
 });
 
 it('a redirect loop is an error', async () => {

@@ -30,9 +30,9 @@ export async function followSafeRedirects(
 function movedBase(response: Response, base: string, path: string, method = 'GET'): string | undefined {
   const location = response.headers.get('location');
   const keepsMethod = [307, 308].includes(response.status) || ['GET', 'HEAD'].includes(method);
+  if (!isRedirect(response) || !keepsMethod || location === null) return undefined;
   const from = new URL(`${base}${path}`);
-  if (!isRedirect(response) || !keepsMethod || location === null || !URL.canParse(location, from.href))
-    return undefined;
+  if (!URL.canParse(location, from.href)) return undefined;
   const to = new URL(location, from);
   const suffix = from.href.slice(base.length);
   const isAsSecure = to.protocol === from.protocol || to.protocol === 'https:';
