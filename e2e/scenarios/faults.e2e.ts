@@ -41,8 +41,7 @@ describe.skipIf(why !== undefined)(
   },
 );
 
-// If RocksDB writes a table while fsync is ignored, the node may be unable to restart, and the checker has nothing to
-// read. A new cluster has no pending flush or compaction.
+// This fault can destroy a cluster, so the test has its own.
 it.skipIf(why !== undefined)(
   'the checker detects lost writes if disks ignore fsync',
   { timeout: limitMs },
@@ -50,7 +49,8 @@ it.skipIf(why !== undefined)(
     await using cluster = await FaultyCluster.start(3);
     const stage = { cluster, random: seededRandom(0), lastsMs };
     const { trial, histories } = await tryFault(lyingDisks, stage, new KnownLinks());
-    saveEvidence(`.reports/faults/${lyingDisks.name}`, cluster, trial, histories);
-    expect(trial.problems.join('\n')).toMatch(/was acknowledged as|cannot be placed/);
+    const [problems, lostWrite] = [trial.problems.join('\n'), /was acknowledged as|cannot be placed/];
+    if (!lostWrite.test(problems)) saveEvidence(`.reports/faults/${lyingDisks.name}`, cluster, trial, histories);
+    expect(problems).toMatch(lostWrite);
   },
 );

@@ -132,6 +132,13 @@ it('reports a corrupt copy on another node, and a corrupt stored object, once ea
   expect(reported).toEqual([`remote copy of ${name}`, `stored ${name}`]);
 });
 
+it('reports a corrupt local copy, and reads from the object store instead', async () => {
+  const { lookUp, files, reported } = newLibrary();
+  files.files.set(name, new Uint8Array(built.bytes.length));
+  expect(await lookUp(rowOf(0).key)).toMatchObject({ value: rowOf(0).value, tiers: ['local', 'store', 'store'] });
+  expect(reported).toEqual([`local copy of ${name}`]);
+});
+
 it('skips holders that have left the cluster', async () => {
   const { lookUp, copies } = newLibrary({ holders: ['gone1', 'gone2', 'gone3', 'other'] });
   copies.files.set(name, built.bytes);
