@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks whether nodes can leave the cluster, for a scale-down or `spec.drainedNodes`, and drains them.
+import { counted } from '@shortlink/common/plural.ts';
 import { sizeText } from '@shortlink/common/size-text.ts';
 import { disruptionProblem, shardName } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { claimOf, isSuperseded, ordinalOf } from './nodes-of-pods.ts';
 import type { ClusterNode, ClusterState, Observed } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
-import { counted } from './texts.ts';
 
 /** The free space on the remaining nodes must exceed the leaving nodes' data by this fraction. */
 const headroomFraction = 0.2;

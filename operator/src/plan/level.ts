@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import type { LevelReport } from '../ports/cluster-api.ts';
 import type { Intent } from './intent.ts';
 import type { ClusterState, Observed } from './observed.ts';
 import { outdatedPods } from './rolling-update.ts';
 import type { PlanPart } from './step.ts';
-import { counted } from './texts.ts';
 
 const hourMs = 60 * 60_000;
 const dayMs = 24 * hourMs;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { counted } from '@shortlink/common/plural.ts';
 import { podName } from '../desired/names.ts';
 import { certificatesProblem } from './certificate-renewal.ts';
 import { unreadyPod } from './disruption-check.ts';
@@ -6,7 +7,6 @@ import type { Intent } from './intent.ts';
 import { podOf } from './nodes-of-pods.ts';
 import type { Observed } from './observed.ts';
 import type { PlanPart } from './step.ts';
-import { counted } from './texts.ts';
 
 /**
  * Sets the number of pods in the cases that need no drain: creation, suspension, resumption and scale-up. After a

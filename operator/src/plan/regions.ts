@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies `spec.regions` in the first region, and `spec.region.leave` in the others.
+import { counted } from '@shortlink/common/plural.ts';
 import { shardName } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { handoverOf } from './leaving-nodes.ts';
 import type { Observed, RegionsState } from './observed.ts';
 import type { PlanPart } from './step.ts';
-import { counted } from './texts.ts';
 
 /**
  * Sets the home regions and the number of read replicas. No part of the change is applied while any new home region has

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { counted } from '@shortlink/common/plural.ts';
 import { podName } from '../desired/names.ts';
 import { disruptionProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
@@ -7,7 +8,6 @@ import { deleteOwnClaims } from './lost-nodes.ts';
 import { isNodeRemoved, nodesNamed, ordinalOf, podOf } from './nodes-of-pods.ts';
 import type { ClaimState, ClusterNode, ClusterState, Observed } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
-import { counted } from './texts.ts';
 
 /**
  * Scales a cluster down to `spec.replicas` one pod at a time, starting with the highest ordinal. The pod's node is

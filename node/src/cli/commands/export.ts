@@ -9,6 +9,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { keepHeapSmall } from '../client/small-heap.ts';
@@ -74,10 +75,10 @@ export const exportCommand = command({
         showProgress(io, `${(count += links)} links`, 0, 0);
       }
       clearProgress(io);
-      if (plain > 0) io.err(`shortlink: omitted the rules, template or forwarding of ${linkCount(plain)}`);
+      if (plain > 0) io.err(`shortlink: omitted the rules, template or forwarding of ${counted(plain, 'link')}`);
       if (locked > 0)
         io.err(
-          `shortlink: omitted the password of ${linkCount(locked)}, which will be imported as disabled; export with an admin token to keep the passwords`,
+          `shortlink: omitted the password of ${counted(locked, 'link')}, which will be imported as disabled; export with an admin token to keep the passwords`,
         );
     }
     await write(io, out, texts());
@@ -86,11 +87,7 @@ export const exportCommand = command({
 });
 
 function report(io: Io, out: string, count: number): void {
-  if (out !== '-') io.err(`exported ${linkCount(count)} to ${out}`);
-}
-
-function linkCount(count: number): string {
-  return `${count} ${count === 1 ? 'link' : 'links'}`;
+  if (out !== '-') io.err(`exported ${counted(count, 'link')} to ${out}`);
 }
 
 async function write(io: Io, out: string, texts: AsyncIterable<string>): Promise<void> {

@@ -4,6 +4,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { apiOf, clientFlags, grpcFlags, plaintextWarning } from '../client/client-flags.ts';
 import { printResult } from '../output/print-result.ts';
 import { clusterTimeoutMs, untilStopped } from '../output/until-stopped.ts';
@@ -22,7 +23,7 @@ export const roomPublish = command({
     if (args.message.length === 0) throw new CliError('usage', 'nothing to publish: pass at least one message');
     const { publishOnce } = await import('../client/room-client.ts');
     const subscribers = await publishOnce(flags, args.room, args.message.map(utf8));
-    printResult(io, flags.output, { subscribers }, () => `published to ${subscriberText(subscribers)}`);
+    printResult(io, flags.output, { subscribers }, () => `published to ${counted(subscribers, 'subscriber')}`);
   },
 });
 
@@ -80,11 +81,7 @@ export const roomMembers = command({
     if (!isComplete)
       io.err('shortlink: warning: the list is incomplete, because a node is unreachable or there are too many members');
     printResult(io, flags.output, { members, subscribers, isComplete }, () =>
-      [...members.map((member) => visibleText(member)), `(${subscriberText(subscribers)})`].join('\n'),
+      [...members.map((member) => visibleText(member)), `(${counted(subscribers, 'subscriber')})`].join('\n'),
     );
   },
 });
-
-function subscriberText(count: number): string {
-  return `${count} subscriber${count === 1 ? '' : 's'}`;
-}

@@ -8,6 +8,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { defaultDomain } from '@shortlink/common/domains.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { codeProgress } from './code-progress.ts';
 import { nginxHeader, nginxLocation } from './nginx-config.ts';
@@ -105,7 +106,6 @@ export class StaticExport {
       [simplified, 'exported without rules, templates or forwarding'],
       [elsewhere, 'in other domains, which --domain selects'],
     ] as const;
-    for (const [count, note] of notes)
-      if (count > 0) io.err(`shortlink: ${count} link${count === 1 ? '' : 's'} ${note}`);
+    for (const [count, note] of notes) if (count > 0) io.err(`shortlink: ${counted(count, 'link')} ${note}`);
   }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes a cluster's conditions, such as Ready, Degraded and Progressing, with their reasons and messages.
+import { counted } from '@shortlink/common/plural.ts';
 import type { ConditionsItemStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { rejectionIn, shardName } from '../../plan/disruption-check.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 import { noZone } from '../../plan/observed.ts';
 import type { Observed, PodState } from '../../plan/observed.ts';
 import type { Plan, Progress } from '../../plan/step.ts';
-import { counted, sentence } from '../../plan/texts.ts';
 import type { UploadReport } from '../../ports/cluster-api.ts';
 import type { BackupReport } from '../../ports/recovery-api.ts';
 import { isTrue } from '../kube/kube-views.ts';
@@ -20,6 +20,7 @@ import { actionText } from './event-text.ts';
 import { quorumLossText, sharedMachineText } from './outage-text.ts';
 import { regionsVerdict } from './region-status.ts';
 import { lossSentences, ringVerdict } from './ring-status.ts';
+import { sentence } from './sentence.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the operator's steps, in events and in the status.
 import { unreachable } from '@shortlink/common/assert.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { quantityText } from '../../crd/quantity.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { shardName } from '../../plan/disruption-check.ts';
 import { actionName } from '../../plan/step.ts';
 import type { Action, Step } from '../../plan/step.ts';
-import { counted, sentence } from '../../plan/texts.ts';
 import { eventReason, failedEventReason } from './event-table.ts';
+import { sentence } from './sentence.ts';
 
 /** Describes an action by its name and target, such as `deletePod links-2`. */
 export function stepText({ kind, ...about }: Action): string {

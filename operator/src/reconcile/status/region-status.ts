@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes `status.regions` and the RegionsHealthy condition, which reports misconfigurations between regions.
 import { regionLevel } from '@shortlink/common/levels.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
 import type { Detachment, Observed, RegionsState } from '../../plan/observed.ts';
 import { newHomeProblem } from '../../plan/regions.ts';
-import { counted } from '../../plan/texts.ts';
 import type { JoinProblem } from '../../ports/cluster-api.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';

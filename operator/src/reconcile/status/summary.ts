@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Summarizes a status in a few words, for the STATUS column of `kubectl get`.
+import { counted } from '@shortlink/common/plural.ts';
 import type { ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
-import { counted } from '../../plan/texts.ts';
 import type { ReasonOf } from './condition-table.ts';
 
 const causes: Readonly<Record<string, string>> = {

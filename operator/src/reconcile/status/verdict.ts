@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { sentence } from '../../plan/texts.ts';
 import { conditionTable } from './condition-table.ts';
 import type { ConditionType, ReasonOf } from './condition-table.ts';
+import { sentence } from './sentence.ts';
 
 /** A condition without its transition time. */
 export interface Verdict {
