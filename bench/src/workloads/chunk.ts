@@ -24,9 +24,6 @@ export interface ChunkReport {
   readonly text: string;
 }
 
-/** The target size of one link in a chunk. It applies to URLs that average 44.5 bytes. */
-const aimBytes = 30;
-
 /** Measures how much space links take in a chunk, and how fast the chunk is written and read. */
 export async function benchChunk(plan: ChunkPlan, processes: Processes): Promise<ChunkReport> {
   plan.progress('reading URLs');
@@ -52,12 +49,7 @@ function render(sizes: ChunkSizes, speed: ChunkSpeed, postgres: PostgresSizes | 
     ['filter', '', bytes(sizes.filter), ''],
     ['index', '', bytes(sizes.index), bytes(postgres?.primaryKey ?? Number.NaN)],
     ['model', '', bytes(sizes.model), ''],
-    [
-      `total (target: ${aimBytes})`,
-      '',
-      bytes(primary),
-      bytes((postgres?.table ?? Number.NaN) + (postgres?.primaryKey ?? 0)),
-    ],
+    ['total', '', bytes(primary), bytes((postgres?.table ?? Number.NaN) + (postgres?.primaryKey ?? 0))],
     [
       'index by creator',
       bytes(sizes.rawSecondary),

@@ -64,8 +64,6 @@ export interface SealReport {
   readonly text: string;
 }
 
-/** The target is that uploading generations at most doubles the p99 latency of creates. */
-const aimRatio = 2;
 const shareOfMax = 1 / 4;
 const seed = 7_000_000;
 /** Keep the Raft log short, so that the size of RocksDB's table files reflects only the rows. */
@@ -189,7 +187,7 @@ function render({ machine, rounds, maxPerSecond, perSecond, ratio }: Omit<SealRe
     '',
     renderTable(['round', 'load', 'creates', 'p50 ms', 'p99 ms', 'p99.9 ms', 'max ms', 'failed'], rows),
     '',
-    `median p99 during / before uploads: ${ratio.toFixed(2)} (target: ≤ ${aimRatio})`,
+    `median p99 during / before uploads: ${ratio.toFixed(2)}`,
     '',
     renderTable(['cores of all nodes', 'creates only', 'during uploads'], threadRows(rounds)),
     '',
