@@ -31,6 +31,8 @@ export interface Comparison {
   readonly ours: Contender;
   /** Undefined when the other system is not installed. */
   readonly peer: Contender | undefined;
+  /** The target for the throughput ratio. It is informational; a lower ratio is not a failure. */
+  readonly aim: number | undefined;
 }
 
 /** Returns the median of each figure across rounds, ignoring undefined values. Failures are summed. */

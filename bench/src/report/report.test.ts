@@ -21,6 +21,7 @@ const comparison: Comparison = {
   clients: 256,
   ours: contender('shortlink', [round(9000), round(3000), round(6000)]),
   peer: contender('etcd 3', [round(1000), round(4000), round(2000)]),
+  aim: 1.5,
 };
 const machine = { cpus: 2, cpuModel: 'cpu', system: 'Linux', node: '24', fileSystem: 'ext4', loadAverage: 0.25 };
 
@@ -56,7 +57,7 @@ describe('the report', () => {
 
   test('shows both systems, their ratio and their durability guarantees', () => {
     const text = renderComparisons([comparison], machine);
-    expect(text).toMatch(/durable create +256 +shortlink +6,000 +50 +1\.00 +2\.00 +- +- +- +0 +- +3\.00\n/);
+    expect(text).toMatch(/durable create +256 +shortlink +6,000 +50 +1\.00 +2\.00 +- +- +- +0 +- +3\.00 +≥ 1\.5\n/);
     expect(text).toMatch(/durable create +256 +etcd 3 +2,000 .*0\n/);
     expect(text).toContain('etcd 3: acknowledged after fsync; streams');
   });

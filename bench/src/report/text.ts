@@ -18,13 +18,14 @@ const head = [
   'failed',
   'CPU ratio',
   'ratio',
+  'target',
 ];
 
 /** Renders a table. Columns are as wide as their widest cell, and numbers are aligned to the right. */
 export function renderTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const lines = [titles, ...rows];
   const widths = titles.map((_, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0)));
-  const isNumber = (cell: string): boolean => /^[\d.,-]/.test(cell);
+  const isNumber = (cell: string): boolean => /^[\d.,≥-]/.test(cell);
   return lines
     .map((line, row) =>
       widths
@@ -46,7 +47,8 @@ export function renderMachine(machine: Machine): string {
 export function renderComparisons(comparisons: readonly Comparison[], machine: Machine): string {
   const rows = comparisons.flatMap((comparison) => {
     const ratios = [cpuRatioOf(comparison), ratioOf(comparison)].map((ratio) => ratio?.toFixed(2) ?? '-');
-    const ours = [...contenderCells(comparison, comparison.ours), ...ratios];
+    const ours = contenderCells(comparison, comparison.ours);
+    ours.push(...ratios, comparison.aim === undefined ? '' : `≥ ${comparison.aim}`);
     return comparison.peer === undefined ? [ours] : [ours, contenderCells(comparison, comparison.peer)];
   });
   const notes = new Set(comparisons.flatMap(({ ours, peer }) => [ours, peer].flatMap((one) => one ?? []).map(note)));

@@ -93,8 +93,8 @@ export async function benchCaches(
       clients,
       peer: contender(`Redis ${programVersion(program, '--version')}`, ofRedis),
     };
-    comparisons.push({ ...common, ours: contender('the owner', atOwner) });
-    comparisons.push({ ...common, ours: contender('another node', forwarded) });
+    comparisons.push({ ...common, ours: contender('the owner', atOwner), aim: 0.5 });
+    comparisons.push({ ...common, ours: contender('another node', forwarded), aim: undefined });
   }
   const lines = [await measureMemory(cluster), await measureHandover(cluster), await measureKill(cluster)];
   const report = { comparisons, lines, text: [renderComparisons(comparisons, machine), '', ...lines].join('\n') };

@@ -21,6 +21,11 @@ import { peerPorts, secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const seed = 4_000_000;
+/**
+ * The throughput target with click counting off, as a fraction of the bare server's throughput. The target applies to
+ * both persistent and new connections.
+ */
+const bareTargetRatio = 0.9;
 const startTimeoutMs = 10_000;
 const wrkNote = 'wrk, one thread, browser headers, Zipf distribution';
 
@@ -88,6 +93,7 @@ export async function benchRedirects(plan: BenchPlan, processes: Processes): Pro
         clients: plan.connections,
         ours: defined(results.get(listener), 'a result'),
         peer: peer && results.get(peer),
+        aim: ours === uncounted && peer === bare ? bareTargetRatio : undefined,
       })),
     );
   });

@@ -28,6 +28,8 @@ const seed = 38;
  * is spread over many links.
  */
 const visitedLinks = 100;
+/** No workload should be more than 5% slower. */
+const targetRatio = 0.95;
 
 /**
  * Rounds are short, so the two versions are measured at nearly the same time. Changes in the machine's speed therefore
@@ -99,7 +101,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
       name: i === 0 ? 'this checkout' : `release ${release}`,
       rounds: rounds[i] ?? [],
     }));
-    comparisons.push({ workload, clients, ours: defined(ours, 'a result'), peer });
+    comparisons.push({ workload, clients, ours: defined(ours, 'a result'), peer, aim: targetRatio });
   }
   if (comparisons.length === 0) plan.note('--rows matches no row of the release workload; try redirect, HTTP or gRPC');
   return comparisons;

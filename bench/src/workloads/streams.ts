@@ -17,6 +17,8 @@ import { peerPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 const value = Buffer.alloc(200, 'message ');
+/** The target throughput relative to JetStream, keyed by the number of clients. */
+const targetRatios: Readonly<Record<number, number>> = { 1: 1, 64: 2, 256: 2 };
 const consumers = 100;
 const batchesPerSecond = 1000;
 const messagesOfBatch = 10;
@@ -45,6 +47,7 @@ export async function benchStreams(plan: BenchPlan, processes: Processes): Promi
       clients,
       ours: { ...target, rounds },
       peer: peer && { ...peer, rounds: peerRounds },
+      aim: targetRatios[clients],
     });
   }
   const followed = await measureDelivery(plan, ours);
@@ -68,6 +71,7 @@ async function measureDelivery(plan: BenchPlan, cluster: TestCluster): Promise<C
     clients: consumers,
     ours: { name: 'shortlink', durable: 'fsync of the log on 2 of 3 nodes', clients, rounds },
     peer: undefined,
+    aim: undefined,
   };
 }
 

@@ -15,12 +15,14 @@ import type { BenchPlan } from './plan.ts';
 
 interface Tier {
   readonly links: 'in memory' | 'in RocksDB' | 'in a chunk on this node';
+  /** The target rate, as a fraction of the in-memory rate. */
+  readonly aim: number | undefined;
   readonly url: string;
   readonly script: string;
   readonly codes: string;
 }
 
-export interface TierResult extends Pick<Tier, 'links'> {
+export interface TierResult extends Pick<Tier, 'links' | 'aim'> {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -50,9 +52,9 @@ export async function benchTiers(plan: BenchPlan, processes: Processes): Promise
     return undefined;
   }
   const tiers = [
-    await startTier(plan, processes, { links: 'in memory', settings: [] }),
-    await startTier(plan, processes, { links: 'in RocksDB', settings: [noMemory] }),
-    await startTier(plan, processes, { links: 'in a chunk on this node', settings: [noMemory] }),
+    await startTier(plan, processes, { links: 'in memory', aim: undefined, settings: [] }),
+    await startTier(plan, processes, { links: 'in RocksDB', aim: 0.5, settings: [noMemory] }),
+    await startTier(plan, processes, { links: 'in a chunk on this node', aim: 0.15, settings: [noMemory] }),
   ];
   const run = async ({ url, script, codes, links }: Tier, seconds: number) => {
     plan.progress(`links ${links}`);
@@ -67,12 +69,13 @@ export async function benchTiers(plan: BenchPlan, processes: Processes): Promise
     plan.rounds,
   );
   await processes.stopAll();
-  const results = tiers.map(({ links }, i): TierResult => {
+  const results = tiers.map(({ links, aim }, i): TierResult => {
     const own = rounds[i] ?? [];
     const perSecond = median(own.map((round) => round.requestsPerSecond));
     const inMemory = median((rounds[0] ?? []).map((round) => round.requestsPerSecond));
     return {
       links,
+      aim,
       perSecond,
       p50Ms: median(own.map((round) => round.p50Ms)),
       p99Ms: median(own.map((round) => round.p99Ms)),
@@ -86,7 +89,7 @@ export async function benchTiers(plan: BenchPlan, processes: Processes): Promise
 async function startTier(
   plan: BenchPlan,
   processes: Processes,
-  { links, settings }: Pick<Tier, 'links'> & { readonly settings: readonly string[] },
+  { links, aim, settings }: Pick<Tier, 'links' | 'aim'> & { readonly settings: readonly string[] },
 ): Promise<Tier> {
   const index = { 'in memory': 0, 'in RocksDB': 1, 'in a chunk on this node': 2 }[links];
   const directory = join(plan.directory, `nodes-${index}`);
@@ -106,6 +109,7 @@ async function startTier(
   await checkRedirects(url, created);
   return {
     links,
+    aim,
     url,
     ...writeWrkFiles(
       directory,
@@ -115,16 +119,17 @@ async function startTier(
 }
 
 function render({ codes, connections }: BenchPlan, results: readonly TierResult[]): string {
-  const rows = results.map(({ links, perSecond, p50Ms, p99Ms, failures, ratio }) => [
+  const rows = results.map(({ links, perSecond, p50Ms, p99Ms, failures, ratio, aim }) => [
     links,
     Math.round(perSecond).toLocaleString('en-US'),
     p50Ms.toFixed(2),
     p99Ms.toFixed(2),
     String(failures),
     ratio.toFixed(2),
+    aim === undefined ? '' : `≥ ${aim}`,
   ]);
   return [
     `${codes.toLocaleString('en-US')} links visited round-robin, ${connections} connections, one redirect thread on the leader of three nodes`,
-    renderTable(['links', 'redirects/s', 'p50 ms', 'p99 ms', 'failed', 'ratio'], rows),
+    renderTable(['links', 'redirects/s', 'p50 ms', 'p99 ms', 'failed', 'ratio', 'target'], rows),
   ].join('\n\n');
 }

@@ -29,6 +29,8 @@ const timeoutMs = 600_000;
 interface Protocol {
   readonly workload: string;
   readonly target: (cluster: TestCluster) => Target;
+  /** The target throughput relative to etcd's unary puts, keyed by the number of clients. */
+  readonly targetRatios?: Readonly<Record<number, number>>;
 }
 
 const keyed: Protocol = {
@@ -38,11 +40,16 @@ const keyed: Protocol = {
 const keyless: Protocol = {
   workload: 'create, HTTP',
   target: (cluster) => httpCreateTarget(cluster, seeds.create),
+  targetRatios: { 1: 1, 256: 1.1 },
 };
 const creates: readonly Protocol[] = [
   keyed,
   keyless,
-  { workload: 'create, gRPC stream', target: (cluster) => createTarget(cluster, seeds.create) },
+  {
+    workload: 'create, gRPC stream',
+    target: (cluster) => createTarget(cluster, seeds.create),
+    targetRatios: { 1: 0.8, 64: 1.5, 256: 2 },
+  },
   { workload: 'create, unary gRPC', target: (cluster) => unaryCreateTarget(cluster, seeds.create) },
 ];
 const put: Protocol = { workload: 'put, gRPC stream', target: (cluster) => putTarget(cluster, seeds.put) };
@@ -102,11 +109,12 @@ async function measureWarm(plan: BenchPlan, processes: Processes): Promise<Compa
       plan.rounds,
     );
     const peer = etcd && contender(etcd, rounds.at(-1) ?? []);
-    const measured = rows.map(({ workload, target }, i) => ({
+    const measured = rows.map(({ workload, target, targetRatios }, i) => ({
       workload,
       clients,
       ours: contender(target, rounds[i] ?? []),
       peer,
+      aim: targetRatios?.[clients],
     }));
     comparisons.push(...measured, ...costOfKeys(measured));
   }
@@ -140,7 +148,7 @@ async function measureCold(plan: BenchPlan, processes: Processes, load: LoadPlan
   const comparisons: Comparison[] = [];
   for (const [i, { workload, target }] of protocols.entries()) {
     const ours = await firstRound(target(await startOurs(plan, processes, `cold-${clients}-${i}`)));
-    comparisons.push({ workload: `${workload}, cold`, clients, ours, peer });
+    comparisons.push({ workload: `${workload}, cold`, clients, ours, peer, aim: undefined });
   }
   return comparisons;
 }
