@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Bounds the work per request. Browsers send much shorter headers. */
-const headerMaxLength = 256;
+export const languageHeaderMaxLength = 256;
 /** Codes that name the same language. Browsers send `nb` or `nn` for Norwegian, and some still send withdrawn codes. */
 const synonyms = [
   ['he', 'iw'],
@@ -18,7 +18,7 @@ const synonyms = [
  */
 export function preferredLanguage(header: string): readonly string[] {
   let best = { tag: '', weight: 0 };
-  for (const item of header.slice(0, headerMaxLength).toLowerCase().replaceAll('_', '-').split(',')) {
+  for (const item of header.slice(0, languageHeaderMaxLength).toLowerCase().replaceAll('_', '-').split(',')) {
     const [, tag, weight = '1'] = /^([a-z][a-z\d-]*)(?:\s*;\s*q=([\d.]+))?$/.exec(item.trim()) ?? [];
     if (tag !== undefined && Number(weight) > best.weight) best = { tag, weight: Number(weight) };
   }

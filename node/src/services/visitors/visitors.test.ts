@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { userAgents } from '../../../../e2e/harness/user-agents.ts';
 import { preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
@@ -77,6 +77,15 @@ test.each([
 ])('Accept-Language "%s" matches equivalent language tags', (header, matching, others) => {
   const tags = preferredLanguage(header);
   expect([...matching, ...others].filter((tag) => tags.includes(tag))).toEqual(matching);
+});
+
+test('repeated Accept-Language headers are resolved once, because Intl.Locale costs more than a redirect', () => {
+  const maximize = vi.spyOn(Intl.Locale.prototype, 'maximize');
+  onTestFinished(() => maximize.mockRestore());
+  const visitors = new VisitorClassifier({ countryOf: () => undefined });
+  for (const tag of ['de-at', 'fr-ca', 'de-at', 'fr-ca'])
+    expect(visitors.traitsOf(`GET /a HTTP/1.1\r\nAccept-Language: ${tag}\r\n\r\n`, 'peer').languages).toContain(tag);
+  expect(maximize).toHaveBeenCalledTimes(2);
 });
 
 test('HEAD requests and browser prefetches do not count as clicks', () => {

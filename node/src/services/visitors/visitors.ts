@@ -3,7 +3,7 @@
 // only the request head and the peer address, so any thread can use it. The result never contains an address.
 import type { VisitorTraits } from '@shortlink/common/redirect-rules.ts';
 import type { Geolocator } from '../../ports/geolocator.ts';
-import { preferredLanguage } from './language.ts';
+import { languageHeaderMaxLength, preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
 import { classifyUserAgent, userAgentMaxLength } from './user-agent.ts';
 import type { UserAgent } from './user-agent.ts';
@@ -18,13 +18,14 @@ export interface Visitor extends UserAgent {
   readonly referrerHost?: string | undefined;
 }
 
-const cachedAgentsMax = 4096;
+const cachedHeadersMax = 4096;
 const scanRequest = /^\s*\S+ [^\s?]*\?(?:\S*&)?qr=?[& ]/;
 const usedFields = /\r\n(user-agent|accept-language|referer|x-forwarded-for|sec-purpose|purpose):([^\r]*)/gi;
 
 export class VisitorClassifier {
   readonly #geolocator: Geolocator;
-  readonly #agents = new Map<string, UserAgent>();
+  readonly #agentOf = memoize(classifyUserAgent, userAgentMaxLength);
+  readonly #languagesOf = memoize(preferredLanguage, languageHeaderMaxLength);
 
   constructor(geolocator: Geolocator) {
     this.#geolocator = geolocator;
@@ -58,21 +59,25 @@ export class VisitorClassifier {
     const country = this.#geolocator.countryOf(peerAddress, forwardedFor);
     return {
       devices: [device, system].filter((value) => value !== undefined),
-      languages: preferredLanguage(languages),
+      languages: this.#languagesOf(languages),
       countries: country === undefined ? [] : [country],
     };
   }
+}
 
-  #agentOf(header: string): UserAgent {
-    const text = header.slice(0, userAgentMaxLength);
-    let agent = this.#agents.get(text);
-    if (agent === undefined) {
-      if (this.#agents.size >= cachedAgentsMax) this.#agents.clear();
-      agent = classifyUserAgent(text);
-      this.#agents.set(detached(text), agent);
+/** Caches the results of a header parser that reads at most `maxLength` characters. */
+function memoize<T extends object>(parse: (header: string) => T, maxLength: number): (header: string) => T {
+  const results = new Map<string, T>();
+  return (header) => {
+    let result = results.get(header.slice(0, maxLength));
+    if (result === undefined) {
+      if (results.size >= cachedHeadersMax) results.clear();
+      const text = detached(header.slice(0, maxLength));
+      result = parse(text);
+      results.set(text, result);
     }
-    return agent;
-  }
+    return result;
+  };
 }
 
 /** Copies a substring. V8 would otherwise keep the whole request head, with its cookies and addresses, in memory. */
