@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the commands of applied log entries on any thread that shares the store.
 import { defined } from '@shortlink/common/assert.ts';
+import type { Entry } from '../../core/raft/model/types.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { decodeEntry } from '../../core/statemachine/entry-codec.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
@@ -28,15 +29,29 @@ export function appliedCommands(
   from: number,
   to: number,
 ): AppliedCommands | undefined {
+  const page = appliedEntries(reader, replica, from, to);
+  return page && { commands: page.entries.map(commandsOf), bytes: page.bytes };
+}
+
+/** Like `appliedCommands`, but returns the entries without decoding their commands. */
+export function appliedEntries(
+  reader: KvReader,
+  replica: ReplicaKey,
+  from: number,
+  to: number,
+): { readonly entries: readonly Entry[]; readonly bytes: number } | undefined {
   const rows = reader.scan('raft', entryRange(replica, from, to + 1), { limit: pageEntries, maxBytes: pageBytes });
   if (rows.length === 0 || entryIndexOf(defined(rows[0], 'first entry').key) !== from) return undefined;
-  const commands = rows.map(({ value }, i) => {
-    const entry = decodeLogEntry(from + i, value);
-    return entry.type === 'normal' && entry.data.length > 0 ? decodeEntry(entry.data).commands : [];
-  });
   // Check whether a snapshot replaced the log during the read. The entries of the old log stay on disk briefly, and
   // some of them were never applied.
   const truncation = reader.get('raft', truncationKey(replica));
   if (truncation !== undefined && decodeTruncation(truncation).index >= from) return undefined;
-  return { commands, bytes: rows.reduce((sum, { value }) => sum + value.length, 0) };
+  return {
+    entries: rows.map(({ value }, i) => decodeLogEntry(from + i, value)),
+    bytes: rows.reduce((sum, { value }) => sum + value.length, 0),
+  };
+}
+
+export function commandsOf({ type, data }: Entry): readonly Command[] {
+  return type === 'normal' && data.length > 0 ? decodeEntry(data).commands : [];
 }

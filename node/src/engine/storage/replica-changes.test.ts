@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { streamLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
-import type { Command } from '../../core/statemachine/commands/table.ts';
 import { encodeEntry } from '../../core/statemachine/entry-codec.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
@@ -13,9 +13,8 @@ import { entryIndexOf } from './engine-keys.ts';
 import { decodeLogEntry, encodeLogEntry } from './log-codec.ts';
 import { ReplicaChanges, localSlot } from './replica-changes.ts';
 
-/** Wraps a reader so that the log entry at `index` appears to contain `commands`. */
-function withEntry(kv: KvReader, index: number, commands: readonly Command[]): KvReader {
-  const data = encodeEntry({ timeMs: 1, idempotencyWindowMs: 1000, commands });
+/** Wraps a reader so that the log entry at `index` appears to contain `data`. */
+function withEntry(kv: KvReader, index: number, data: Uint8Array): KvReader {
   return {
     get: (...call) => kv.get(...call),
     getMany: (...call) => kv.getMany(...call),
@@ -41,8 +40,24 @@ it("a deletion reports the link's creator, even if it was proposed before the cr
   await write(cluster, engine, createLink('a'));
   await write(cluster, engine, deleteLink('a'));
   expect(lastOwners(kv)).toEqual([['ada']]);
-  const early = [deleteLink('a'), { type: 'noteOwners', seenIndex, owners: [] }] as const;
+  const commands = [deleteLink('a'), { type: 'noteOwners', seenIndex, owners: [] }] as const;
+  const early = encodeEntry({ timeMs: 1, idempotencyWindowMs: 1000, commands });
   expect(lastOwners(withEntry(kv, state().appliedIndex, early))).toEqual([['ada']]);
   await write(cluster, engine, deleteLink('a'));
   expect(lastOwners(kv)).toEqual([[]]);
+});
+
+it('decodes only the entries that the caller consumes, so that reading a long backlog does not block the engine', async () => {
+  const cluster = await formedCluster(1);
+  const engine = engineAt(cluster, 0);
+  const { kv } = engine.deps;
+  const scope = defined(localSlot(kv, 1), 'replica');
+  await write(cluster, engine, createLink('a'));
+  await write(cluster, engine, createLink('b'));
+  const { appliedIndex } = decodeShardState(defined(kv.get('state', shardStateKey(scope)), 'state'));
+  const changes = new ReplicaChanges(withEntry(kv, appliedIndex, Uint8Array.of(255)), scope);
+  const page = () => defined(changes.entries(appliedIndex - 1, appliedIndex), 'entries');
+  const [first] = page();
+  expect(first).toBeDefined();
+  expect(() => [...page()]).toThrow(DecodeError);
 });

@@ -10,7 +10,7 @@ import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
 import { readReplicaRecord } from './directory.ts';
 import type { ReplicaKey } from './engine-keys.ts';
-import { appliedCommands } from './log-commands.ts';
+import { appliedCommands, appliedEntries, commandsOf } from './log-commands.ts';
 import { stateReader } from './state-reader.ts';
 
 /**
@@ -61,13 +61,16 @@ export class ReplicaChanges implements ChangeLog {
     return { index: next - 1, revision, isWhole: next > appliedIndex, points: found };
   }
 
-  /** Returns the commands of one page of applied entries starting at `from`, or undefined if they were compacted. */
-  entries(from: number, to: number): readonly (readonly Command[])[] | undefined {
+  /**
+   * Returns the commands of one page of applied entries starting at `from`, or undefined if they were compacted. Entries
+   * are decoded lazily, because a caller may need only the first few of a page of large batches.
+   */
+  entries(from: number, to: number): Iterable<readonly Command[]> | undefined {
     const { shard } = this.#scope;
     const replicaId = readReplicaRecord(this.#reader, shard)?.replicaId;
     return replicaId === undefined
       ? undefined
-      : appliedCommands(this.#reader, { shard, replicaId }, from, to)?.commands;
+      : appliedEntries(this.#reader, { shard, replicaId }, from, to)?.entries.values().map(commandsOf);
   }
 
   /** Returns the commands of the entries in (after, last], or undefined if they were compacted or exceed the limit. */

@@ -54,7 +54,6 @@ function touchedAfter(after: number, applied: number, entries: ReadContext['entr
   const streams = new Set<string>();
   let [index, bytes] = [after, 0];
   for (const commands of page) {
-    if (rows.length >= touchedMaxRows || bytes >= touchedMaxBytes) break;
     for (const command of commands) {
       const spec = specOf(command);
       for (const row of spec.rows(command)) {
@@ -65,6 +64,7 @@ function touchedAfter(after: number, applied: number, entries: ReadContext['entr
       for (const suffix of dedupKeysOf(command)) rows.push({ namespace: namespaces.idempotency, suffix });
     }
     index++;
+    if (rows.length >= touchedMaxRows || bytes >= touchedMaxBytes) break;
   }
   return { index, rows, streams: [...streams] };
 }

@@ -26,7 +26,7 @@ export interface ReadContext {
    * Returns the commands of the applied entries from index `from` up to at most `to`, or undefined if those entries
    * were compacted. Available only on the engine thread.
    */
-  readonly entries?: ((from: number, to: number) => readonly (readonly Command[])[] | undefined) | undefined;
+  readonly entries?: ((from: number, to: number) => Iterable<readonly Command[]> | undefined) | undefined;
   /** True if the shard is being filled or is closed for resharding. Client reads then return `moved`. */
   readonly isClosed?: boolean | undefined;
 }
