@@ -1,13 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { kvPut } from '../../core/statemachine/testing/commands.ts';
 import { rangePages } from '../../services/kv/kv-range.ts';
 import { newKvWriteMany } from '../../services/kv/write-many.ts';
+import { ProposalPace } from '../host/proposal-pace.ts';
+import { Filler } from './filler.ts';
 import { linearizable, splitAt, ReshardingCluster, timeout } from './testing/resharding-cluster.ts';
 
 describe('resharding under load', () => {
+  it('keeps the source shard throttled during a round that takes longer than a throttle lasts', async () => {
+    const cluster = await ReshardingCluster.start();
+    const { clock, timers } = cluster.node.context;
+    const throttle = vi.spyOn(ProposalPace.prototype, 'throttle');
+    const lapses: number[] = [];
+    let rounds = 0;
+    // These fillers are far behind, and each of their rounds takes five seconds.
+    const open = vi.spyOn(Filler, 'open').mockImplementation(async ({ onProgress }) => {
+      const round = async () => {
+        for (let step = 0; step < 10; step++) {
+          await new Promise<void>((resolve) => void timers.after(500, resolve));
+          await onProgress();
+          const renewedAtMs = throttle.mock.lastCall?.[0];
+          if (renewedAtMs !== undefined) lapses.push(clock.monotonicMs() - renewedAtMs);
+        }
+        rounds++;
+        return { isScanned: false, changedRows: 50_000, changedBytes: 0, finalFor: undefined };
+      };
+      return { round } as Filler;
+    });
+    onTestFinished(() => [throttle, open].forEach((spy) => spy.mockRestore()));
+    await cluster.begin(splitAt(1, 'm'));
+    await cluster.chunks.untilAtRest('two rounds of both fillers', () => rounds >= 4);
+    expect(lapses).not.toEqual([]);
+    expect(Math.max(...lapses)).toBeLessThan(2000);
+  });
+
   it('copies many pages and large values while clients keep writing', { tags: ['slow'] }, async () => {
     const cluster = await ReshardingCluster.start({ config: { compactEntries: 1000, compactBytes: 1 << 26 } });
     const expected = new Map<string, string | undefined>();

@@ -57,7 +57,7 @@ export class Filler {
   readonly #calls: ShardCalls;
   readonly #from: ShardId;
   readonly #into: ShardInfo;
-  readonly #onProgress: () => void;
+  readonly #onProgress: () => Promise<void>;
   #progress: FillProgress;
   #source: ShardState;
   /** Filters out the rows that a chunk merge would drop. It remembers the head of the stream being scanned. */
@@ -211,7 +211,7 @@ export class Filler {
     const result = await this.#calls.write(this.#into.id, { type: 'inherit', progress, revision, batchSpan, rows });
     if (result?.kind !== 'nothing') throw new StepError(`another node has advanced shard ${this.#into.id}`);
     this.#progress = progress;
-    this.#onProgress();
+    await this.#onProgress();
   }
 }
 
@@ -220,7 +220,7 @@ export interface FillerOptions {
   readonly from: ShardId;
   readonly into: ShardInfo;
   /** Called after the target has applied each command. */
-  readonly onProgress: () => void;
+  readonly onProgress: () => Promise<void>;
 }
 
 /**

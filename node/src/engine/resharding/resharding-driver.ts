@@ -37,6 +37,8 @@ const lastRound = { rows: 2000, bytes: 2 * 1024 * 1024 };
 /** During the scan, writes are throttled once a round has more changed rows than this. */
 const backlogRows = 20_000;
 const throttleMs = { least: 10, most: 250 };
+/** A throttle expires on the source's leader unless it is renewed, and a round can take many seconds. */
+const renewThrottleMs = 500;
 /** How long clients may wait for closed shards before the resharding is abandoned. */
 const closedMaxMs = 5000;
 /**
@@ -57,6 +59,7 @@ interface Run {
   scannedAtMs?: number | undefined;
   closedAtMs?: number | undefined;
   throttleMs: number;
+  throttledAtMs?: number | undefined;
 }
 
 export class ReshardingDriver {
@@ -88,7 +91,10 @@ export class ReshardingDriver {
   async #drive(run: Run): Promise<void> {
     const { calls, clock, propose, observer } = this.#options;
     const { id, from, into } = run.resharding;
-    const onProgress = (): void => void (run.advancedAtMs = clock.monotonicMs());
+    const onProgress = async (): Promise<void> => {
+      run.advancedAtMs = clock.monotonicMs();
+      if (run.advancedAtMs - (run.throttledAtMs ?? Infinity) >= renewThrottleMs) await this.#throttle(run);
+    };
     try {
       this.#checkViable(run);
       await allAfterSettled(from.map(async (shard) => this.#noteIfClosed(run, shard)));
@@ -166,8 +172,13 @@ export class ReshardingDriver {
     run.throttleMs = isBehind
       ? Math.min(throttleMs.most, Math.max(throttleMs.least, 2 * run.throttleMs))
       : Math.floor(run.throttleMs / 2);
-    if (run.throttleMs >= throttleMs.least)
-      await allAfterSettled(from.map(async (shard) => this.#options.throttle(shard, run.throttleMs)));
+    await this.#throttle(run);
+  }
+
+  async #throttle(run: Run): Promise<void> {
+    if (run.throttleMs < throttleMs.least || run.closedAtMs !== undefined) return;
+    run.throttledAtMs = this.#options.clock.monotonicMs();
+    await allAfterSettled(run.resharding.from.map(async (shard) => this.#options.throttle(shard, run.throttleMs)));
   }
 
   async #complete(resharding: Resharding): Promise<void> {
