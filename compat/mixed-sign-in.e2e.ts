@@ -32,6 +32,7 @@ it(
       shards: 1,
       data,
       program,
+      lacksAuditLog: true,
       set: [`auth.adminTokenFile=${data}/token`],
     });
     const publicUrl = cluster.node(0).api;

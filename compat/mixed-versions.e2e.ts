@@ -241,6 +241,7 @@ async function startReleased(
     shards,
     set: [...set, ...more],
     program: join(tree.path, 'node', 'bin', 'shortlink'),
+    lacksAuditLog: true,
   });
 }
 

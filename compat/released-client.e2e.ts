@@ -207,6 +207,7 @@ it.for(versions)(
     await using old = await TestCluster.start({
       nodes: 1,
       program: join(await release(version, context), 'node/bin/shortlink'),
+      lacksAuditLog: true,
     });
     await using current = await TestCluster.start({ nodes: 1 });
     const nodes = [old.node(0), current.node(0)];

@@ -23,6 +23,8 @@ export interface ClusterOptions extends Launch {
   readonly replicas?: number;
   /** Node options, as `option=value`. */
   readonly set?: readonly string[];
+  /** Whether `program` is an earlier release, which rejects the options of the audit log. */
+  readonly lacksAuditLog?: boolean;
   /** The data directory. Defaults to a new temporary directory. */
   readonly data?: string;
   /** Defaults to a free range of ports. */
@@ -77,9 +79,8 @@ export class TestCluster implements AsyncDisposable {
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     if (options.hasResp === true) args.push('--resp');
-    // Disable the audit log by default, because tests count rows and chunks. Skip this default when another program is
-    // specified, because earlier releases do not have the option.
-    const defaults = options.program === undefined ? ['events.keepDays=0'] : [];
+    // `shortlink dev` enables the audit log. Disable it, as in production, because tests count rows and chunks.
+    const defaults = options.lacksAuditLog === true ? [] : ['events.keepDays=0'];
     for (const setting of new Set([...defaults, ...(options.set ?? [])])) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });
     cluster.#spawnDev(args);

@@ -31,9 +31,7 @@ test('arm64 and x64 read each other’s compressed databases', async () => {
 });
 
 test('a cluster of three arm64 nodes serves links, survives the loss of its leader, and reads from a chunk', async () => {
-  // The audit log would record the upload in the hot tier, which the test expects to be empty.
-  const set = ['events.keepDays=0'];
-  await using cluster = await TestCluster.start({ nodes: 3, program: arm64.shortlink, set, startTimeoutMs: 900_000 });
+  await using cluster = await TestCluster.start({ nodes: 3, program: arm64.shortlink, startTimeoutMs: 900_000 });
   await expect(runMainJob(cluster)).resolves.toBeUndefined();
 });
 

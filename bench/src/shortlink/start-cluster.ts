@@ -18,12 +18,6 @@ interface ClusterPlan extends Omit<Launch, 'program'> {
 }
 
 /**
- * Turns off the audit log, to match the default of `shortlink node` and the operator. `shortlink dev` would otherwise
- * enable it.
- */
-const auditLogOff = 'events.keepDays=0';
-
-/**
  * Starts a cluster and records its setup for the report. The cluster stops together with the other processes of the
  * workload.
  */
@@ -36,8 +30,9 @@ export async function startCluster(
   const cluster = await TestCluster.start({
     ...plan,
     program,
+    lacksAuditLog,
     data: directory,
-    set: [...(lacksAuditLog ? [] : [auditLogOff]), ...settings],
+    set: settings,
     isDetached: true,
   });
   processes.add(async () => cluster.stop());
