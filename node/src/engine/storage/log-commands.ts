@@ -30,7 +30,7 @@ export function appliedCommands(
   to: number,
 ): AppliedCommands | undefined {
   const page = appliedEntries(reader, replica, from, to);
-  return page && { commands: page.entries.map(commandsOf), bytes: page.bytes };
+  return page && { commands: [...commandsOf(page.entries)], bytes: page.bytes };
 }
 
 /** Like `appliedCommands`, but returns the entries without decoding their commands. */
@@ -52,6 +52,7 @@ export function appliedEntries(
   };
 }
 
-export function commandsOf({ type, data }: Entry): readonly Command[] {
-  return type === 'normal' && data.length > 0 ? decodeEntry(data).commands : [];
+/** Yields one list of commands for each entry, and decodes it only on demand. */
+export function* commandsOf(entries: readonly Entry[]): Generator<readonly Command[]> {
+  for (const { type, data } of entries) yield type === 'normal' && data.length > 0 ? decodeEntry(data).commands : [];
 }

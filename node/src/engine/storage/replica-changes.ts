@@ -68,9 +68,8 @@ export class ReplicaChanges implements ChangeLog {
   entries(from: number, to: number): Iterable<readonly Command[]> | undefined {
     const { shard } = this.#scope;
     const replicaId = readReplicaRecord(this.#reader, shard)?.replicaId;
-    return replicaId === undefined
-      ? undefined
-      : appliedEntries(this.#reader, { shard, replicaId }, from, to)?.entries.values().map(commandsOf);
+    const page = replicaId === undefined ? undefined : appliedEntries(this.#reader, { shard, replicaId }, from, to);
+    return page && commandsOf(page.entries);
   }
 
   /** Returns the commands of the entries in (after, last], or undefined if they were compacted or exceed the limit. */
