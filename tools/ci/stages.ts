@@ -19,7 +19,7 @@ const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
 const fast = '--tagsFilter=!slow';
 const slow = '--tagsFilter=slow';
 
-/** Test files of the `processes` project that run in separate stages. */
+/** Process scenarios that run in separate stages. */
 const files = {
   releasedData: 'compat/released-data.e2e.ts',
   threeNodes: 'e2e/scenarios/main-job.e2e.ts',
@@ -49,7 +49,8 @@ export function quickStages(): Stage[] {
     ...staticStages(),
     vitest('unit', ['unit*', 'operator'], fast),
     simulator('sim', '--seeds=1..3', '--seconds=30'),
-    vitest('released-data', ['processes'], files.releasedData),
+    // This stage runs many CLI commands, and the bundles start faster than the sources.
+    vitest('released-data', ['bundles'], files.releasedData),
     vitest('three-nodes', ['processes'], files.threeNodes),
   ];
 }
