@@ -242,7 +242,7 @@ function usersOf(
 
 async function play(
   run: Run,
-  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, isSalvaged, hasSplits, regions }: Profile,
+  { faultsFromStart, isUpgraded, isScrubbed, isRebuilt, isSalvaged, hasSplits, regions, chunks }: Profile,
 ): Promise<void> {
   const { world, cluster, users, streams, watchers, faults, options } = run;
   for (const node of cluster.founders) node.start();
@@ -269,7 +269,9 @@ async function play(
   await reach(run, 'recovery', healingUs, () => isServing(cluster) && faults.membership.isSettled() && hasRegions());
   await world.sleep(2 * second);
   for (const some of users) some.stop();
-  await reach(run, 'responses', 60 * second, () => users.every(({ isIdle = true }) => isIdle));
+  // A shard with a full hot tier rejects writes until its uploads catch up, and the stream writers keep retrying.
+  const responsesUs = chunks?.maxHotBytes === undefined ? 60 * second : retirementUs;
+  await reach(run, 'responses', responsesUs, () => users.every(({ isIdle = true }) => isIdle));
   await acceptEverything(cluster, run.violations);
   await reach(run, 'convergence', 30 * second, () => isConverged(cluster));
   const convergedUs = world.nowUs;
