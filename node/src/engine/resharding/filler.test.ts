@@ -37,6 +37,28 @@ describe('resharding under load', () => {
     expect(Math.max(...lapses)).toBeLessThan(2000);
   });
 
+  it('is abandoned if it has not caught up five minutes after the scan, and the source shard keeps serving', async () => {
+    const cluster = await ReshardingCluster.start();
+    const { timers } = cluster.node.context;
+    const propose = vi.spyOn(cluster.node.engine.member.driver, 'propose');
+    // These fillers make progress in every one-minute round, but their backlog never shrinks.
+    const open = vi.spyOn(Filler, 'open').mockImplementation(async ({ onProgress }) => {
+      const round = async () => {
+        await new Promise<void>((resolve) => void timers.after(60_000, resolve));
+        await onProgress();
+        return { isScanned: true, changedRows: 50_000, changedBytes: 0, finalFor: undefined };
+      };
+      return { round } as Filler;
+    });
+    onTestFinished(() => open.mockRestore());
+    const id = await cluster.begin(splitAt(1, 'm'));
+    await cluster.chunks.untilAtRest('the split ends', () => cluster.map.succession === undefined, 5000);
+    const reason = 'writes arrive faster than they can be copied';
+    expect(propose).toHaveBeenCalledWith({ type: 'abandonSuccession', id, reason });
+    expect(cluster.ids).toEqual([1]);
+    expect(await cluster.write(kvPut('k', 'v'))).toMatchObject([{ kind: 'kv' }]);
+  });
+
   it('copies many pages and large values while clients keep writing', { tags: ['slow'] }, async () => {
     const cluster = await ReshardingCluster.start({ config: { compactEntries: 1000, compactBytes: 1 << 26 } });
     const expected = new Map<string, string | undefined>();
