@@ -20,6 +20,8 @@ export class GarbageCollector implements Controller {
   readonly name = 'garbage-collector';
   readonly #core: Core;
   readonly #client: CoreClient;
+  /** All objects, cached until the store changes. */
+  #listed: { readonly revision: number; readonly places: readonly Place[] } | undefined;
 
   constructor(core: Core) {
     this.#core = core;
@@ -41,9 +43,12 @@ export class GarbageCollector implements Controller {
   }
 
   #all(): readonly Place[] {
-    return this.#core.kinds.flatMap(({ resource }) =>
-      this.#core.list(resource).map((object) => ({ resource, object })),
-    );
+    const { kinds, store } = this.#core;
+    if (this.#listed?.revision !== store.revision) {
+      const places = kinds.flatMap(({ resource }) => store.all(resource).map((object) => ({ resource, object })));
+      this.#listed = { revision: store.revision, places };
+    }
+    return this.#listed.places;
   }
 
   #dependentsOf(owner: KubeObject): readonly Place[] {
