@@ -18,7 +18,7 @@ up: binding ## Start three local nodes and create a link; Ctrl-C stops them; BAS
 test: binding ## Run static checks, unit tests and a three-node cluster; STAGE=name selects stages
 	@$(NODE) tools/run-tests.ts quick $(stage)
 
-test-integration: binding ## Test with S3 servers, Helm, the previous release, Chromium and kind; STAGE=name
+test-integration: binding ## Test with S3 servers, Helm, earlier releases, Chromium and kind; STAGE=name
 	@$(NODE) tools/run-tests.ts integration $(stage)
 
 test-full: binding ## Run all remaining tests, which takes hours; STAGE=name

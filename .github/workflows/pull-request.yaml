@@ -56,7 +56,8 @@ jobs:
       - if: runner.os == 'Linux'
         run: make test
       - if: runner.os == 'macOS'
-        run: make test STAGE=released-data && make test STAGE=three-nodes
+        run: make test STAGE=three-nodes
+      - run: make test-integration STAGE=released-data
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -56,7 +56,7 @@ describe('runReleasedScenarios', () => {
     ]);
   });
 
-  test('repeats the ring status command until its chunk counts are consistent', async () => {
+  test('repeats the ring status command until its chunk counts are consistent', { tags: ['slow'] }, async () => {
     const ring = '{"nodes":[{"chunksHeld":%s}],"chunks":{"total":2,"underReplicated":0}}';
     // Each call reports one more copy.
     write('tree/node/bin/shortlink', `#!/bin/sh\necho >> "$0.calls"\nprintf '${ring}' $(wc -l < "$0.calls")\n`);
@@ -71,7 +71,7 @@ describe('runReleasedScenarios', () => {
     ]);
   });
 
-  test('throws an error with the Vitest output if a scenario file cannot be loaded', async () => {
+  test('throws an error with the Vitest output if a scenario file cannot be loaded', { tags: ['slow'] }, async () => {
     write('tree/e2e/scenarios/broken.e2e.ts', `import './absent.ts';`);
     await expect(run('broken.e2e.ts', 'any')).rejects.toThrow('absent.ts');
   });

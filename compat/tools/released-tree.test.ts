@@ -53,7 +53,7 @@ describe('releasedTree', () => {
     expect(readdirSync(locations.cache)).toEqual([commit]);
   });
 
-  test('leaves no files in the cache after a failed installation', async () => {
+  test('leaves no files in the cache after a failed installation', { tags: ['slow'] }, async () => {
     const commit = release('1.0.0');
     git('rm', '--quiet', 'package-lock.json');
     git('commit', '--quiet', '--message', 'without a lock file');

@@ -97,6 +97,7 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
 
   it.each(KV_NAMES)(
     'become non-linearizable if a key-value read is corrupted or an append is removed (%s)',
+    { tags: ['slow'] },
     (name) => {
       const events = readKv(`kv/${name}-ok.txt`);
       const invented = withChangedGet(events, (value) => `${value}x 999 0 y`);

@@ -33,7 +33,7 @@ describe.skipIf('why' in found)(`the alerts${'why' in found ? ` (${found.why})` 
     });
   });
 
-  it.each(files)('fire exactly as specified in the promtool test file %s', async (file) => {
+  it.concurrent.each(files)('fire exactly as specified in the promtool test file %s', async (file) => {
     expect(await run('test', 'rules', join(root, file))).toMatchObject({ exitCode: 0 });
   });
 });

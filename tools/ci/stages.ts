@@ -49,8 +49,6 @@ export function quickStages(): Stage[] {
     ...staticStages(),
     vitest('unit', ['unit*', 'operator'], fast),
     simulator('sim', '--seeds=1..3', '--seconds=30'),
-    // This stage runs many CLI commands, and the bundles start faster than the sources.
-    vitest('released-data', ['bundles'], files.releasedData),
     vitest('three-nodes', ['processes'], files.threeNodes),
   ];
 }
@@ -66,6 +64,7 @@ export function integrationStages(): Stage[] {
     onKind(stage('build-kind', ['kind', 'version'])),
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
+    vitest('released-data', ['bundles'], files.releasedData),
     vitest('mixed-versions', ['bundles'], fast, files.mixedVersions),
     vitest('features', ['bundles'], '--tagsFilter=smoke', ...smokeFiles()),
     vitest('browser', ['processes'], files.browser),
