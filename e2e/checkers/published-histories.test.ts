@@ -106,7 +106,6 @@ describe.skipIf(!hasPublishedHistories)('the published histories', () => {
       expect(mutants.length).toBeGreaterThanOrEqual(12);
       expect(mutants.map(kvVerdict)).toEqual(mutants.map(() => 'not linearizable'));
     },
-    60_000,
   );
 
   it('become non-linearizable if a register operation sees a value that was never written', () => {
