@@ -41,18 +41,22 @@ describe('resharding under load', () => {
     const cluster = await ReshardingCluster.start();
     const { timers } = cluster.node.context;
     const propose = vi.spyOn(cluster.node.engine.member.driver, 'propose');
-    // These fillers make progress in every one-minute round, but their backlog never shrinks.
+    let rounds = 0;
+    // These fillers make progress in every two-minute round, but their backlog never shrinks.
     const open = vi.spyOn(Filler, 'open').mockImplementation(async ({ onProgress }) => {
       const round = async () => {
-        await new Promise<void>((resolve) => void timers.after(60_000, resolve));
+        await new Promise<void>((resolve) => void timers.after(120_000, resolve));
         await onProgress();
+        rounds++;
         return { isScanned: true, changedRows: 50_000, changedBytes: 0, finalFor: undefined };
       };
       return { round } as Filler;
     });
     onTestFinished(() => open.mockRestore());
     const id = await cluster.begin(splitAt(1, 'm'));
-    await cluster.chunks.untilAtRest('the split ends', () => cluster.map.succession === undefined, 5000);
+    await cluster.chunks.untilAtRest('the split ends', () => cluster.map.succession === undefined, 10_000);
+    // Each of the two fillers scans in its first round, and exceeds the limit three rounds later.
+    expect(rounds).toBe(2 * 4);
     const reason = 'writes arrive faster than they can be copied';
     expect(propose).toHaveBeenCalledWith({ type: 'abandonSuccession', id, reason });
     expect(cluster.ids).toEqual([1]);
