@@ -25,9 +25,9 @@ export interface Member {
 export function members(value: Json | undefined, schema: Schema | undefined): readonly Member[] | undefined {
   const kind = membersOf(value, schema);
   if (kind === 'fields' && isMap(value)) {
-    return Object.entries(value)
-      .filter((field): field is [string, Json] => field[1] !== undefined)
-      .map(([name, one]) => ({ segment: `f:${name}`, value: one, schema: schemaOfField(schema, name) }));
+    return Object.entries(value).flatMap(([name, one]) =>
+      one === undefined ? [] : [{ segment: `f:${name}`, value: one, schema: schemaOfField(schema, name) }],
+    );
   }
   if (!isList(value) || kind === undefined) return undefined;
   return value.map((one) => ({
@@ -53,7 +53,6 @@ export function fieldSetOf(value: Json, schema: Schema | undefined): FieldSet {
 /** Returns the fields that are new or different in `after`, or undefined if there are none. */
 export function changedFields(before: Json | undefined, after: Json, schema: Schema | undefined): FieldSet | undefined {
   if (before === undefined) return fieldSetOf(after, schema);
-  if (before === after) return undefined;
   const old = members(before, schema);
   const now = members(after, schema);
   if (old === undefined || now === undefined || now.length === 0) return isEqual(before, after) ? undefined : {};

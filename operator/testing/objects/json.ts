@@ -48,18 +48,13 @@ export function plainCopy(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || plain.has(value)) return value;
   const copy: object = Array.isArray(value)
     ? value.map((one: unknown) => (one === undefined ? null : plainCopy(one as object)))
-    : plainFields(fieldsOf(value));
+    : Object.fromEntries(
+        Object.entries(value).flatMap(([name, one]: [string, unknown]) =>
+          one === undefined || one === null ? [] : [[name, plainCopy(one)] as const],
+        ),
+      );
   plain.add(copy);
   return Object.freeze(copy);
-}
-
-function plainFields(fields: JsonMap): JsonMap {
-  const copy: Record<string, Json> = {};
-  for (const name of Object.keys(fields)) {
-    const value = fields[name];
-    if (value !== undefined && value !== null) copy[name] = plainCopy(value);
-  }
-  return copy;
 }
 
 /**
@@ -69,10 +64,8 @@ export function isEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isList(a) && isList(b)) return a.length === b.length && a.every((one, i) => isEqual(one, b[i]));
   if (!isMap(a) || !isMap(b)) return false;
-  return (
-    Object.keys(a).every((name) => isEqual(a[name], b[name])) &&
-    Object.keys(b).every((name) => b[name] === undefined || Object.hasOwn(a, name))
-  );
+  const names = new Set([...Object.keys(a), ...Object.keys(b)]);
+  return [...names].every((name) => isEqual(a[name], b[name]));
 }
 
 /** Serializes a value as JSON with sorted fields, so that equal values produce the same text. */
