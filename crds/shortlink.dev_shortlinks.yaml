@@ -169,6 +169,11 @@ spec:
                         items:
                           type: string
                           maxLength: 32
+                      percent:
+                        type: integer
+                        description: The share of the matching visits that the rule takes. The others continue to the next rule. Requires feature level 6.
+                        minimum: 1
+                        maximum: 100
                       url:
                         type: string
                         description: The destination for these visitors.

@@ -14,6 +14,11 @@ const rule = z
     devices: values.optional().describe(`Any of: ${ruleDevices.join(', ')}.`),
     languages: values.optional().describe("Language tags, compared with the visitor's preferred language."),
     countries: values.optional().describe('ISO 3166-1 alpha-2 codes. Requires redirect.countryFile.'),
+    percent: z
+      .int()
+      .meta({ minimum: 1, maximum: 100 })
+      .optional()
+      .describe('The share of the matching visits that the rule takes. The others continue to the next rule.'),
     url,
   })
   .meta({ id: 'RedirectRule', description: 'A visitor must match one value of each list that is present.' });

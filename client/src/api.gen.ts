@@ -2331,6 +2331,8 @@ export interface RedirectRule {
   readonly languages?: ReadonlyArray<string>;
   /** ISO 3166-1 alpha-2 codes. Requires redirect.countryFile. */
   readonly countries?: ReadonlyArray<string>;
+  /** The share of the matching visits that the rule takes. The others continue to the next rule. */
+  readonly percent?: number;
   readonly url: string;
 }
 

@@ -126,6 +126,9 @@ export const scimLevel = 6;
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 
+/** From this level on, a redirect rule may have a percentage. */
+export const rulePercentLevel = 6;
+
 /**
  * A cluster that was created less than this long ago has no earlier release to roll back to, so its feature level is
  * raised immediately. This applies to clusters with an initial node below `formationLevel`.
@@ -151,7 +154,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   },
   6: {
     release: '0.5',
-    adds: 'expired links that keep their fields; click filters; a fuller audit log; the role auditor; SCIM; brand protection',
+    adds: 'expired links that keep their fields; click filters; A/B tests; a fuller audit log; the role auditor; SCIM; brand protection',
   },
 };
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The optional fields of a link. Storage, validation, history, API fields and CLI flags are derived from these tables.
 import { fitsUtf8, utf8 } from './bytes.ts';
-import { recordLevel, teamLevel, visitOptionLevel } from './levels.ts';
-import { normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
+import { recordLevel, rulePercentLevel, teamLevel, visitOptionLevel } from './levels.ts';
+import { hasPercent, normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
 export interface AttributeSpec {
@@ -146,6 +146,9 @@ export const linkAttributes = {
   block: { tag: 15, level: teamLevel, kind: 'number', max: 2, apiName: 'blocked' },
 } as const satisfies Record<string, StoredSpec>;
 
+/** Stores `rules` instead of their own tag if any rule has a percentage. */
+export const percentRulesTag = 16;
+
 export const maxLabels = 20;
 
 export type LinkAttributeName = keyof typeof linkAttributes;
@@ -209,6 +212,15 @@ export type LinkAttributeChanges = { readonly [Name in LinkAttributeName]?: Link
 export function apiNameOf(name: LinkAttributeName): string {
   const spec: StoredSpec = linkAttributes[name];
   return spec.apiName ?? name;
+}
+
+/** Returns the highest feature level that the attributes need, and the field that needs it. */
+export function requiredLevelOf(
+  attributes: LinkAttributes,
+): { readonly level: number; readonly field: string } | undefined {
+  if (hasPercent(attributes.rules)) return { level: rulePercentLevel, field: 'rules[].percent' };
+  const name = linkAttributeNames.findLast((one) => attributes[one] !== undefined);
+  return name && { level: linkAttributes[name].level, field: apiNameOf(name) };
 }
 
 /** Returns the attributes that are set and not empty; undefined if there are none. */

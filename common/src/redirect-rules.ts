@@ -13,6 +13,8 @@ export interface RedirectRule {
   readonly devices?: readonly string[] | undefined;
   readonly languages?: readonly string[] | undefined;
   readonly countries?: readonly string[] | undefined;
+  /** The share of the matching visits that the rule takes. The others continue to the next rule. */
+  readonly percent?: number | undefined;
   readonly url: string;
 }
 
@@ -59,7 +61,12 @@ export function normalizeRule(rule: RedirectRule): RedirectRule {
     values.delete('');
     return values.size === 0 ? [] : [[name, [...values]] as const];
   });
-  return { ...Object.fromEntries(lists), url: rule.url };
+  const { percent, url } = rule;
+  return { ...Object.fromEntries(lists), ...(percent !== undefined && { percent }), url };
+}
+
+export function hasPercent(rules: readonly RedirectRule[] | undefined): boolean {
+  return rules?.some(({ percent }) => percent !== undefined) === true;
 }
 
 /** Returns an upper bound for the size of the rules in a row or a protobuf message. */
@@ -67,7 +74,7 @@ export function rulesBytes(rules: readonly RedirectRule[]): number {
   const ruleFramingBytes = 8;
   let bytes = 0;
   for (const rule of rules) {
-    bytes += ruleFramingBytes + utf8(rule.url).length;
+    bytes += ruleFramingBytes + utf8(rule.url).length + (rule.percent === undefined ? 0 : 2);
     for (const name of ruleConditions) for (const value of rule[name] ?? []) bytes += value.length + 2;
   }
   return bytes;
@@ -78,8 +85,11 @@ export function rulesProblem(rules: readonly RedirectRule[]): string | undefined
   if (rules.length > maxRules) return `a link can have at most ${maxRules} rules, got ${rules.length}`;
   if (rulesBytes(rules) > rulesMaxBytes) return `the rules must total at most ${rulesMaxBytes} bytes`;
   for (const [i, rule] of rules.entries()) {
-    if (ruleConditions.every((name) => rule[name] === undefined))
-      return `rule ${i + 1} must name at least one device, language or country`;
+    const { percent } = rule;
+    if (percent === undefined && ruleConditions.every((name) => rule[name] === undefined))
+      return `rule ${i + 1} must name at least one device, language or country, or have a percent`;
+    if (percent !== undefined && !(Number.isInteger(percent) && percent >= 1 && percent <= 100))
+      return `rule ${i + 1}: percent must be a whole number from 1 to 100, got ${percent}`;
     for (const name of ruleConditions) {
       const { pattern, expected } = conditionSpecs[name];
       const wrong = rule[name]?.find((value) => !pattern.test(value));

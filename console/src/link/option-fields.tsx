@@ -135,7 +135,10 @@ function RuleEditor({ label, value, onChange, error, readOnly = false }: FieldPr
         </Notice>
       )}
       {!readOnly && rows.length < maxRules && (
-        <Button icon="plus" onClick={() => setRows([...rows, { devices: '', languages: '', countries: '', url: '' }])}>
+        <Button
+          icon="plus"
+          onClick={() => setRows([...rows, { devices: '', languages: '', countries: '', percent: '', url: '' }])}
+        >
           Add rule
         </Button>
       )}

@@ -14,10 +14,11 @@ export function rowsText(rows: readonly RuleRow[]): string {
 
 export function rulesText(rules: readonly Api.RedirectRule[]): string {
   return rowsText(
-    rules.map(({ devices = [], languages = [], countries = [], url }) => ({
+    rules.map(({ devices = [], languages = [], countries = [], percent, url }) => ({
       devices: devices.join(', '),
       languages: languages.join(', '),
       countries: countries.join(', '),
+      percent: percent?.toString() ?? '',
       url,
     })),
   );
@@ -28,16 +29,20 @@ export function parseRules(text: string): Api.RedirectRule[] {
   const split = (list: string): string[] => list.split(/[\s,;]+/).filter((value) => value !== '');
   return rowsOf(text)
     .filter((row) => Object.values(row).some((value) => value.trim() !== ''))
-    .map(({ devices, languages, countries, url }) => ({
+    .map(({ devices, languages, countries, percent, url }) => ({
       devices: split(devices),
       languages: split(languages),
       countries: split(countries),
+      ...(percent.trim() !== '' && { percent: Number(percent.replace('%', '')) }),
       url,
     }));
 }
 
 export function describeRules(text: string): string {
   return rowsOf(text)
-    .map(({ url, ...conditions }) => `${Object.values(conditions).filter(Boolean).join(' and ')} → ${url}`)
+    .map(
+      ({ url, percent, ...conditions }) =>
+        `${[...Object.values(conditions), percent && `${percent}%`].filter(Boolean).join(' and ')} → ${url}`,
+    )
     .join('\n');
 }

@@ -63,6 +63,11 @@ export interface RulesItemSpec {
   readonly languages?: readonly string[];
   /** ISO 3166-1 alpha-2 codes. Quote `"NO"`, which YAML reads as false. */
   readonly countries?: readonly string[];
+  /**
+   * The share of the matching visits that the rule takes. The others continue to the next rule. Requires feature level
+   * 6.
+   */
+  readonly percent?: number;
   /** The destination for these visitors. */
   readonly url: string;
 }

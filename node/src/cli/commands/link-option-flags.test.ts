@@ -20,6 +20,14 @@ test('parses --rule with irregular case and spacing, and prints rules in the sam
   expect(out).toContain(`device=ios country=AT,CH ${url}`);
 });
 
+test.each(['percent=50', 'Percent = 50%', 'percent=50 %'])('parses and prints the rule %s URL', async (text) => {
+  const split = [{ percent: 50, url }];
+  const api = await apiWithBodies({ code: 'a', url, rules: split });
+  const { out } = await runCli(['link', 'update', 'a', '--rule', `${text} ${url}`, '--api', api.url]);
+  expect(api.seen[0]?.body).toEqual({ rules: split });
+  expect(out).toContain(`percent=50 ${url}`);
+});
+
 test('an empty flag value or a --no-* flag removes the corresponding link option', async () => {
   const empty = ['--valid-from', '--expired-url', '--max-visits', '--rule'].flatMap((flag) => [flag, '']);
   const { body } = await update(...empty, '--no-password', '--no-forward-query');
@@ -37,6 +45,8 @@ test.each([
   [['--rule', url], 'conditions and then a URL'],
   [['--rule', 'device=ios'], 'conditions and then a URL'],
   [['--rule', `os=ios ${url}`], 'unknown condition "os"'],
+  [['--rule', `percent=33.3 ${url}`], 'a whole number from 1 to 100'],
+  [['--rule', `percent=1 percent=2 ${url}`], 'one percent'],
   [['--max-visits', 'one'], 'whole number'],
   [['--password', 'p', '--no-password'], 'only one of'],
 ])('rejects %j', async (flags, message) => {

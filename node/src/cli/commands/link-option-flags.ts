@@ -46,7 +46,7 @@ export const optionFlags = {
     oneItemPerFlag: true,
     verbatim: true,
     maxItems: maxRules,
-    help: `Conditions and a destination, such as 'device=ios language=de,fr country=CH URL'. Repeat the flag; the first match wins, and the list is replaced as a whole. ${removal}`,
+    help: `Conditions and a destination, such as 'device=ios language=de,fr country=CH URL', or 'percent=50 URL' for an A/B test. Repeat the flag; the first match wins, and the list is replaced as a whole. ${removal}`,
   },
 } as const;
 

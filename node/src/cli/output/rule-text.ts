@@ -13,18 +13,28 @@ const conditionNames = new Map<string, RuleCondition>([
 /** @throws CliError */
 export function parseRule(text: string): RedirectRule {
   const lists: Partial<Record<RuleCondition, readonly string[]>> = {};
+  let percent: number | undefined;
   let rest = text.trim();
-  for (let match; (match = /^([a-z]+)\s*=\s*([\w-]+(?:\s*,\s*[\w-]+)*)(?:\s+|$)/i.exec(rest)) !== null;) {
+  for (let match; (match = /^([a-z]+)\s*=\s*([\w.-]+(?:\s*,\s*[\w.-]+)*(?:\s*%)?)(?:\s+|$)/i.exec(rest)) !== null;) {
     const [whole, word = '', values = ''] = match;
+    rest = rest.slice(whole.length);
+    if (word.toLowerCase() === 'percent') {
+      if (percent !== undefined || !/^\d+\s*%?$/.test(values))
+        throw new CliError('usage', `--rule must have one percent, a whole number from 1 to 100, got "${text}"`);
+      percent = Number.parseInt(values, 10);
+      continue;
+    }
     const name = conditionNames.get(word.toLowerCase());
     if (name === undefined)
-      throw new CliError('usage', `--rule has the unknown condition "${word}"; use device, language or country`);
+      throw new CliError(
+        'usage',
+        `--rule has the unknown condition "${word}"; use device, language, country or percent`,
+      );
     lists[name] = [...(lists[name] ?? []), ...values.split(',').map((value) => value.trim())];
-    rest = rest.slice(whole.length);
   }
-  if (rest === '' || Object.keys(lists).length === 0)
+  if (rest === '' || rest === text.trim())
     throw new CliError('usage', `--rule must be conditions and then a URL, such as 'device=ios URL', got "${text}"`);
-  return { ...lists, url: rest };
+  return { ...lists, ...(percent !== undefined && { percent }), url: rest };
 }
 
 /** Returns a rule as `--rule` accepts it. */
@@ -32,5 +42,5 @@ export function ruleText(rule: RedirectRule): string {
   const conditions = [...conditionNames].flatMap(([word, name]) =>
     rule[name] ? `${word}=${rule[name].join(',')}` : [],
   );
-  return [...conditions, rule.url].join(' ');
+  return [...conditions, ...(rule.percent === undefined ? [] : [`percent=${rule.percent}`]), rule.url].join(' ');
 }

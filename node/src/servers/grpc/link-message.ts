@@ -123,8 +123,14 @@ export function optionFieldsOf(link: SavedLink): Partial<LinkMessage> | undefine
     maxVisits,
     urlTemplate,
     ...mapBooleanOptions((name) => options[name] ?? false),
-    rules: rules.map(({ devices = [], languages = [], countries = [], url }) =>
-      create(RedirectRuleSchema, { devices: [...devices], languages: [...languages], countries: [...countries], url }),
+    rules: rules.map(({ devices = [], languages = [], countries = [], percent, url }) =>
+      create(RedirectRuleSchema, {
+        devices: [...devices],
+        languages: [...languages],
+        countries: [...countries],
+        ...(percent !== undefined && { percent }),
+        url,
+      }),
     ),
   };
 }

@@ -119,3 +119,17 @@ it('counts each call and each pipelined request against the rate limit of an API
     code: status.RESOURCE_EXHAUSTED,
   });
 });
+
+it('a rule has a percent only if one was set, and 0 is rejected', async () => {
+  const client = serviceClient(LinksService, grpc.client);
+  await grpc.links.create({ url, code: 'a' }, options);
+  const update = async (percent: number) => {
+    const rules = [
+      { devices: ['ios'], url },
+      { percent, url },
+    ];
+    return client.updateLink(create(UpdateLinkRequestSchema, { code: 'a', rules }), asApp);
+  };
+  expect((await update(30)).link?.rules.map(({ percent }) => percent)).toEqual([undefined, 30]);
+  await expect(update(0)).rejects.toThrow('from 1 to 100');
+});

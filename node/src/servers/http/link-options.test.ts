@@ -14,7 +14,10 @@ const shown = {
   confirmVisit: true,
   forwardPath: true,
   urlTemplate: 'https://example.com/{1}?q={path}',
-  rules: [{ countries: ['GB'], url }],
+  rules: [
+    { countries: ['GB'], url },
+    { percent: 30, url },
+  ],
 };
 const all = { ...shown, url, password: 'hunter2' };
 let api: ApiFixture;
@@ -27,7 +30,15 @@ beforeAll(async () => {
 afterAll(async () => api.server.close());
 
 it("a link's options are stored and survive an update, and no response contains the password or its hash", async () => {
-  const body = { ...all, code: 'a', creatorId: 'ann', rules: [{ countries: [' uk', 'GB'], devices: [], url }] };
+  const body = {
+    ...all,
+    code: 'a',
+    creatorId: 'ann',
+    rules: [
+      { countries: [' uk', 'GB'], devices: [], url },
+      { percent: 30, url },
+    ],
+  };
   const responses = [
     await api.request('POST', '/api/v1/links', { body }),
     await api.request('PATCH', '/api/v1/links/a', { body: { title: 'A' } }),
@@ -123,4 +134,17 @@ it('returns usedVisits for a link with a visit limit, except in a stale read', a
   await takeVisit(dependencies, link, { timeoutMs: 1000 });
   expect(await get()).toHaveProperty('usedVisits', 1);
   expect(await get({ 'x-shortlink-consistency': 'stale' })).not.toHaveProperty('usedVisits');
+});
+
+it.each([0, 101, 33.3, '50'])('rejects a rule with the percent %j', async (percent) => {
+  const { status, body } = await api.request('POST', '/api/v1/links', { body: { url, rules: [{ percent, url }] } });
+  expect([status, JSON.stringify(body)]).toEqual([422, expect.stringContaining('percent')]);
+});
+
+it('a change of only a percentage is a version in the history', async () => {
+  await api.request('POST', '/api/v1/links', { body: { url, code: 'split', rules: [{ percent: 30, url }] } });
+  await api.request('PATCH', '/api/v1/links/split', { body: { rules: [{ percent: 60, url }] } });
+  expect((await api.request('GET', '/api/v1/links:history?code=split')).body).toMatchObject({
+    versions: [{ changed: ['rules'], link: { rules: [{ percent: 60 }] } }, { link: { rules: [{ percent: 30 }] } }],
+  });
 });

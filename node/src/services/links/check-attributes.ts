@@ -7,8 +7,8 @@ import {
   apiNameOf,
   attributeProblem,
   linkAttributeNames,
-  linkAttributes,
   normalizeAttribute,
+  requiredLevelOf,
 } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
@@ -88,9 +88,8 @@ export function checkValidity({
 
 /** Returns the feature level that a link command needs; undefined if every release can apply it. */
 export function requirementOf({ attributes, ifCreator }: LinkExtension): LevelRequirement | undefined {
-  const name = attributes && linkAttributeNames.findLast((one) => attributes[one] !== undefined);
-  if (name !== undefined)
-    return { level: linkAttributes[name].level, feature: `links with the field "${apiNameOf(name)}"` };
+  const required = attributes && requiredLevelOf(attributes);
+  if (required !== undefined) return { level: required.level, feature: `links with the field "${required.field}"` };
   return ifCreator === undefined ? undefined : { level: recordLevel, feature: 'permissions by link owner' };
 }
 

@@ -3,9 +3,18 @@
 import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
 import type { RedirectRule, VisitorTraits } from '@shortlink/common/redirect-rules.ts';
 
-export function matchingRule(rules: readonly RedirectRule[], traits: VisitorTraits): RedirectRule | undefined {
-  return rules.find((rule) =>
-    ruleConditions.every((name) => rule[name]?.some((value) => traits[name].includes(value)) ?? true),
+/** Returns a uniformly distributed integer in [0, 100), independently for each rule. */
+export type Draw = (ruleIndex: number) => number;
+
+export function matchingRule(
+  rules: readonly RedirectRule[],
+  traits: VisitorTraits,
+  draw: Draw,
+): RedirectRule | undefined {
+  return rules.find(
+    (rule, i) =>
+      ruleConditions.every((name) => rule[name]?.some((value) => traits[name].includes(value)) ?? true) &&
+      (rule.percent === undefined || draw(i) < rule.percent),
   );
 }
 

@@ -3,6 +3,7 @@
 // invalidation works in the same way as for plain links. The checks run in this order: start time, visit limit,
 // password, confirmation, rules, path and query. The visit is counted last, so a wrong password or a link
 // preview never counts towards the limit.
+import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { withRemainder } from '@shortlink/common/url-template.ts';
@@ -15,6 +16,7 @@ import type { ClientAddress } from '../visitors/client-network.ts';
 import { mayBeAutomatic } from '../visitors/user-agent.ts';
 import type { VisitorClassifier } from '../visitors/visitors.ts';
 import { matchingRule, withForwardedQuery } from './choose-destination.ts';
+import type { Draw } from './choose-destination.ts';
 import { isPassword } from './passwords.ts';
 import { SubmittedForms } from './submitted-forms.ts';
 import type { Submission } from './submitted-forms.ts';
@@ -80,6 +82,7 @@ export class LinkGate {
    */
   readonly #checks = new Map<string, Promise<FormOutcome | undefined>>();
   readonly #forms: SubmittedForms;
+  readonly #draw: Draw = () => this.#dependencies.random.int(100);
   #pending = 0;
 
   constructor(dependencies: GateDependencies) {
@@ -93,7 +96,7 @@ export class LinkGate {
    */
   decide(link: ConditionalLink, request: GateRequest): GateOutcome | Promise<GateOutcome> {
     if (link.isEarly) return { kind: 'notFound' };
-    if (!acceptsForm(link)) return redirectOf(link, request, this.#dependencies.visitors);
+    if (!acceptsForm(link)) return redirectOf(link, request, this.#dependencies.visitors, this.#draw);
     if (this.#pending >= maxPending) return unavailable;
     this.#pending++;
     return this.#admit(link, request)
@@ -105,7 +108,7 @@ export class LinkGate {
   }
 
   async #admit(link: ConditionalLink, request: GateRequest): Promise<GateOutcome> {
-    const { shards, clock, visitors, timeoutMs } = this.#dependencies;
+    const { shards, clock, sha256, visitors, timeoutMs } = this.#dependencies;
     const { code, form, head, peerAddress } = request;
     const { maxVisits, passwordHash, expiredUrl, confirmVisit } = link.options;
     const left = timeLeft(clock, { timeoutMs });
@@ -125,12 +128,14 @@ export class LinkGate {
       if (rejection !== undefined) return this.#withId(rejection, link);
     }
     if (form === undefined && confirmVisit === true) return this.#withId({ kind: 'confirm' }, link);
-    if (maxVisits === undefined) return redirectOf(link, request, visitors);
+    if (maxVisits === undefined) return redirectOf(link, request, visitors, this.#draw);
     if (form === undefined && mayBeAutomatic(visitors.classify(head, peerAddress)))
       return this.#withId({ kind: 'confirm' }, link);
     const { dedup, isRepeat } = submission ?? (await this.#forms.submit(limited, formId, left));
     const result = await takeVisit(this.#dependencies, limited, left(), dedup);
-    if (result === 'admitted') return { ...redirectOf(link, request, visitors), ...(isRepeat && { isRepeat }) };
+    // The submissions of one form share a random key. A repeat therefore reaches the destination that was counted.
+    const draw: Draw = (ruleIndex) => new ByteReader(sha256(Uint8Array.of(ruleIndex, ...dedup.key))).uint32() % 100;
+    if (result === 'admitted') return { ...redirectOf(link, request, visitors, draw), ...(isRepeat && { isRepeat }) };
     if (result === 'deleted') return { kind: 'gone' };
     // The shard reports a reached limit as an expiry.
     return { kind: 'gone', reason: (link.expiresAtMs ?? Infinity) <= clock.nowMs() ? 'expired' : 'usedUp', expiredUrl };
@@ -190,9 +195,10 @@ export function redirectOf(
   link: ConditionalLink,
   { head, peerAddress, remainder = '' }: GateRequest,
   visitors: GateDependencies['visitors'],
+  draw: Draw,
 ): Extract<GateOutcome, { readonly kind: 'redirect' }> {
   const { rules, forwardQuery } = link.options;
-  const ruleUrl = rules && matchingRule(rules, visitors.traitsOf(head, peerAddress))?.url;
+  const ruleUrl = rules && matchingRule(rules, visitors.traitsOf(head, peerAddress), draw)?.url;
   const url = withRemainder(ruleUrl ?? link.url, link.options, remainder);
   const query = forwardQuery === true ? /^[^ ]+ [^ ?]*\?([^ ]*)/.exec(head)?.[1] : undefined;
   return { kind: 'redirect', url: query === undefined ? url : withForwardedQuery(url, query), ruleUrl };

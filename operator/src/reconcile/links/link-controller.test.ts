@@ -121,6 +121,17 @@ describe('a ShortLink', () => {
     await expect(stored()).rejects.toThrow('not found');
   });
 
+  it('syncs the percentage of a rule from feature level 6 on', async () => {
+    const split = (percent: number) => ({ rules: [{ percent, url }] });
+    await rig.kubectl.applyCluster({}, 5);
+    expect((await apply('docs', split(10)))?.message).toContain('spec.rules[].percent requires feature level 6');
+    await rig.kubectl.applyCluster({}, 6);
+    for (const percent of [20, 30]) {
+      expect(await apply('docs', split(percent))).toMatchObject({ reason: 'Synced' });
+      expect(await stored()).toMatchObject(split(percent));
+    }
+  });
+
   it('is synced only while the cluster allows its namespace', async () => {
     expect(await apply('docs', {}, 'other')).toMatchObject({ reason: 'NamespaceNotAllowed' });
     await expect(stored()).rejects.toThrow('not found');

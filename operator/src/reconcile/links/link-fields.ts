@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a ShortLink's spec with its link. Nodes normalize what they store, so both sides are normalized first.
 import { canonicalJson } from '@shortlink/common/canonical-json.ts';
-import { isEmptyValue, linkAttributes, normalizeAttribute } from '@shortlink/common/link-attributes.ts';
+import { attributesOf, normalizeAttribute, requiredLevelOf } from '@shortlink/common/link-attributes.ts';
 import { normalizeRule } from '@shortlink/common/redirect-rules.ts';
 import { normalizeTemplate, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
 import type { ShortLinkSpec } from '../../crd/shortlink.gen.ts';
@@ -24,8 +24,9 @@ export function changedFields(desired: LinkFields, stored: LinkFields): Partial<
 
 /** Returns why a cluster at this feature level cannot store the fields. Older nodes would silently ignore them. */
 export function levelProblem(fields: LinkFields, level: number): string | undefined {
-  const name = attributeNames.find((one) => !isEmptyValue(fields[one]) && linkAttributes[one].level > level);
-  return name && `spec.${name} requires feature level ${linkAttributes[name].level}, but the cluster is at ${level}`;
+  const required = requiredLevelOf(attributesOf(fields) ?? {});
+  if (required === undefined || required.level <= level) return undefined;
+  return `spec.${required.field} requires feature level ${required.level}, but the cluster is at ${level}`;
 }
 
 function normalized(fields: LinkFields): Readonly<Record<string, unknown>> {

@@ -8,6 +8,7 @@ import {
   isEmptyValue,
   linkAttributeNames,
   linkAttributes,
+  percentRulesTag,
 } from '@shortlink/common/link-attributes.ts';
 import type {
   AttributeValue,
@@ -15,7 +16,7 @@ import type {
   LinkAttributeName,
   LinkAttributes,
 } from '@shortlink/common/link-attributes.ts';
-import { normalizeRule, ruleConditions } from '@shortlink/common/redirect-rules.ts';
+import { hasPercent, normalizeRule, ruleConditions } from '@shortlink/common/redirect-rules.ts';
 import type { RedirectRule } from '@shortlink/common/redirect-rules.ts';
 import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
 import { readFlag, readList, writeFlag, writeList } from './wire-fields.ts';
@@ -37,37 +38,58 @@ const codecs: { readonly [Kind in keyof AttributeValues]: ValueCodec<AttributeVa
   flag: { write: writeFlag, read: readFlag },
   rules: {
     write: (writer, rules) => writeList(writer, rules, writeRule),
-    read: (reader) => readList(reader, readRule),
+    read: (reader) => readList(reader, () => readRule(reader)),
   },
 };
 
-function codecOf(name: LinkAttributeName): ValueCodec<AttributeValue> {
-  return codecs[linkAttributes[name].kind];
+const percentRulesCodec: ValueCodec<AttributeValues['rules']> = {
+  write: (writer, rules) => writeList(writer, rules, (_, rule) => writeRule(writer.uint8(rule.percent ?? 0), rule)),
+  read: (reader) =>
+    readList(reader, () => {
+      const percent = reader.uint8();
+      return readRule(reader, percent === 0 ? undefined : percent);
+    }),
+};
+
+interface StoredField {
+  readonly tag: number;
+  readonly name: LinkAttributeName;
+  readonly codec: ValueCodec<AttributeValue>;
 }
+
+const fields: readonly StoredField[] = [
+  ...linkAttributeNames.map((name) => ({
+    tag: linkAttributes[name].tag,
+    name,
+    codec: codecs[linkAttributes[name].kind],
+  })),
+  { tag: percentRulesTag, name: 'rules', codec: percentRulesCodec } as const,
+].toSorted((a, b) => a.tag - b.tag);
+const fieldsByTag = new Map(fields.map((field) => [field.tag, field]));
 
 function writeRule(writer: ByteWriter, rule: RedirectRule): void {
   for (const name of ruleConditions) writeTexts(writer, rule[name] ?? []);
   writer.text(rule.url);
 }
 
-function readRule(reader: ByteReader): RedirectRule {
+function readRule(reader: ByteReader, percent?: number): RedirectRule {
   const [devices, languages, countries] = ruleConditions.map(() => readTexts(reader));
-  return normalizeRule({ devices, languages, countries, url: reader.text() });
+  return normalizeRule({ devices, languages, countries, percent, url: reader.text() });
 }
 
-const namesByTag = new Map<number, LinkAttributeName>(
-  linkAttributeNames.map((name) => [linkAttributes[name].tag, name]),
-);
+/** Rules without a percentage keep their original tag, so that nodes below `rulePercentLevel` can read them. */
+function tagOf(name: LinkAttributeName, attributes: LinkAttributes): number {
+  return name === 'rules' && hasPercent(attributes.rules) ? percentRulesTag : linkAttributes[name].tag;
+}
 
 /** Returns no bytes if no attribute is set. */
 export function encodeAttributes(attributes: LinkAttributes): Uint8Array {
   let writer: ByteWriter | undefined;
-  for (const name of linkAttributeNames) {
+  for (const { tag, name, codec } of fields) {
     const value = attributes[name];
-    if (value === undefined) continue;
+    if (value === undefined || tag !== tagOf(name, attributes)) continue;
     writer ??= new ByteWriter();
-    writer.varint(linkAttributes[name].tag);
-    codecOf(name).write(writer, value);
+    codec.write(writer.varint(tag), value);
   }
   return writer?.finish() ?? emptyBytes;
 }
@@ -82,10 +104,14 @@ export function decodeAttributes(block: Uint8Array): LinkAttributes {
   let lastTag = 0;
   do {
     const tag = reader.varint();
-    const name = namesByTag.get(tag);
-    if (name === undefined) throw new DecodeError(`link attribute with unknown tag ${tag}`);
+    const field = fieldsByTag.get(tag);
+    if (field === undefined) throw new DecodeError(`link attribute with unknown tag ${tag}`);
     if (tag <= lastTag) throw new DecodeError(`link attribute ${tag} is out of order`);
-    attributes[name] = codecOf(name).read(reader);
+    const { name, codec } = field;
+    const isRepeated = name in attributes;
+    attributes[name] = codec.read(reader);
+    if (isRepeated || tag !== tagOf(name, attributes))
+      throw new DecodeError(`link attribute ${name} has the wrong tag`);
     lastTag = tag;
   } while (reader.remaining > 0);
   return attributes;

@@ -22,6 +22,11 @@ const dedup = fc.record({
 const key = text.map((id) => recordSuffix('session', id));
 const cold = orUndefined(fc.record({ version: number, prior: orUndefined(bytes) }));
 
+const rule = fc.record(
+  { countries: fc.constant(['DE', 'AT']), percent: fc.integer({ min: 1, max: 100 }), url: text },
+  { requiredKeys: ['countries', 'url'] },
+);
+
 export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
   {
     title: text,
@@ -32,7 +37,7 @@ export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
     passwordHash: name,
     maxVisits: limit,
     ...mapBooleanOptions(() => fc.constant(true)),
-    rules: fc.array(fc.record({ countries: fc.constant(['DE', 'AT']), url: text }), { minLength: 1, maxLength: 2 }),
+    rules: fc.array(rule, { minLength: 1, maxLength: 2 }),
     importedVisits: limit,
     urlTemplate: text,
   },

@@ -63,6 +63,7 @@ export async function startRedirects(settings: Settings = {}) {
   const domains = new DomainTable();
   domains.update([{ name: 'default', aliases: [], ...settings.domain }]);
   const counted: string[] = [];
+  const ruleUrls: (string | undefined)[] = [];
   const server = new RedirectServer({
     resolver: newRedirectService(source, { ...callOptions, consistency: 'linearizable' }, undefined, stale),
     gate: new LinkGate({ ...dependencies, ...callOptions, visitors, scrypt, clientAddress: (peer) => peer }),
@@ -75,7 +76,10 @@ export async function startRedirects(settings: Settings = {}) {
     status: 301,
     maxAgeSeconds: 30,
     maxConnections: 200,
-    onVisit: (code) => counted.push(code),
+    onVisit: (code, { ruleUrl }) => {
+      counted.push(code);
+      ruleUrls.push(ruleUrl);
+    },
     onError: (error) => expect.fail(String(error)),
   });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
@@ -90,6 +94,8 @@ export async function startRedirects(settings: Settings = {}) {
     links,
     quorum,
     counted,
+    /** The destination of the rule to which each counted click was attributed. */
+    ruleUrls,
     get,
     post: async (target: string, body: string, ...fields: string[]) =>
       send(`POST ${target}`, [`Content-Length: ${body.length}`, ...fields], body),
