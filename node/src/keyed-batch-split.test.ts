@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs batched creates through the real shard client while a split separates their idempotency keys.
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
 import type { ClusterMap } from './core/cluster/cluster-map.ts';
 import { decodeCommand } from './core/statemachine/command-codec.ts';
@@ -12,7 +13,6 @@ import { decodeList, encodeList } from './engine/wire/shard-payload.ts';
 import { noColdTier } from './ports/cold-tier.ts';
 import { newCreateMany } from './services/links/propose-links.ts';
 import { FakeShards, fakeDependencies } from './services/testing/fake-shards.ts';
-import { FakeTime } from './services/watch/testing/fake-time.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
 const requests = Array.from({ length: 12 }, (_, i) => ({
@@ -25,7 +25,7 @@ const requests = Array.from({ length: 12 }, (_, i) => ({
  * as if they had inherited them.
  */
 async function createDuringSplit({ isApplied, areTargetsUp }: { isApplied: boolean; areTargetsUp: boolean }) {
-  const [source, time] = [new FakeShards(), new FakeTime()];
+  const [source, time] = [new FakeShards(), new ManualClock()];
   const [before, halves] = [source.map(), new FakeShards(['i']).map()];
   if (before === undefined || halves === undefined) throw new Error('no map');
   const after = { ...halves, nextShardId: 4, shards: halves.shards.map((shard) => ({ ...shard, id: shard.id + 1 })) };
@@ -57,7 +57,7 @@ async function createDuringSplit({ isApplied, areTargetsUp }: { isApplied: boole
   const done = newCreateMany({ ...dependencies, shards }, policy)(requests, { timeoutMs: 100 }, (index, outcome) => {
     outcomes[index] = outcome.ok ? outcome.link.createRevision : outcome.error.kind;
   });
-  await time.pass(1000);
+  await time.advance(1000);
   await done;
   return outcomes;
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SeededRandom } from '../testing/seeded-random.ts';
 import { Operator } from './operator.ts';
 import { readOptions } from './options.ts';
-import { ManualClock, settle } from './runtime/testing/manual-clock.ts';
 import { MemoryKubeApi } from './runtime/testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 

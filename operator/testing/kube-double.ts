@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { Controllers } from './controllers/controllers.ts';
 import { CoreClient } from './controllers/core-client.ts';
 import { DisruptionController } from './controllers/disruption.ts';
@@ -16,7 +17,6 @@ import { hostnameLabel, namespacesOf, nodes, storageClasses, zoneLabel } from '.
 import { plainKinds } from './kinds/plain-kinds.ts';
 import { storageKinds } from './kinds/storage-kinds.ts';
 import { workloadKinds } from './kinds/workload-kinds.ts';
-import { ManualClock, turn } from './manual-clock.ts';
 import { ScriptedRuntime } from './pod-runtime.ts';
 import type { PodRuntime } from './pod-runtime.ts';
 import { SeededRandom } from './seeded-random.ts';
@@ -53,7 +53,7 @@ export class KubeDouble {
   readonly #machines = new Machines();
 
   constructor(options: KubeDoubleOptions = {}) {
-    this.clock = options.clock ?? new ManualClock();
+    this.clock = options.clock ?? new ManualClock(Date.UTC(2030, 0, 1));
     this.core = new Core({
       clock: this.clock,
       kinds: [...plainKinds, ...storageKinds, ...workloadKinds, ...(options.kinds ?? [])],
@@ -87,10 +87,10 @@ export class KubeDouble {
   /** Runs the controllers and the clients' watches until nothing changes. Time does not advance. */
   async settle(): Promise<void> {
     for (;;) {
-      await turn();
+      await settle();
       const { revision } = this.core.store;
       await this.controllers.settle();
-      await turn();
+      await settle();
       if (this.core.store.revision === revision) return;
     }
   }

@@ -4,6 +4,7 @@
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KubeConfig } from '@kubernetes/client-node';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { connectKube } from '../src/adapters/kube/connect.ts';
 import { newLogger } from '../src/adapters/pino-logger.ts';
 import { PromMetrics } from '../src/adapters/prom-metrics.ts';
@@ -17,7 +18,6 @@ import { readOptions } from '../src/options.ts';
 import { clusters } from '../src/reconcile/kube/watched.ts';
 import { electionIdentity, Elector } from '../src/runtime/leader/elector.ts';
 import { KubeDouble } from './kube-double.ts';
-import { ManualClock } from './manual-clock.ts';
 
 const stepMs = 200;
 const never = new AbortController().signal;

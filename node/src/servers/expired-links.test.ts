@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../cli/testing/fake-io.ts';
 import { ExpiryJanitor } from '../services/links/expiry-janitor.ts';
 import { retentionOf } from '../services/links/link-retention.ts';
 import { currentMap, shardOfCode } from '../services/shared/find-shard.ts';
 import { fakeDependencies } from '../services/testing/fake-shards.ts';
-import { FakeTime } from '../services/watch/testing/fake-time.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
 import type { ApiFixture } from './testing/api-fixture.ts';
 
@@ -46,7 +46,7 @@ async function expiredLinks(client = admin): Promise<readonly Api.FoundLink[]> {
 
 async function runJanitor(keepExpiredDays?: number): Promise<void> {
   const retention = retentionOf({ historyDays: 30, keepExpiredDays });
-  const tools = { ...fakeDependencies(api.shards), timers: new FakeTime(), retention, onError: () => expect.fail() };
+  const tools = { ...fakeDependencies(api.shards), timers: new ManualClock(), retention, onError: () => expect.fail() };
   await new ExpiryJanitor(tools).round();
 }
 

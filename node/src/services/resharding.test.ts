@@ -3,6 +3,7 @@
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
 import { rangePage } from './kv/kv-range.ts';
@@ -13,7 +14,6 @@ import { newIndexRouter } from './search/index-router.ts';
 import { Indexer } from './search/indexer.ts';
 import { listAllStreams } from './streams/list-streams.ts';
 import { fakeDependencies, FakeShards } from './testing/fake-shards.ts';
-import { FakeTime } from './watch/testing/fake-time.ts';
 import { newWatchService } from './watch/watches.ts';
 
 const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
@@ -52,7 +52,7 @@ class ReplacedShards extends FakeShards {
 
 function setUp() {
   const shards = new ReplacedShards(['m']);
-  const time = new FakeTime();
+  const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), timers: time };
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
   const links = newLinksService(dependencies, { destinations, codeLength: 8 });
@@ -95,11 +95,11 @@ it('an idle watch resets when its shard is replaced, and then reports changes fr
       if (event.type !== 'changes') seen.push(event.type);
       else seen.push(...event.changes.map((change) => (change.kind === 'key' ? fromUtf8(change.key) : change.kind)));
   })();
-  await time.pass(100);
+  await time.advance(100);
   shards.isReplaced = true;
-  await time.pass(100);
+  await time.advance(100);
   await put('z');
-  await time.pass(100);
+  await time.advance(100);
   watch.close();
   await reading;
   expect(seen).toEqual(['y', 'mark', 'reset', 'y', 'mark', 'z', 'mark']);

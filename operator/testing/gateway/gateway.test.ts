@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { settle } from '@shortlink/common/testing/manual-clock.ts';
 import { describe, expect, test } from 'vitest';
 import type { WatchEvent } from '../../src/ports/kube-api.ts';
 import { configMap, configMaps } from '../conformance/fixtures.ts';
 import { KubeDouble } from '../kube-double.ts';
-import { turn } from '../manual-clock.ts';
 import { CrashPoints } from './crash-points.ts';
 import { errors } from './faults.ts';
 import { Gateway } from './gateway.ts';
@@ -125,7 +125,7 @@ describe('watches', () => {
     const { gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
     await gateway.create(configMaps, object('a'), signal);
-    await turn();
+    await settle();
     expect(gateway.openWatches).toBe(1);
     gateway.dropWatches();
     expect(await watch.ended).toMatchObject({ status: 0, reason: 'ConnectionReset' });
@@ -136,22 +136,22 @@ describe('watches', () => {
   test('deliver no events while the API server hangs, and resume afterwards', async () => {
     const { double, gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
-    await turn();
+    await settle();
     gateway.interrupt('hang');
     const waiting = gateway.get(configMaps, { namespace, name: 'a' }, signal);
     await double.connect().create(configMaps, object('a'), signal);
-    await turn();
+    await settle();
     expect(watch.events).toEqual([]);
     gateway.restore();
     expect(await waiting).toBeDefined();
-    await turn();
+    await settle();
     expect(watch.events).toHaveLength(1);
   });
 
   test('fail when the API server goes down, and new calls fail until the server is restored', async () => {
     const { gateway } = setUp();
     const watch = collect(gateway, await newest(gateway));
-    await turn();
+    await settle();
     gateway.interrupt('refuse');
     expect(await watch.ended).toMatchObject({ status: 0 });
     await expect(newest(gateway)).rejects.toMatchObject({ reason: 'ConnectionRefused' });
@@ -162,7 +162,7 @@ describe('watches', () => {
   test('fail with CrashedError when the process crashes', async () => {
     const { gateway } = setUp(new CrashPoints({ index: 0, when: 'after' }));
     const watch = collect(gateway, await newest(gateway));
-    await turn();
+    await settle();
     await expect(gateway.create(configMaps, object('a'), signal)).rejects.toThrow('the process ended after');
     expect(await watch.ended).toMatchObject({ name: 'CrashedError' });
     await expect(newest(gateway)).rejects.toThrow('this process has ended');

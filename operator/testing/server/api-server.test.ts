@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { settle } from '@shortlink/common/testing/manual-clock.ts';
 import { describe, expect, test } from 'vitest';
 import type { KubeObject, Resource, WatchEvent, WatchOptions } from '../../src/ports/kube-api.ts';
 import { fields, mapList } from '../apply/schema.ts';
 import { configMap, configMaps } from '../conformance/fixtures.ts';
 import { KubeDouble } from '../kube-double.ts';
-import { turn } from '../manual-clock.ts';
 import { mapIn } from '../objects/json.ts';
 import type { ApiServer } from './api-server.ts';
 import type { Kind } from './kind.ts';
@@ -48,7 +48,7 @@ describe('watches', () => {
     const double = new KubeDouble();
     const api = double.connect();
     const seen = watch(api, { resourceVersion: await newest(api), timeoutSeconds: 90 });
-    await turn();
+    await settle();
     await double.clock.advance(89_000);
     expect(seen.texts).toEqual(['BOOKMARK']);
     await double.clock.advance(1000);
@@ -59,7 +59,7 @@ describe('watches', () => {
   test("throw the signal's abort reason when they are aborted", async () => {
     const api = new KubeDouble().connect();
     const seen = watch(api, { resourceVersion: await newest(api) });
-    await turn();
+    await settle();
     seen.stop();
     expect(await seen.ended).toMatchObject({ message: 'stopped' });
   });
@@ -86,13 +86,13 @@ describe('a lagging cache', () => {
     const seen = watch(api, { resourceVersion: await newest(api) });
     api.lag.events = 2;
     for (const name of ['a', 'b', 'c']) await api.create(configMaps, object(name), signal);
-    await turn();
+    await settle();
     expect(seen.texts).toEqual(['a']);
     expect(await listed(api)).toEqual(['a']);
     expect(await api.get(configMaps, { namespace, name: 'c' }, signal)).toBeDefined();
     expect(await listed(double.connect()), 'another client').toEqual(['a', 'b', 'c']);
     api.lag.events = 0;
-    await turn();
+    await settle();
     expect(seen.texts).toEqual(['a', 'b', 'c']);
     seen.stop();
   });

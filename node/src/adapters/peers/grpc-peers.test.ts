@@ -3,12 +3,12 @@ import { promises } from 'node:dns';
 import type { LookupAddress } from 'node:dns';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { appendOf, frameOf, RecordingHandler } from '../../ports/testing/peers-contract.ts';
 import { protocolVersion } from './hello.ts';
 import { GrpcFixture } from './testing/grpc-fixture.ts';
 import type { NodeOptions } from './testing/grpc-fixture.ts';
-import { ManualTime } from './testing/manual-time.ts';
 import { RawStream } from './testing/raw-peer.ts';
 
 let fixture: GrpcFixture;
@@ -128,13 +128,12 @@ it('rejects a caller that does not begin with a hello', async () => {
 });
 
 it('rejects a caller that sends nothing', async () => {
-  const time = new ManualTime();
+  const time = new ManualClock();
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, time });
   const caller = stream(b.address);
-  await fixture.until(() => {
-    time.advance(3000);
-    return caller.ended !== undefined;
-  });
+  await fixture.until(() => time.timers > 0);
+  await time.advance(60_000);
+  await fixture.until(() => caller.ended !== undefined);
   expect(caller.ended).toBe('timed out waiting for the peer’s hello');
   expect(b.observer).toMatchObject({
     rejected: 1,

@@ -4,6 +4,7 @@ import { create } from '@bufbuild/protobuf';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { addService } from '@shortlink/proto/grpc-service.ts';
 import { FormationResponseSchema, Peer } from '@shortlink/proto/peer.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -11,7 +12,6 @@ import type { SnapshotSource } from '../../ports/peers.ts';
 import { RecordingHandler, TextSource } from '../../ports/testing/peers-contract.ts';
 import { Pacer } from './pacer.ts';
 import { GrpcFixture } from './testing/grpc-fixture.ts';
-import { ManualTime } from './testing/manual-time.ts';
 import { sendRawParts } from './testing/raw-peer.ts';
 
 let fixture: GrpcFixture;
@@ -31,7 +31,7 @@ afterEach(async () => {
  * `bytesPerSecond`.
  */
 async function senderAndReceiver(bytesPerSecond: number) {
-  const time = new ManualTime();
+  const time = new ManualClock();
   const a = await fixture.addNode({
     nodeId: 'node-a',
     clusterId: 'c',
@@ -66,12 +66,12 @@ class EndlessSource implements SnapshotSource {
 }
 
 it('the pacer schedules each reservation after the earlier ones, and gives no credit for idle time', () => {
-  const time = new ManualTime();
+  const time = new ManualClock();
   const pacer = new Pacer(time, 1000);
   expect([pacer.reserve(500), pacer.reserve(250), pacer.reserve(100)]).toEqual([0, 500, 750]);
-  time.advance(800);
+  time.block(800);
   expect(pacer.reserve(100)).toBe(50);
-  time.advance(60_000);
+  time.block(60_000);
   expect([pacer.reserve(2000), pacer.reserve(1)]).toEqual([0, 2000]);
 });
 
@@ -87,7 +87,7 @@ it('limits the combined rate of all snapshots', async () => {
   for (const expected of [2, 3, 4]) {
     await fixture.waitBriefly();
     expect(parts()).toBe(expected - 1);
-    time.advance(500);
+    await time.advance(500);
     await fixture.until(() => parts() === expected);
   }
   await fixture.until(() => sources.every((source) => source.outcomes.length > 0));
@@ -100,7 +100,7 @@ it("even at a very low rate limit, the sender's pauses are shorter than the rece
   a.peers.sendSnapshot('node-b', source);
   await fixture.until(() => handler.snapshotEvents.length === 2);
   await fixture.waitBriefly();
-  time.advance(60_000);
+  await time.advance(60_000);
   await fixture.until(() => source.outcomes.length > 0);
   expect(source.outcomes).toEqual(['finished']);
 });
@@ -113,7 +113,7 @@ it('sends two snapshots at a time, queues up to sixteen more, and fails any furt
   for (const source of sources.slice(2)) a.peers.sendSnapshot('node-b', source);
   await fixture.until(() => sources.slice(18).every((source) => source.outcomes.length > 0));
   expect(sources.map((source) => source.outcomes.join())).toEqual([...Array<string>(18).fill(''), 'failed', 'failed']);
-  time.advance(5000);
+  await time.advance(5000);
   await fixture.waitBriefly();
   expect(sources.slice(2).map((source) => source.pulled)).toEqual(Array(18).fill(0));
   await a.peers.close();
@@ -148,7 +148,7 @@ it('the sender respects backpressure, and times out if the receiver never reads'
   await fixture.waitBriefly();
   expect(source.pulled).toBe(pulled);
   expect(source.outcomes).toEqual([]);
-  time.advance(30_000);
+  await time.advance(30_000);
   await fixture.until(() => source.outcomes.length > 0);
   expect(source.outcomes).toEqual(['failed']);
 });

@@ -2,6 +2,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { create } from '@bufbuild/protobuf';
 import type { MessageInitShape } from '@bufbuild/protobuf';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import {
@@ -15,7 +16,6 @@ import type { AppendLargeResponse, ReadValueResponse } from '@shortlink/proto/st
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
-import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';
 
@@ -131,7 +131,7 @@ it.each([
   ['before its first request', () => client.appendLarge(asApp)],
   ['before its first piece', () => open(newStream)],
 ])('a writer times out if it stalls %s', async (_, begin) => {
-  const time = new FakeTime();
+  const time = new ManualClock();
   const tools = { ...fakeDependencies(fixture.shards), clock: time, timers: time, maxMessageBytes: 8 * mib };
   const largeMessages = newLargeMessages({ ...tools, newSha256: () => createHash('sha256') }, fixture.streams);
   await fixture.close();
@@ -139,5 +139,5 @@ it.each([
   client = serviceClient(StreamService, fixture.client);
   let failure = '';
   begin().response.catch((error: unknown) => (failure = String(error)));
-  await expect.poll(async () => time.pass(20_000).then(() => failure), longWait).toContain('too slow');
+  await expect.poll(async () => time.advance(20_000).then(() => failure), longWait).toContain('too slow');
 });

@@ -4,12 +4,12 @@ import { status } from '@grpc/grpc-js';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import type { WatchRequest, WatchResponse } from '@shortlink/proto/watch.ts';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
-import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import { asApp, collectResponses, startGrpc } from './testing/grpc-fixture.ts';
@@ -241,7 +241,7 @@ describe('a stream of watches during a shutdown', () => {
 
 test('if a shard is unreachable for 15 s, its watch fails as unavailable and other watches continue', async () => {
   const shards = new FakeShards(['m']);
-  const time = new FakeTime();
+  const time = new ManualClock();
   const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
   const { open } = await start({ watches });
   const call = open();
@@ -249,11 +249,11 @@ test('if a shard is unreachable for 15 s, its watch fails as unavailable and oth
   add(call, 1, { keys: ['a'] });
   add(call, 2, { keys: ['z'] });
   for (const id of [1, 2])
-    await expect.poll(async () => time.pass(10).then(() => linesOf(replies, id))).toContain('mark');
+    await expect.poll(async () => time.advance(10).then(() => linesOf(replies, id))).toContain('mark');
   shards.failures.set(1, new ServiceError('timeout', 'no leader'));
-  await time.pass(14_000);
+  await time.advance(14_000);
   expect(watches.count).toBe(2);
-  await time.pass(3000);
+  await time.advance(3000);
   expect(watches.count).toBe(1);
   await expect
     .poll(() => replies.find(({ event }) => event.case === 'error'))
@@ -262,7 +262,7 @@ test('if a shard is unreachable for 15 s, its watch fails as unavailable and oth
       event: { value: { kind: 'unavailable', retryable: true, message: expect.stringContaining('no leader') } },
     });
   replies.length = 0;
-  await expect.poll(async () => time.pass(1000).then(() => linesOf(replies, 2))).toContain('mark');
+  await expect.poll(async () => time.advance(1000).then(() => linesOf(replies, 2))).toContain('mark');
   call.cancel();
 });
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import { createLink } from '../../core/statemachine/testing/commands.ts';
@@ -11,7 +12,6 @@ import { newRedirectService } from '../../services/links/redirect.ts';
 import { newCountBuffer } from '../../services/series/count-buffer.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../../services/testing/fake-shards.ts';
-import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { captureVisits } from './capture-visits.ts';
@@ -25,7 +25,7 @@ const options = { timeoutMs: 5000, consistency: 'linearizable' } as const;
  * writes, as the real engine does.
  */
 async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
-  const [shards, time] = [new FakeShards(), new FakeTime()];
+  const [shards, time] = [new FakeShards(), new ManualClock()];
   const write = shards.write.bind(shards);
   await write(1, [createLink('a')], options);
   shards.write = async (shard, commands, call) => {
@@ -59,10 +59,10 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
       const link = defined(queue.take(), 'a visit');
       series = linkSeries(link);
       countVisits(buffer, link, { visitor, atMs: shards.nowMs, count: 1 });
-      await time.pass(2000);
+      await time.advance(2000);
       return status;
     },
-    flush: async () => time.pass(2000),
+    flush: async () => time.advance(2000),
     dropped: () => totals.get('shortlink_node_counts_dropped_total') ?? 0,
     stored: async (): Promise<number> => {
       return defined((await newClickReader(dependencies).totals([series], options))[0], 'the total');

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { cacheNamed } from '../../core/cluster/caches.ts';
 import type { CacheInfo } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand } from '../../core/cluster/meta-commands.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { CacheDirectory } from './cache-directory.ts';
 import { takeoverMs } from './cache-host.ts';
 import { CacheNode } from './cache-node.ts';
@@ -17,7 +17,7 @@ type Deliver = () => Promise<CacheResponse>;
 
 /** A three-node cluster in which n0 owns the cache `c`. Each node's monotonic clock has a different origin. */
 class Cluster {
-  readonly time = new FakeTime();
+  readonly time = new ManualClock();
   readonly meta = new FakeMeta();
   readonly isolated = new Set<string>();
   readonly outcomes: string[] = [];
@@ -29,7 +29,7 @@ class Cluster {
     const cluster = new Cluster();
     for (const id of ['n0', 'n1', 'n2']) cluster.restart(id, capacityBytes);
     cluster.apply({ type: 'putCache', cache: { name: 'c', sizeBytes: cacheLimits.defaultBytes } });
-    await cluster.time.pass(takeoverMs);
+    await cluster.time.advance(takeoverMs);
     return cluster;
   }
 
@@ -76,7 +76,7 @@ class Cluster {
   async finish<T>(work: Promise<T>): Promise<T> {
     const state = { isDone: false };
     void work.finally(() => (state.isDone = true));
-    for (await this.time.pass(0); !state.isDone;) await this.time.pass(50);
+    for (await this.time.advance(0); !state.isDone;) await this.time.advance(50);
     return work;
   }
 
@@ -143,7 +143,7 @@ describe('a handover', () => {
     const leaving = cluster.node('n0').handovers.leave(5000);
     for (let n = 1; n <= 10; n++) {
       expect(await cluster.call('n2', 'incr', 'a')).toBe(1 + n);
-      await cluster.time.pass(30);
+      await cluster.time.advance(30);
     }
     await cluster.finish(leaving);
     expect(cluster.cache).toMatchObject({ owner: 'n1', epoch });
@@ -165,7 +165,7 @@ describe('a handover', () => {
       cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.minBytes } });
     for (const { name, claim } of cluster.meta.map().caches?.filter(({ owner }) => owner !== 'n0') ?? [])
       cluster.apply({ type: 'assignCache', name, replaces: claim, nodeId: 'n0' });
-    await cluster.time.pass(takeoverMs);
+    await cluster.time.advance(takeoverMs);
     for (const key of ['a', 'b', 'c', 'd']) await cluster.call('n0', 'set', key, 'x'.repeat(300_000));
     cluster.intercept = async ({ type }, deliver) => cluster.sleep(type === 'entries' ? 200 : 0).then(deliver);
     await cluster.finish(cluster.node('n0').handovers.leave(1000));
@@ -176,7 +176,7 @@ describe('a handover', () => {
     const capacityBytes = 2 ** 20;
     const cluster = await Cluster.start(capacityBytes);
     for (const name of 'de') cluster.apply({ type: 'putCache', cache: { name, sizeBytes: cacheLimits.defaultBytes } });
-    await cluster.time.pass(takeoverMs);
+    await cluster.time.advance(takeoverMs);
     const commands = Array.from({ length: 9 }, (_, i) => ['set', `k${i}`, 'x'.repeat(100_000)]);
     for (const cache of 'cde')
       await cluster.finish(cluster.node('n0').execute({ cache, commands, isAtomic: true }, 5000));
@@ -221,7 +221,7 @@ describe('a handover', () => {
     ]) {
       cluster.intercept = async ({ type }, deliver) => (type === lost ? { type: 'unknown' } : deliver());
       cluster.node('n0').tick();
-      await cluster.time.pass(100);
+      await cluster.time.advance(100);
       expect([await cluster.call('n2', 'get', 'a'), cluster.cache.owner]).toEqual(['1', owner]);
     }
   });

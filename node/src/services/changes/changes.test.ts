@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it } from 'vitest';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { WatchingClient } from '../watch/testing/watching-client.ts';
 import { newWatchService } from '../watch/watches.ts';
 import type { Change } from './changes.ts';
@@ -29,7 +29,7 @@ it.each([true, false])(
   async (here) => {
     const shards = new FakeShards(['i']);
     shards.hasReplicas = here;
-    const time = new FakeTime();
+    const time = new ManualClock();
     const tools = { ...fakeDependencies(shards), clock: time, timers: time };
     const changes = newChangeService(tools, policy);
     const client = new WatchingClient();
@@ -39,11 +39,11 @@ it.each([true, false])(
     const interest = { codes: ['hello'], keys: [utf8('hello')], ranges: [], streams: ['{hello}'] };
     client.connect(newWatchService(tools), interest);
     for (let n = 1; n <= 100; n++) {
-      const passing = time.pass(20 * (n % 5));
+      const passing = time.advance(20 * (n % 5));
       await changes.change(partsOf(n), options);
       await passing;
     }
-    await time.pass(12_000);
+    await time.advance(12_000);
     client.close();
     for (const [url, value, next] of marks) {
       expect(value).toBe(url);

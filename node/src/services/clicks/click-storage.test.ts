@@ -262,7 +262,7 @@ test('the leader of a shard with segments folds them in the background', async (
   });
   await vi.waitFor(
     async () => {
-      await timers.pass(20_000);
+      await timers.advance(20_000);
       expect(await records('clickSegment')).toEqual([]);
     },
     { interval: 1 },

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { addSums } from '../../core/statemachine/rows/add-sums.ts';
@@ -7,7 +8,6 @@ import { newCountBuffer } from '../series/count-buffer.ts';
 import type { CountAddition } from '../series/pending-series.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { clickShape, countVisits, dayMs, overviewSeries } from './click-series.ts';
 import { VisitTally } from './visit-tally.ts';
 import type { TallyOptions } from './visit-tally.ts';
@@ -29,7 +29,7 @@ function recorder() {
 }
 
 function start(options: Partial<TallyOptions> = {}) {
-  const [buffer, time] = [recorder(), new FakeTime()];
+  const [buffer, time] = [recorder(), new ManualClock()];
   const defaults = { shape: clickShape(0), flushMs: 2000, maxFlushMs: 20_000, maxBytes: 64 * 2 ** 20 };
   const tally = new VisitTally({ buffer, timers: time, ...defaults, ...options });
   return { tally, time, amounts: buffer.amounts };
@@ -77,9 +77,9 @@ test.each([
   async (links, maxFlushMs, expectedMs) => {
     const { tally, time, amounts } = start({ maxFlushMs });
     for (let i = 0; i < links; i++) tally.add(linkOf(i), person, 0);
-    await time.pass(expectedMs - 1);
+    await time.advance(expectedMs - 1);
     expect(amounts['visits']).toBeUndefined();
-    await time.pass(1);
+    await time.advance(1);
     expect(amounts['visits']).toBe(links);
   },
 );
@@ -106,7 +106,7 @@ function startWithoutQuorum(maxBytes?: number) {
     },
     set: (_: string, value: number, _labels?: unknown) => void (counted.bytes = value),
   };
-  const buffer = newCountBuffer({ ...fakeDependencies(shards), timers: new FakeTime(), metrics, maxBytes });
+  const buffer = newCountBuffer({ ...fakeDependencies(shards), timers: new ManualClock(), metrics, maxBytes });
   const stored = (series: string): Map<string, number> => {
     const sums = new Map<string, number>();
     for (const { delta } of buffer.pendingOf(series))

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { countVisits } from '../clicks/click-series.ts';
 import { newCountBuffer } from '../series/count-buffer.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { ClickRanking } from './click-ranking.ts';
 
 async function rankingOf(links: number) {
-  const [shards, time] = [new FakeShards(['i']), new FakeTime()];
+  const [shards, time] = [new FakeShards(['i']), new ManualClock()];
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
   const buffer = newCountBuffer({ ...dependencies, metrics: noMetrics });
   const visits = { visitor: { kind: 'person', hasReferrer: false }, atMs: shards.nowMs, count: 1 } as const;

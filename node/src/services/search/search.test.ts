@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isUnusableIndex, SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import type { NewLink } from '../links/link-fields.ts';
 import { newLinksService } from '../links/links.ts';
 import { takeVisit } from '../links/visit-limits.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { newIndexRouter } from './index-router.ts';
 import { Indexer } from './indexer.ts';
 import { newSearchService } from './search.ts';
@@ -20,7 +20,7 @@ const historyMs = 30 * 24 * 3_600_000;
 function setUp(maxLinks = 10_000) {
   const shards = new FakeShards(['m']);
   const dependencies = { ...fakeDependencies(shards), historyMs };
-  const time = new FakeTime();
+  const time = new ManualClock();
   const storage = {
     open: vi.fn<(source: string) => SqliteIndex>((source) => new SqliteIndex(':memory:', source, maxLinks)),
     isUnusable: isUnusableIndex,
@@ -67,10 +67,10 @@ test('a search waits for a new index catch-up instead of relying on one that is 
   await create('a');
   const slowRead = Promise.withResolvers<void>();
   shards.chunks.set('a', slowRead.promise);
-  await time.pass(250);
+  await time.advance(250);
   await create('b');
   const found = find();
-  await time.pass(0);
+  await time.advance(0);
   slowRead.resolve();
   expect(await found).toEqual({ codes: ['b', 'a'], complete: true });
 });
@@ -79,10 +79,10 @@ test('the index follows writes in the background, and reads nothing while idle',
   const { create, find, shards, time, indexer } = setUp();
   await find();
   await create('a');
-  await time.pass(250);
+  await time.advance(250);
   expect([indexer.linkCount, indexer.isComplete]).toEqual([1, true]);
   shards.calls.length = 0;
-  await time.pass(2000);
+  await time.advance(2000);
   expect(shards.calls).toEqual([]);
 });
 
@@ -189,7 +189,7 @@ test('results are incomplete while a shard is unavailable or slow', async () => 
   expect(await find()).toEqual({ codes: ['z', 'a'], complete: true });
   await create('y');
   shards.chunks.set('y', Promise.withResolvers<void>().promise);
-  const [found] = await Promise.all([find(), time.pass(2000)]);
+  const [found] = await Promise.all([find(), time.advance(2000)]);
   expect(found).toEqual({ codes: ['z', 'a'], complete: false });
 });
 

@@ -2,13 +2,13 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { salvagedNotice } from '@shortlink/common/salvage/messages.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { countVisits } from '../clicks/click-series.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { newCountBuffer } from './count-buffer.ts';
 import type { CountBuffer } from './count-buffer.ts';
 import { SeriesReader } from './series-reader.ts';
@@ -20,7 +20,7 @@ const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const unavailable = new ServiceError('unavailable', 'no quorum');
 
 let shards: FakeShards;
-let time: FakeTime;
+let time: ManualClock;
 let dropped: string[];
 let buffer: CountBuffer;
 let series: SeriesService;
@@ -47,7 +47,7 @@ function startNode(maxBytes?: number): { buffer: CountBuffer; series: SeriesServ
 beforeEach(() => {
   shards = new FakeShards(['i']);
   write = shards.write.bind(shards);
-  time = new FakeTime();
+  time = new ManualClock();
   dropped = [];
   ({ buffer, series } = startNode());
 });
@@ -69,7 +69,7 @@ describe('the count buffer', () => {
   it('makes one write per shard in each flush, regardless of the number of additions', async () => {
     for (let i = 0; i < 500; i++) for (const name of ['a', 'b', 'z']) expect(await add(name, 2)).toBe('buffered');
     expect([await total('a'), await stored('a')]).toEqual([1000, undefined]);
-    await time.pass(60_000);
+    await time.advance(60_000);
     expect(writes().map(({ shard }) => shard)).toEqual([1, 2]);
     expect([await total('a'), await stored('z')]).toEqual([1000, 1000]);
   });
@@ -77,7 +77,7 @@ describe('the count buffer', () => {
   it('rejects additions once a flush has shown that the cluster was salvaged', async () => {
     await add('a');
     shards.failures.set(1, new ServiceError('unavailable', `${salvagedNotice} and serves only stale reads`));
-    await time.pass(3000);
+    await time.advance(3000);
     await expect(add('z')).rejects.toMatchObject({
       kind: 'unavailable',
       message: expect.stringContaining(salvagedNotice) as string,
@@ -100,23 +100,23 @@ describe('the count buffer', () => {
     expect(await add('a', 5, { wait: true })).toBe('committed');
     shards.failures.set(1, unavailable);
     const waiting = add('a', -2, { wait: true });
-    await time.pass(3000);
+    await time.advance(3000);
     expect(await waiting).toBe('buffered');
     shards.failures.clear();
-    await time.pass(2000);
+    await time.advance(2000);
     expect(await stored('a')).toBe(3);
   });
 
   it('counts each addition once, in storage and in reads, even if responses are lost for an hour', async () => {
     loseResponses();
     await add('a', 1);
-    await time.pass(2000);
+    await time.advance(2000);
     await add('a', 10);
     expect([await total('a'), await stored('a')]).toEqual([11, 1]);
     shards.nowMs += hourMs;
-    await time.pass(2000);
+    await time.advance(2000);
     shards.write = write;
-    await time.pass(2000);
+    await time.advance(2000);
     expect([await total('a'), await stored('a')]).toEqual([11, 11]);
   });
 
@@ -125,7 +125,7 @@ describe('the count buffer', () => {
       await add('a', 1, { atMs: i * minuteMs });
       await add(`b${i}`);
     }
-    await time.pass(2000);
+    await time.advance(2000);
     const { totals, buckets } = await startNode().series.read(
       'a',
       { resolution: 'minute', fromMs: 0, toMs: dayMs },
@@ -141,7 +141,7 @@ describe('the count buffer', () => {
     await expect(add('b')).rejects.toMatchObject({ kind: 'overloaded' });
     expect(dropped).toEqual(['1 {"reason":"bufferFull"}']);
     shards.failures.clear();
-    await time.pass(2000);
+    await time.advance(2000);
     expect([await add('b'), await stored('a')]).toEqual(['buffered', 1]);
   });
 
@@ -149,7 +149,7 @@ describe('the count buffer', () => {
     shards.failures.set(2, unavailable);
     for (const name of ['z', 'z', 'a']) await add(name);
     const closing = buffer.close(1000);
-    await time.pass(1000);
+    await time.advance(1000);
     expect([await closing, await stored('a'), dropped]).toEqual([2, 1, ['2 {"reason":"shutdown"}']]);
     await expect(add('a')).rejects.toMatchObject({ kind: 'overloaded' });
   });
@@ -158,11 +158,11 @@ describe('the count buffer', () => {
     ({ series } = startNode());
     loseResponses();
     await add('a');
-    await time.pass(2000);
+    await time.advance(2000);
     const late = time.monotonicMs() + 31 * dayMs;
     time.monotonicMs = () => late;
     shards.nowMs += 31 * dayMs;
-    await time.pass(2000);
+    await time.advance(2000);
     expect([await stored('a'), dropped]).toEqual([1, ['1 {"reason":"expired"}']]);
   });
 
@@ -186,7 +186,7 @@ describe('the count buffer', () => {
       for (const ids of [[2], [3, 4], [5]]) {
         useShards(...ids);
         for (const name of ['a', 'z']) await add(name);
-        await time.pass(2000);
+        await time.advance(2000);
         expect(await total('z')).toBe(await total('a'));
       }
       expect([await total('a'), await stored('a'), await stored('z')]).toEqual([3, 3, 3]);
@@ -204,9 +204,9 @@ describe('the count buffer', () => {
       void (shards.map = () => ({ ...before, epoch: -ranges.length, shards: ranges }) as ClusterMap);
     useShards({ id: 1, start: utf8('') }, { id: 2, start: utf8('b') });
     for (const name of ['a', 'c']) await add(name);
-    await time.pass(2000);
+    await time.advance(2000);
     useShards({ id: 3, start: utf8('') });
-    await time.pass(2000);
+    await time.advance(2000);
     shards.map = () => before;
     expect([await stored('a'), await stored('c')]).toEqual([1, 1]);
   });
@@ -226,7 +226,7 @@ describe('a series reader', () => {
 
   it('marks a read as partial while another node may be unreachable, even if the shard has a quorum', async () => {
     expect((await series.read('a', {}, options)).partial).toBeUndefined();
-    await time.pass(1000);
+    await time.advance(1000);
     shards.admin = async () => Promise.reject(unavailable);
     expect((await series.read('a', {}, options)).partial).toBe('nodeUnreachable');
   });
@@ -262,7 +262,7 @@ describe('a series reader', () => {
   it('includes each pending addition exactly once in a read that spans several pages', async () => {
     const sums = Array.from({ length: 100 }, (_, i) => [String(i).padEnd(64, '.'), 1] as const);
     for (let i = 0; i < 200; i++) await series.add('a', { sums, atMs: i * minuteMs }, options);
-    await time.pass(2000);
+    await time.advance(2000);
     for (const i of [0, 199]) await series.add('a', { sums, atMs: i * minuteMs }, options);
     const { buckets } = await series.read('a', { resolution: 'minute', fromMs: 0, toMs: dayMs }, options);
     expect(shards.calls.filter(({ type }) => type === 'read')).toHaveLength(2);

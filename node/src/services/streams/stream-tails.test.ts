@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ShardFeeds } from '../watch/shard-feeds.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 import { StreamTails } from './stream-tails.ts';
 import type { StreamService } from './streams.ts';
 import { newStreamService } from './streams.ts';
 
 const create = { contentType: 'text/plain', ttlSeconds: undefined, expiresAtMs: undefined, startsClosed: false };
 let shards: FakeShards;
-let time: FakeTime;
+let time: ManualClock;
 let streams: StreamService;
 let tails: StreamTails;
 
 beforeEach(() => {
   shards = new FakeShards();
-  time = new FakeTime();
+  time = new ManualClock();
   const tools = { ...fakeDependencies(shards), clock: time, timers: time };
   streams = newStreamService(tools);
   tails = new StreamTails({ ...tools, streams, feeds: new ShardFeeds(tools) });
@@ -48,13 +48,13 @@ it('100 readers share their shard reads, and each reader receives every message 
   await append('old');
   const all = Array.from({ length: 100 }, (): string[] => []);
   for (const got of all) follow(got).catch(() => {});
-  await time.pass(50);
+  await time.advance(50);
   const reads = shards.calls.length;
   for (let i = 0; i < 10; i++) {
     await append(`a${i}`, `b${i}`);
-    await time.pass(15);
+    await time.advance(15);
   }
-  await time.pass(50);
+  await time.advance(50);
   const expected = [
     '1 old',
     ...Array.from({ length: 20 }, (_, i) => `${i + 2} ${i % 2 === 0 ? 'a' : 'b'}${Math.floor(i / 2)}`),
@@ -68,14 +68,14 @@ it('if readers start at different offsets of a busy stream, they still share not
   await append('1', '2', '3');
   const all = Array.from({ length: 100 }, (): string[] => []);
   for (const [i, got] of all.entries()) follow(got, 1 + (i % 3)).catch(() => {});
-  await time.pass(50);
+  await time.advance(50);
   const reads = shards.calls.length;
   const appends = 100;
   for (let i = 0; i < appends; i++) {
     await append(`a${i}`);
-    await time.pass(1);
+    await time.advance(1);
   }
-  await time.pass(100);
+  await time.advance(100);
   for (const [i, got] of all.entries()) {
     expect(got.length).toBe(3 - (i % 3) + appends);
     expect(got.at(-1)).toBe('103 a99');
@@ -88,9 +88,9 @@ it('a reader gets an error when the node can no longer check for new messages', 
   const got: string[] = [];
   let error: unknown;
   follow(got).catch((reason: unknown) => (error = reason));
-  await time.pass(50);
+  await time.advance(50);
   shards.failures.set(1, new ServiceError('unavailable', 'no majority'));
-  await time.pass(6000);
+  await time.advance(6000);
   expect(error).toMatchObject({ kind: 'unavailable' });
   expect(tails.size).toBe(0);
 });
@@ -99,10 +99,10 @@ it('a reader of an idle stream detects that messages have expired', async () => 
   await append('a');
   const retention = { messages: undefined, seconds: 60, bytes: undefined };
   await streams.change('news', { action: 'keep', retention }, { timeoutMs: 1000 });
-  const [followed] = await Promise.all([tails.open('news'), time.pass(1000)]);
+  const [followed] = await Promise.all([tails.open('news'), time.advance(1000)]);
   expect((await followed.read(2))?.head.first).toBe(1);
   shards.nowMs += 100_000;
-  await Promise.all([followed.changed(5000), time.pass(6000)]);
+  await Promise.all([followed.changed(5000), time.advance(6000)]);
   expect((await followed.read(2))?.head.first).toBe(2);
   followed.close();
 });
@@ -112,9 +112,9 @@ it('if an idle stream has time-based retention, its readers still share reads', 
   const retention = { messages: undefined, seconds: 60, bytes: undefined };
   await streams.change('news', { action: 'keep', retention }, { timeoutMs: 1000 });
   for (let i = 0; i < 100; i++) follow([]).catch(() => {});
-  await time.pass(1000);
+  await time.advance(1000);
   const reads = shards.calls.length;
-  await time.pass(20_000);
+  await time.advance(20_000);
   expect(shards.calls.length - reads).toBeLessThanOrEqual(40);
 });
 
@@ -123,19 +123,19 @@ it.each([
   ['hangs', async () => new Promise<never>(() => {})],
 ])('a reader at the tail is not affected if a concurrent read of old messages %s', async (_, readCold) => {
   await append('old', 'new');
-  const [atEnd, behind] = await Promise.all([tails.open('news'), tails.open('news'), time.pass(50)]);
+  const [atEnd, behind] = await Promise.all([tails.open('news'), tails.open('news'), time.advance(50)]);
   await atEnd.read(3);
   await append('newer');
-  await time.pass(50);
+  await time.advance(50);
   vi.spyOn(streams, 'read').mockImplementationOnce(readCold);
   behind.read(1).catch(() => {});
-  const page = await Promise.race([atEnd.read(3), time.pass(0)]);
+  const page = await Promise.race([atEnd.read(3), time.advance(0)]);
   expect(page).toMatchObject({ messages: [{ number: 3 }], isAtEnd: true });
 });
 
 it('does not cache a failed read, so the next read succeeds', async () => {
   await append('old');
-  const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
+  const [followed] = await Promise.all([tails.open('news'), time.advance(50)]);
   vi.spyOn(streams, 'read').mockRejectedValueOnce(new ServiceError('unavailable', 'the object store is unavailable'));
   await expect(followed.read(1)).rejects.toMatchObject({ kind: 'unavailable' });
   expect(await followed.read(1)).toMatchObject({ next: 2 });
@@ -143,9 +143,9 @@ it('does not cache a failed read, so the next read succeeds', async () => {
 
 it('a reader of an idle stream detects that the stream has expired', async () => {
   await streams.append('news', { messages: [], create: { ...create, ttlSeconds: 1 } }, { timeoutMs: 1000 });
-  const [followed] = await Promise.all([tails.open('news'), time.pass(50)]);
+  const [followed] = await Promise.all([tails.open('news'), time.advance(50)]);
   expect(await followed.read(1)).toBeDefined();
   shards.nowMs += 2000;
-  await time.pass(250);
+  await time.advance(250);
   expect(await followed.read(1)).toBeUndefined();
 });

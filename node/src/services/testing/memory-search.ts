@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { newIndexRouter } from '../search/index-router.ts';
 import { Indexer } from '../search/indexer.ts';
 import { newSearchService } from '../search/search.ts';
 import type { SearchService } from '../search/search.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { FakeTime } from '../watch/testing/fake-time.ts';
 
 /**
  * Creates a search service over an in-memory index. Timers never fire, so only queries update the index and no cleanup
@@ -15,7 +15,7 @@ export function memorySearch(given: ServiceDependencies): SearchService {
   const dependencies = { ...given, historyMs: 30 * 24 * 3_600_000 };
   const { query } = new Indexer({
     ...dependencies,
-    timers: new FakeTime(),
+    timers: new ManualClock(),
     storage: {
       open: (source) => new SqliteIndex(':memory:', source, 10_000),
       isUnusable: () => false,

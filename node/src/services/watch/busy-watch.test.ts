@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it } from 'vitest';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import type { Shards } from '../../ports/shards.ts';
@@ -9,7 +10,6 @@ import { newLinksService } from '../links/links.ts';
 import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { sizeOfChange } from './changes.ts';
-import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
 import type { Known } from './testing/watching-client.ts';
 import { decodeWatchToken, watchedHash } from './watch-token.ts';
@@ -24,7 +24,7 @@ const create = { contentType: 'a/b', ttlSeconds: undefined, expiresAtMs: undefin
 function newWorld(readMs = 20) {
   const shards = new FakeShards(['m']);
   for (const shard of [1, 2]) shards.logOf(shard).pageEntries = 1000;
-  const time = new FakeTime();
+  const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
   const requests: string[] = [];
   const read: Shards['read'] = async (shard, operations, how) => {
@@ -48,7 +48,7 @@ async function writeFor({ shards, time, dependencies }: ReturnType<typeof newWor
       const shard = key < 'm' ? 1 : 2;
       written.push({ shard, index: shards.logOf(shard).after(undefined, false).index, key, value: `${i}` });
     }
-    await time.pass(5);
+    await time.advance(5);
   }
   return written;
 }
@@ -61,7 +61,7 @@ it.each([true, false])(
     world.shards.hasReplicas = isLocal;
     const client = new WatchingClient();
     client.connect(world.watches, allKeys);
-    await world.time.pass(200);
+    await world.time.advance(200);
     const seen: { known: Known; token: string }[] = [];
     client.onMark = (known, token) => void seen.push({ known: new Map(known), token });
     const written = await writeFor(world, 5000);
@@ -81,7 +81,7 @@ it('watchers of a busy key share the reads needed for bookmarks, and receive onl
   const world = newWorld();
   const clients = Array.from({ length: 100 }, () => new WatchingClient());
   for (const client of clients) client.connect(world.watches, { ...nothing, keys: [utf8('counter')] });
-  await world.time.pass(200);
+  await world.time.advance(200);
   for (const client of clients) client.events.length = 0;
   await writeFor(world, 1500);
   for (const client of clients) client.close();
@@ -99,9 +99,9 @@ it('if a long initial listing finds no matches, it sends empty events to report 
   const interest = { ...nothing, streams: ['*.errors'] };
   const client = new WatchingClient();
   client.connect(watches, interest);
-  for (let i = 0; i < 500 && client.events.length === 0; i++) await time.pass(10);
+  for (let i = 0; i < 500 && client.events.length === 0; i++) await time.advance(10);
   expect(client.events).toMatchObject([{ type: 'changes', changes: [] }]);
-  await time.pass(20_000);
+  await time.advance(20_000);
   client.close();
   expect([...client.known.keys()].sort()).toEqual(['stream b.errors', 'stream z.errors']);
   // The listing reads five pages from the first shard and one page from the second.
@@ -114,7 +114,7 @@ it('a stream listing is complete even if the matches on one page do not fit in o
   for (let i = 0; i < 600; i++) await streams.append(`a.${i}`, { create, messages: [] }, options);
   const client = new WatchingClient();
   client.connect(watches, { ...nothing, streams: ['a.*'] });
-  await time.pass(1000);
+  await time.advance(1000);
   client.close();
   expect(client.known.size).toBe(600);
 });
@@ -127,7 +127,7 @@ it("lists a creator's links in events that are small enough for a client's queue
   for (let i = 0; i < 100; i++) await links.create({ code: `c${i}`, url, creatorId: 'ann' }, options);
   const client = new WatchingClient();
   client.connect(watches, { ...nothing, creators: ['ann'] });
-  await time.pass(1000);
+  await time.advance(1000);
   client.close();
   expect(client.known.size).toBe(100);
   const sizes = client.events.map((event) =>
@@ -141,13 +141,13 @@ it('a watch of a busy stream receives bookmarks, even though appends also write 
   const streams = newStreamService(dependencies);
   const client = new WatchingClient();
   client.connect(watches, { ...nothing, streams: ['a'] });
-  await time.pass(200);
+  await time.advance(200);
   client.events.length = 0;
   const messages = [{ headers: [], value: utf8('m') }];
   for (let sequence = 0; sequence < 300; sequence++) {
     await streams.append('a', { create, messages, producer: { id: 'p', epoch: 0, sequence } }, options);
     await streams.change('a', { action: 'erase', number: sequence + 1 }, options);
-    await time.pass(5);
+    await time.advance(5);
   }
   client.close();
   expect(client.error).toBeUndefined();
@@ -159,7 +159,7 @@ it('a leading byte order mark is not stripped from a watched stream name', async
   await newStreamService(dependencies).append('x', { create, messages: [] }, options);
   const client = new WatchingClient();
   client.connect(watches, { ...nothing, streams: ['\uFEFFx'] });
-  await time.pass(200);
+  await time.advance(200);
   client.close();
   expect(client.events.at(-1)?.type).toBe('mark');
   expect(client.known).toEqual(new Map());

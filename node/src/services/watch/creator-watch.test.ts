@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { createLink, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
 import { newWatchService } from './watches.ts';
 
@@ -13,16 +13,16 @@ const options = { timeoutMs: 1, consistency: 'linearizable' } as const;
 /** Creates a client that watches the links of creator `ann`. */
 async function newWorld() {
   const shards = new FakeShards();
-  const time = new FakeTime();
+  const time = new ManualClock();
   const watches = newWatchService({ ...fakeDependencies(shards), clock: time, timers: time });
   const client = new WatchingClient();
   const connect = async (): Promise<void> => {
     client.connect(watches, { codes: [], keys: [], ranges: [], creators: ['ann'] });
-    await time.pass(30);
+    await time.advance(30);
   };
   const write = async (command: Command): Promise<void> => {
     await shards.write(1, [command], options);
-    await time.pass(30);
+    await time.advance(30);
   };
   await connect();
   return { shards, client, connect, write };

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it } from 'vitest';
 import { createLink } from '../../core/statemachine/testing/commands.ts';
 import { newKvService } from '../kv/kv.ts';
 import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import type { Interest } from './interest.ts';
-import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
 import { decodeWatchToken, encodeWatchToken, watchedHash } from './watch-token.ts';
 import { newWatchService } from './watches.ts';
@@ -21,7 +21,7 @@ const ofAnn = { ...nothing, creators: ['ann'] };
 
 async function newWorld(interest: Interest) {
   const shards = new FakeShards();
-  const time = new FakeTime();
+  const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
   const [kv, streams] = [newKvService(dependencies), newStreamService(dependencies)];
   const addStream = async (name: string) => streams.append(name, { messages: [], create }, options);
@@ -33,7 +33,7 @@ async function newWorld(interest: Interest) {
     const client = new WatchingClient();
     client.token = token;
     client.connect(newWatchService(dependencies), interest);
-    await time.pass(100);
+    await time.advance(100);
     client.close();
     return client;
   };

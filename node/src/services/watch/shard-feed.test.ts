@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it } from 'vitest';
 import type { Shards } from '../../ports/shards.ts';
 import { newKvService } from '../kv/kv.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ShardFeed } from './shard-feed.ts';
-import { FakeTime } from './testing/fake-time.ts';
 
 it('if an older response arrives after a newer one, the feed does not claim to be up to date (W-I1)', async () => {
   const shards = new FakeShards();
-  const time = new FakeTime();
+  const time = new ManualClock();
   const kv = newKvService(fakeDependencies(shards));
   const put = async (count: number): Promise<void> => {
     for (let i = 0; i < count; i++) await kv.put({ key: utf8(`k${i}`), value: utf8('v') }, { timeoutMs: 1 });
@@ -25,7 +25,7 @@ it('if an older response arrives after a newer one, the feed does not claim to b
   const feed = new ShardFeed(1, { shards: held, clock: time, timers: time });
   const all = { gte: emptyBytes, lt: undefined };
   const first = feed.page(all);
-  await time.pass(0);
+  await time.advance(0);
   defined(responses.shift(), 'first response')();
   await first;
   expect(feed.isWhole).toBe(true);
@@ -33,10 +33,10 @@ it('if an older response arrives after a newer one, the feed does not claim to b
   // One response from the fake log covers three entries.
   await put(3);
   const older = feed.page(all);
-  await time.pass(0);
+  await time.advance(0);
   await put(4);
   const newer = feed.page(all);
-  await time.pass(0);
+  await time.advance(0);
   defined(responses.pop(), 'newer response')();
   expect((await newer).rows).toHaveLength(4);
   defined(responses.pop(), 'older response')();
@@ -46,7 +46,7 @@ it('if an older response arrives after a newer one, the feed does not claim to b
 
 it("while the local replica is behind the feed's position, the feed fetches changes from another node", async () => {
   const shards = new FakeShards();
-  const time = new FakeTime();
+  const time = new ManualClock();
   const kv = newKvService(fakeDependencies(shards));
   const put = async () => kv.put({ key: utf8('k'), value: utf8('v') }, { timeoutMs: 1 });
   const localChanges = () => ({ index: 0, revision: 0, isWhole: true, points: [] });
@@ -60,8 +60,8 @@ it("while the local replica is behind the feed's position, the feed fetches chan
   await feed.page({ gte: emptyBytes, lt: undefined });
   const before = defined(feed.position, 'position');
   await put();
-  await time.pass(300);
+  await time.advance(300);
   feed.poll();
-  await time.pass(100);
+  await time.advance(100);
   expect(feed.position).toBe(before + 1);
 });

@@ -3,6 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { sha256 } from '../../adapters/system/sha256.ts';
@@ -14,7 +15,6 @@ import { newLinksService } from '../links/links.ts';
 import { shardOfKey } from '../shared/find-shard.ts';
 import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
 import type { Known } from './testing/watching-client.ts';
 import { decodeWatchToken, resetToken, watchedHash } from './watch-token.ts';
@@ -68,10 +68,10 @@ const action: fc.Arbitrary<Action> = fc.oneof(
     arbitrary: fc.nat(20).map(
       (ms): Action =>
         async ({ time }) =>
-          time.pass(ms),
+          time.advance(ms),
     ),
   },
-  { weight: 1, arbitrary: fc.constant<Action>(async ({ time }) => time.pass(6000)) },
+  { weight: 1, arbitrary: fc.constant<Action>(async ({ time }) => time.advance(6000)) },
   {
     weight: 2,
     arbitrary: fc.constantFrom(1, 2, 3).map(
@@ -110,7 +110,7 @@ function restartWatch({ late, changes }: { readonly late: ShardId; readonly chan
     world.connect();
     await failOnce(late)(world);
     world.client.breakAfter(changes);
-    await world.time.pass(300);
+    await world.time.advance(300);
     if (world.client.isConnected) return;
     for (const key of names) await world.kv.delete(utf8(key), { timeoutMs: 1 });
   };
@@ -164,13 +164,13 @@ function dropStream(stream: string): Action {
 function failOnce(shard: ShardId): Action {
   return async ({ shards, time }) => {
     shards.failures.set(shard, new ServiceError('unavailable', 'no leader'));
-    await time.pass(20);
+    await time.advance(20);
     shards.failures.delete(shard);
   };
 }
 
 /** Delays some read responses, so they arrive out of order with stale data. */
-function withReorderedReads(shards: FakeShards, time: FakeTime): Shards {
+function withReorderedReads(shards: FakeShards, time: ManualClock): Shards {
   let reads = 0;
   return {
     map: () => shards.map(),
@@ -189,7 +189,7 @@ function withReorderedReads(shards: FakeShards, time: FakeTime): Shards {
 
 function newWorld() {
   const shards = new FakeShards(['g', 'p']);
-  const time = new FakeTime();
+  const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
   const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
   const watches = newWatchService({ ...dependencies, shards: withReorderedReads(shards, time) });
@@ -259,7 +259,7 @@ it(
         world.client.breakAfter(Infinity);
         if (world.client.error !== undefined || !world.client.isConnected) world.connect();
         // Let the client reach the final state and receive another bookmark while idle.
-        await world.time.pass(12_000);
+        await world.time.advance(12_000);
         world.client.close();
         expect(seen.length).toBeGreaterThan(1);
         for (const { known, token } of seen) {

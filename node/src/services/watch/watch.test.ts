@@ -2,12 +2,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it } from 'vitest';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { newKvService } from '../kv/kv.ts';
 import { leaveDeletedKeys } from '../testing/deleted-keys.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { FakeTime } from './testing/fake-time.ts';
 import { WatchingClient } from './testing/watching-client.ts';
 import { decodeWatchToken, encodeWatchToken, watchedHash } from './watch-token.ts';
 import { newWatchService } from './watches.ts';
@@ -16,7 +16,7 @@ const interest = { codes: [], keys: [utf8('a')], ranges: [] };
 
 function newWorld(...splits: string[]) {
   const shards = new FakeShards(splits);
-  const time = new FakeTime();
+  const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
   const kv = newKvService(dependencies);
   const put = async (value: string, key = 'a') => kv.put({ key: utf8(key), value: utf8(value) }, { timeoutMs: 1 });
@@ -35,12 +35,12 @@ it('when a client moves to a lagging node, its bookmarks never go backwards (W-I
   shards.hasReplicas = false;
   const other = new WatchingClient();
   other.connect(behind, interest);
-  await time.pass(10);
+  await time.advance(10);
   await put('new');
   client.connect(ahead, interest);
-  await time.pass(10);
+  await time.advance(10);
   client.connect(behind, interest);
-  await time.pass(10);
+  await time.advance(10);
   client.close();
   other.close();
   expect(marks).toHaveLength(2);
@@ -52,7 +52,7 @@ it('a client is reset if its position is beyond the end of the log', async () =>
   await put('old');
   client.token = encodeWatchToken(hash, new Map([[1, { index: 1000, listing: undefined }]]));
   client.connect(newNode(), interest);
-  await time.pass(100);
+  await time.advance(100);
   client.close();
   expect(client.events.map(({ type }) => type)).toEqual(['reset', 'changes', 'mark']);
   expect(client.known).toEqual(new Map([['a', 'old']]));
@@ -64,10 +64,10 @@ it('a failing shard does not block other shards', async () => {
   await put('old', 'h');
   shards.failures.set(1, new ServiceError('unavailable', 'no leader'));
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] });
-  await time.pass(1000);
+  await time.advance(1000);
   expect(client.known).toEqual(new Map([['h', 'old']]));
   await put('new', 'h');
-  await time.pass(1000);
+  await time.advance(1000);
   expect(client.known).toEqual(new Map([['h', 'new']]));
   client.close();
 });
@@ -80,15 +80,15 @@ it('a hung chunk read does not block other links or keys', async () => {
   const [node, other] = [newNode(), new WatchingClient()];
   client.connect(node, { ...interest, keys: [utf8('cold')] });
   other.connect(node, { ...interest, keys: [utf8('hot')] });
-  await time.pass(100);
+  await time.advance(100);
   expect(other.known).toEqual(new Map([['hot', 'old']]));
   await put('new', 'hot');
-  await time.pass(100);
+  await time.advance(100);
   expect(other.known).toEqual(new Map([['hot', 'new']]));
   expect(other.events.at(-1)?.type).toBe('mark');
   expect(client.events).toEqual([]);
   chunk.resolve();
-  await time.pass(100);
+  await time.advance(100);
   expect(client.known).toEqual(new Map([['cold', 'old']]));
   client.close();
   other.close();
@@ -102,15 +102,15 @@ it("if a key is sent before the listing starts, a reconnecting client still lear
   shards.chunks.set('cold', unavailable);
   const all = { codes: [], keys: [utf8('cold')], ranges: [{ gte: utf8('h'), lt: undefined }] };
   client.connect(newNode(), all);
-  await time.pass(100);
+  await time.advance(100);
   await put('new', 'hot');
-  await time.pass(3000);
+  await time.advance(3000);
   expect(client.known).toEqual(new Map([['hot', 'new']]));
   client.close();
   await remove('hot');
   shards.chunks.clear();
   client.connect(newNode(), all);
-  await time.pass(1000);
+  await time.advance(1000);
   expect(client.events.at(-1)?.type).toBe('mark');
   expect(client.known).toEqual(new Map([['cold', 'old']]));
   client.close();
@@ -122,11 +122,11 @@ it('1,000 clients that reconnect at the same time share their shard reads', asyn
   const left = newNode();
   const keys = Array.from({ length: 100 }, (_, i) => `k${i}`);
   for (const [i, client] of clients.entries()) client.connect(left, { ...interest, keys: [utf8(`k${i % 100}`)] });
-  await time.pass(100);
+  await time.advance(100);
   // The clients are at different positions when their node fails.
   for (const [i, client] of clients.entries()) {
     if (i % 100 === 0) await put(`before ${i}`, 'k0');
-    if (i % 100 === 0) await time.pass(20);
+    if (i % 100 === 0) await time.advance(20);
     client.close();
   }
   for (const key of keys) await put('new', key);
@@ -137,7 +137,7 @@ it('1,000 clients that reconnect at the same time share their shard reads', asyn
     client.events.length = 0;
     client.connect(next, { ...interest, keys: [utf8(`k${i % 100}`)] });
   }
-  await time.pass(1000);
+  await time.advance(1000);
   for (const client of clients) client.close();
   expect(clients.every(({ events }) => events.at(-1)?.type === 'mark')).toBe(true);
   expect(clients.every(({ events }) => events.every(({ type }) => type !== 'reset'))).toBe(true);
@@ -151,7 +151,7 @@ it('one hung client among 1,000 does not delay the other clients or cause extra 
     const node = newNode();
     const clients = Array.from({ length: 1000 }, () => new WatchingClient());
     for (const client of clients) client.connect(node, interest);
-    await time.pass(100);
+    await time.advance(100);
     for (const client of clients.slice(0, hanging)) client.hang();
     let writtenMs = 0;
     const delaysMs: number[] = [];
@@ -159,7 +159,7 @@ it('one hung client among 1,000 does not delay the other clients or cause extra 
     for (let i = 0; i < 10; i++) {
       writtenMs = time.monotonicMs();
       await put(`value ${i}`);
-      await time.pass(37);
+      await time.advance(37);
     }
     for (const client of clients) client.close();
     return { delaysMs, reads: shards.calls.length, first: clients[0]?.known.get('a') };
@@ -177,14 +177,14 @@ it('if a resume token predates a shard split, the client is reset and deleted ke
   const everything = { ...interest, keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] };
   for (const key of ['a', 'h', 'z']) await before.put('old', key);
   before.client.connect(before.newNode(), everything);
-  await before.time.pass(100);
+  await before.time.advance(100);
   before.client.close();
   expect(before.client.known.size).toBe(3);
   // This simulates the same cluster after the first shard was split and one of its keys was deleted. Every log extends
   // beyond the token's position.
   for (const key of ['a', 'i', 'z']) for (let i = 0; i < 5; i++) await after.put('new', key);
   before.client.connect(after.newNode(), everything);
-  await after.time.pass(100);
+  await after.time.advance(100);
   before.client.close();
   expect([...before.client.known.keys()].sort()).toEqual(['a', 'i', 'z']);
 });
@@ -196,9 +196,9 @@ it('a client may resume a listing with its ranges in a different order', async (
   const [a, b] = ['a', 'b'].map((text) => ({ gte: utf8(text), lt: utf8(`${text}~`) }));
   const node = newNode();
   client.connect(node, { codes: [], keys: [], ranges: [defined(b, 'b'), defined(a, 'a')] });
-  for (let i = 0; client.events.length === 0 && i < 100; i++) await time.pass(0);
+  for (let i = 0; client.events.length === 0 && i < 100; i++) await time.advance(0);
   client.connect(node, { codes: [], keys: [], ranges: [defined(a, 'a'), defined(b, 'b')] });
-  await time.pass(100);
+  await time.advance(100);
   client.close();
   expect(client.known.size).toBe(1002);
 });
@@ -207,10 +207,10 @@ it('a bookmark immediately follows a reset, even with nothing to list', async ()
   const { shards, time, put, remove, client, newNode } = newWorld();
   await put('old');
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('a'), lt: undefined }] });
-  await time.pass(100);
+  await time.advance(100);
   await remove('a');
   shards.logOf(1).cut();
-  await time.pass(100);
+  await time.advance(100);
   client.close();
   expect(client.events.map(({ type }) => type)).toEqual(['changes', 'mark', 'reset', 'mark']);
 });
@@ -219,12 +219,12 @@ it('after a long idle period with regular bookmarks, a burst of writes does not 
   const { shards, time, put, client, newNode } = newWorld();
   shards.logOf(1).pageEntries = 2000;
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: utf8('k'), lt: undefined }] });
-  await time.pass(100);
+  await time.advance(100);
   await put('of no interest');
-  await time.pass(6000);
+  await time.advance(6000);
   shards.logOf(1).cut();
   for (let i = 0; i < 1000; i++) await put('new', `key ${i}`);
-  await time.pass(1000);
+  await time.advance(1000);
   client.close();
   expect(client.known.size).toBe(1000);
   expect(client.events.map(({ type }) => type)).not.toContain('reset');
@@ -243,7 +243,7 @@ it('the initial listing continues past a long run of deleted keys', { tags: ['sl
   const { shards, time, client, newNode } = newWorld();
   await leaveDeletedKeys(shards);
   client.connect(newNode(), { codes: [], keys: [], ranges: [{ gte: new Uint8Array(0), lt: undefined }] });
-  await time.pass(1000);
+  await time.advance(1000);
   client.close();
   expect([...client.known.keys()]).toEqual(['a', 'z']);
 });
@@ -256,15 +256,15 @@ it.each([false, true])(
     for (const key of ['a', 'x', 'y']) await put('old', key);
     shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
     client.connect(newNode(), all);
-    await time.pass(100);
+    await time.advance(100);
     shards.failures.clear();
     client.breakAfter(1);
     if (resumes) client.connect(newNode(), all);
-    await time.pass(1000);
+    await time.advance(1000);
     expect([...client.known.keys()]).toEqual(['a', 'x']);
     await remove('x');
     client.connect(newNode(), all);
-    await time.pass(100);
+    await time.advance(100);
     client.close();
     expect([...client.known.keys()]).toEqual(['a', 'y']);
     expect(client.events.map(({ type }) => type)).not.toContain('reset');
@@ -278,18 +278,18 @@ it('a watch from "now" starts with a bookmark for all shards, and sends only lat
   shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
   client.token = 'now';
   client.connect(newNode(), all);
-  await time.pass(100);
+  await time.advance(100);
   expect(client.events).toEqual([]);
   shards.failures.clear();
-  await time.pass(1000);
+  await time.advance(1000);
   expect(client.events.map(({ type }) => type)).toEqual(['mark']);
   await put('new', 'c');
-  await time.pass(100);
+  await time.advance(100);
   expect([...client.known.keys()]).toEqual(['c']);
   client.close();
   await put('new', 'y');
   client.connect(newNode(), all);
-  await time.pass(100);
+  await time.advance(100);
   client.close();
   expect([...client.known.keys()]).toEqual(['c', 'y']);
 });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Helpers that exercise click counting and sign-in with a given configuration, for the tests in
 // option-limits.rocksdb.test.ts.
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect } from 'vitest';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { Config } from '../../config/options.ts';
@@ -14,7 +15,6 @@ import { retentionOf } from '../../services/links/link-retention.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import { listRecords } from '../../services/records/records.ts';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
-import { FakeTime } from '../../services/watch/testing/fake-time.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 
 const options = { timeoutMs: 1000 };
@@ -29,14 +29,14 @@ export async function countClick({ clicks, counters }: Config): Promise<void> {
   const recorder = new ClickRecorder({ ...tools, metrics: noMetrics });
   recorder.add(link, { kind: 'person', hasReferrer: false }, shards.nowMs);
   expect(await recorder.close(60_000)).toBe(0);
-  const time = new FakeTime();
+  const time = new ManualClock();
   const folder = new ClickFolder({
     ...tools,
     clock: time,
     timers: time,
     onError: (error) => expect.fail(String(error)),
   });
-  for (let round = 0; round < 3; round++) await time.pass(60_000);
+  for (let round = 0; round < 3; round++) await time.advance(60_000);
   folder.stop();
   expect(await listRecords(tools, 'clickSegment', { limit: 1 }, { ...options, consistency: 'linearizable' })).toEqual(
     [],

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { KubeConfig } from '@kubernetes/client-node';
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, describe, expect, test } from 'vitest';
 import { KubeError } from '../../ports/kube-api.ts';
-import { ManualClock, settle } from '../../runtime/testing/manual-clock.ts';
 import { systemClock } from '../system-clock.ts';
 import { connectKube } from './connect.ts';
 import { RateLimiter } from './rate-limiter.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { WatchEvent } from '../../ports/kube-api.ts';
 import { Informer } from '../../runtime/informer/informer.ts';
-import { ManualClock } from '../../runtime/testing/manual-clock.ts';
 import { RecordingLogger, RecordingMetrics } from '../../runtime/testing/recorders.ts';
 import { systemClock } from '../system-clock.ts';
 import { systemRandom } from '../system-random.ts';

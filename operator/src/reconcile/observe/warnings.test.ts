@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { describe, expect, it } from 'vitest';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';
-import { ManualClock } from '../../../testing/manual-clock.ts';
 import { sleep } from '../../ports/abort.ts';
 import { MemoryKubeApi } from '../../runtime/testing/memory-kube-api.ts';
 import type { CachedObjects } from '../kube/caches.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
 import { sleep } from '../../ports/abort.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { WorkQueue } from '../queue/work-queue.ts';
-import { ManualClock, settle } from '../testing/manual-clock.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import { Controller, TerminalError } from './controller.ts';
 import type { Reconcile } from './controller.ts';

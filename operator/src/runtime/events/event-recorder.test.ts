@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { widget } from '../testing/informer-rig.ts';
-import { ManualClock } from '../testing/manual-clock.ts';
 import { MemoryKubeApi } from '../testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import { events } from './event-object.ts';
@@ -19,7 +19,7 @@ let running: Promise<void>;
 
 beforeEach(() => {
   api = new MemoryKubeApi();
-  clock = new ManualClock();
+  clock = new ManualClock(Date.UTC(2026, 0, 1));
   metrics = new RecordingMetrics();
   recorder = new EventRecorder({
     api,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, expect, test } from 'vitest';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { widget, widgets } from '../testing/informer-rig.ts';
-import { ManualClock, settle } from '../testing/manual-clock.ts';
 import { MemoryKubeApi } from '../testing/memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import type { Informer } from './informer.ts';

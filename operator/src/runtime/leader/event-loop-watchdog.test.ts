@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
-import { ManualClock } from '../testing/manual-clock.ts';
 import { watchEventLoop } from './event-loop-watchdog.ts';
 
 test('reports each time that the event loop is blocked for longer than the limit', async () => {

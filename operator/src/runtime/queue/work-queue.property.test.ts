@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sleep } from '../../ports/abort.ts';
-import { ManualClock, settle } from '../testing/manual-clock.ts';
 import { RecordingMetrics } from '../testing/recorders.ts';
 import { WorkQueue } from './work-queue.ts';
 

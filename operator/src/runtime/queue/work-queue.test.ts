@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
-import { ManualClock, settle } from '../testing/manual-clock.ts';
 import { RecordingMetrics } from '../testing/recorders.ts';
 import { WorkQueue } from './work-queue.ts';
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import { Elector } from '../leader/elector.ts';
 import type { Leadership } from '../leader/elector.ts';
 import { leases, readLease } from '../leader/lease.ts';
-import { ManualClock } from './manual-clock.ts';
 import { MemoryKubeApi } from './memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './recorders.ts';
 
@@ -23,7 +23,7 @@ export interface Candidate {
 /** Runs several candidates for one lease against an in-memory API server. */
 export class ElectionRig {
   readonly api = new MemoryKubeApi();
-  readonly clock = new ManualClock();
+  readonly clock = new ManualClock(Date.UTC(2026, 0, 1));
   readonly candidates: Candidate[] = [];
 
   /**

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import type { KubeObject, Resource } from '../../ports/kube-api.ts';
 import { Informer } from '../informer/informer.ts';
 import type { Change } from '../informer/object-cache.ts';
-import { ManualClock, settle } from './manual-clock.ts';
 import { MemoryKubeApi } from './memory-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './recorders.ts';
 

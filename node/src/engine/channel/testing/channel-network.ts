@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import type { NodeChannel } from '../../../ports/node-channel.ts';
 import type { Random } from '../../../ports/random.ts';
-import { FakeTime } from '../../../services/watch/testing/fake-time.ts';
 import type { FromRelay } from '../relay.ts';
 import { SessionChannel } from '../session-channel.ts';
 
@@ -16,7 +16,7 @@ interface Process {
  * arrive.
  */
 export class ChannelNetwork {
-  readonly clock = new FakeTime();
+  readonly clock = new ManualClock();
   readonly timers = this.clock;
   /** Returns true if the transport should drop the packet without disconnecting. */
   drops: (from: NodeId, to: NodeId, payload: Uint8Array) => boolean = () => false;
@@ -72,7 +72,7 @@ export class ChannelNetwork {
   }
 
   async run(ms: number): Promise<void> {
-    await this.clock.pass(ms);
+    await this.clock.advance(ms);
   }
 
   #isConnected(a: NodeId, b: NodeId): boolean {

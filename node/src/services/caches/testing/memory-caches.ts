@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { cacheNamed } from '../../../core/cluster/caches.ts';
 import type { CacheBatch, CacheReply } from '../../../ports/cache-peers.ts';
-import { FakeTime } from '../../watch/testing/fake-time.ts';
 import { CacheService } from '../caches.ts';
 import { executeBatch } from '../commands/table.ts';
 import { CacheStore } from '../store/cache-store.ts';
@@ -10,7 +10,7 @@ import { FakeMeta } from './fake-meta.ts';
 /** Caches without owners or leases, for API tests. Time advances only when the test advances `clock`. */
 export function memoryCaches() {
   const meta = new FakeMeta();
-  const clock = new FakeTime();
+  const clock = new ManualClock();
   const stores = new Map<string, CacheStore>();
   const executeNow = (batch: CacheBatch): readonly CacheReply[] => {
     const { claim = '', sizeBytes = 0 } = cacheNamed(meta.map(), batch.cache) ?? {};

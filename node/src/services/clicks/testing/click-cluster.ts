@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect } from 'vitest';
 import { clickPartitions } from '../../../core/statemachine/rows/click-records.ts';
 import { recordKinds, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
@@ -8,7 +9,6 @@ import { StoredClicks } from '../../series/stored-clicks.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
-import { FakeTime } from '../../watch/testing/fake-time.ts';
 import type { ClickFilter } from '../click-filter.ts';
 import { periodOf } from '../click-period.ts';
 import { newClickReader } from '../click-reader.ts';
@@ -30,7 +30,7 @@ export const person = { kind: 'person', hasReferrer: false } as const;
 export function clickCluster() {
   const shards = new FakeShards(['i']);
   shards.nowMs = nowMs;
-  const timers = new FakeTime();
+  const timers = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), timers };
   const tools = { ...dependencies, keepDays: 0, pace: async () => {} };
   const settings = { metrics: noMetrics, flushMs: 2000, maxFlushMs: 0, maxBytes: 2 ** 26 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, it } from 'vitest';
 import type { StreamSettings } from '../../../core/statemachine/rows/stream-head.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
-import { FakeTime } from '../../watch/testing/fake-time.ts';
 import { WatchingClient } from '../../watch/testing/watching-client.ts';
 import { newWatchService } from '../../watch/watches.ts';
 import { newStreamService } from '../streams.ts';
@@ -15,7 +15,7 @@ const messages = [{ headers: [], value: Uint8Array.of(1) }];
 
 function newWorld() {
   const shards = new FakeShards();
-  const time = new FakeTime();
+  const time = new ManualClock();
   const tools = { ...fakeDependencies(shards), timers: time };
   const streams = newStreamService(tools);
   const janitor = new StreamJanitor({ ...tools, onError: (error) => expect.fail(String(error)) });
@@ -30,7 +30,7 @@ function newWorld() {
     list: async (prefix = '') => (await streams.list({ prefix }, options)).names,
     watchedAfterRound: async () => {
       await janitor.round();
-      await time.pass(100);
+      await time.advance(100);
       return [...client.known.keys()].sort();
     },
   };

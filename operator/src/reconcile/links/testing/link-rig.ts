@@ -8,7 +8,6 @@ import { CoreClient } from '../../../../testing/controllers/core-client.ts';
 import { clusterKind, shortLinkKind } from '../../../../testing/kinds/custom-kinds.ts';
 import { namespacesOf } from '../../../../testing/kinds/infrastructure.ts';
 import { KubeDouble } from '../../../../testing/kube-double.ts';
-import { turn } from '../../../../testing/manual-clock.ts';
 import { SeededRandom } from '../../../../testing/seeded-random.ts';
 import { GrpcClusterApi } from '../../../adapters/grpc-cluster-api.ts';
 import type { ShortLink } from '../../../crd/shortlink.gen.ts';
@@ -65,7 +64,7 @@ export async function startLinkRig() {
     await double.clock.advance(ms);
     for (let seen = -1; seen !== double.core.store.revision;) {
       seen = double.core.store.revision;
-      await turn();
+      await double.clock.advance(0);
       const isIdle = (): boolean => metrics.value('controller_runtime_active_workers{shortlink}') === 0;
       await vi.waitUntil(isIdle, { interval: 1, timeout: 20_000 });
     }
