@@ -5,14 +5,15 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SeededRandom } from '../testing/seeded-random.ts';
 import { Operator } from './operator.ts';
 import { readOptions } from './options.ts';
-import { MemoryKubeApi } from './runtime/testing/memory-kube-api.ts';
+import { HookedKubeApi } from '../testing/hooked-kube-api.ts';
+import { clusters, shortLinks } from './reconcile/kube/watched.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 
 /** Starts an operator that holds the lease. A list request hangs unless `responses` returns true for its resource. */
 function rig(responses: (resource: string) => boolean) {
-  const api = new MemoryKubeApi();
+  const api = new HookedKubeApi([clusters, shortLinks]);
   api.before = async ({ verb, resource }, signal) => {
-    if (verb !== 'list' || responses(resource)) return;
+    if (verb !== 'list' || responses(resource.plural)) return;
     await new Promise<never>((_resolve, reject) => {
       signal.addEventListener('abort', () => reject(new Error('the request was aborted')), { once: true });
     });

@@ -27,6 +27,7 @@ export interface FaultOptions {
 
 export const errors = {
   conflict: () => new KubeError('the object has been modified', { status: 409, reason: 'Conflict' }),
+  expired: () => new KubeError('too old resource version', { status: 410, reason: 'Expired' }),
   tooMany: (retryAfterMs = 1000) =>
     new KubeError('too many requests', { status: 429, reason: 'TooManyRequests', retryAfterMs }),
   internal: () => new KubeError('etcdserver: request timed out', { status: 500, reason: 'InternalError' }),

@@ -19,6 +19,7 @@ import type { Core } from './core.ts';
 import { evictPod } from './eviction.ts';
 import { listPage } from './lists.ts';
 import { visibleRevision, watchEvents } from './watches.ts';
+import type { WatchSource } from './watches.ts';
 
 /**
  * Create requests and replace requests do not specify a field manager, so the API server uses the name of the client
@@ -32,11 +33,16 @@ const client: Manager = { manager: 'client', operation: 'Update', subresource: u
 export class ApiServer implements KubeApi, KubeDiscovery {
   readonly lag = new CacheLag();
   readonly #core: Core;
-  readonly #clock: Clock & Timers;
+  readonly #source: WatchSource;
 
   constructor(core: Core, clock: Clock & Timers) {
     this.#core = core;
-    this.#clock = clock;
+    this.#source = { store: core.store, clock, lag: this.lag, bookmarkSenders: new Set() };
+  }
+
+  /** Makes this client's open watches send a bookmark, as the API server may at any time. */
+  sendBookmarks(): void {
+    for (const send of this.#source.bookmarkSenders) send();
   }
 
   serves({ apiVersion, plural }: Resource, signal: AbortSignal): Promise<boolean> {
@@ -52,14 +58,13 @@ export class ApiServer implements KubeApi, KubeDiscovery {
   list(resource: Resource, options: ListOptions, signal: AbortSignal): Promise<ListPage> {
     return this.#respond(signal, () => {
       const kind = this.#core.kindOf(resource);
-      const source = { store: this.#core.store, clock: this.#clock, lag: this.lag };
-      return listPage(this.#core.store, kind.resource, options, visibleRevision(source));
+      return listPage(this.#core.store, kind.resource, options, visibleRevision(this.#source));
     });
   }
 
   async *watch(resource: Resource, options: WatchOptions, signal: AbortSignal): AsyncIterable<WatchEvent> {
     const kind = this.#core.kindOf(resource);
-    yield* watchEvents({ store: this.#core.store, clock: this.#clock, lag: this.lag }, kind.resource, options, signal);
+    yield* watchEvents(this.#source, kind.resource, options, signal);
   }
 
   create(resource: Resource, object: KubeObject, signal: AbortSignal): Promise<KubeObject> {

@@ -14,6 +14,8 @@ export interface WatchSource {
   readonly store: EtcdDouble;
   readonly clock: Clock & Timers;
   readonly lag: CacheLag;
+  /** Each open watch adds a function that makes it send a bookmark ahead of schedule. */
+  readonly bookmarkSenders: Set<() => void>;
 }
 
 export function visibleRevision(source: WatchSource): number {
@@ -65,7 +67,7 @@ export async function* watchEvents(
   options: WatchOptions,
   signal: AbortSignal,
 ): AsyncGenerator<WatchEvent, void, undefined> {
-  const { store, clock, lag } = source;
+  const { store, clock, lag, bookmarkSenders } = source;
   signal.throwIfAborted();
   const isSelected = selectorTest(options.labelSelector);
   const isWanted = (object: KubeObject): boolean =>
@@ -78,9 +80,14 @@ export async function* watchEvents(
   const ring = (): void => {
     alarm.ring();
   };
+  const sendBookmark = (): void => {
+    isBookmarkDue = true;
+    ring();
+  };
+  bookmarkSenders.add(sendBookmark);
   const stops = [store.onChange(ring), lag.onChange(ring)];
   stops.push(clock.after(options.timeoutSeconds * 1000, () => ((isOver = true), ring())));
-  let stopBookmarks = clock.after(bookmarkEveryMs, () => ((isBookmarkDue = true), ring()));
+  let stopBookmarks = clock.after(bookmarkEveryMs, sendBookmark);
   signal.addEventListener('abort', ring);
   try {
     for (;;) {
@@ -95,13 +102,17 @@ export async function* watchEvents(
       }
       if (isBookmarkDue || isOver) yield { type: 'BOOKMARK', resourceVersion: String(position) };
       if (isOver) return;
-      if (isBookmarkDue) stopBookmarks = clock.after(bookmarkEveryMs, () => ((isBookmarkDue = true), ring()));
+      if (isBookmarkDue) {
+        stopBookmarks();
+        stopBookmarks = clock.after(bookmarkEveryMs, sendBookmark);
+      }
       isBookmarkDue = false;
       await alarm.wait();
     }
   } finally {
     for (const stop of stops) stop();
     stopBookmarks();
+    bookmarkSenders.delete(sendBookmark);
     signal.removeEventListener('abort', ring);
   }
 }

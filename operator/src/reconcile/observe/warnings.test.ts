@@ -3,7 +3,7 @@ import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { describe, expect, it } from 'vitest';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';
 import { sleep } from '../../ports/abort.ts';
-import { MemoryKubeApi } from '../../runtime/testing/memory-kube-api.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import type { CachedObjects } from '../kube/caches.ts';
 import type { ClaimObject, EventObject, PodObject } from '../kube/kube-views.ts';
 import { WarningReader } from './warnings.ts';
@@ -35,7 +35,7 @@ function event(reason: string, message: string): EventObject {
 /** Runs a `WarningReader` against a mock API. `events` maps each object's UID to its event. */
 async function warnings(events: Readonly<Record<string, EventObject>>, cached: Partial<CachedObjects>) {
   const requests: string[] = [];
-  const api = kubeApiWith(new MemoryKubeApi(), {
+  const api = kubeApiWith(new HookedKubeApi(), {
     list: async (_resource, { fields = {} }) => {
       const uid = fields['involvedObject.uid'] ?? '';
       requests.push(uid);
@@ -80,7 +80,7 @@ describe('the warning reader', () => {
     );
     let items: readonly EventObject[] = [rejection];
     const list = async () => ({ items, resourceVersion: '1', continue: undefined });
-    const reader = new WarningReader(kubeApiWith(new MemoryKubeApi(), { list }), clock);
+    const reader = new WarningReader(kubeApiWith(new HookedKubeApi(), { list }), clock);
     const metadata = { ...old, name: 'links', uid: 'set' };
     const statefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { replicas: 1 } };
     const rejected = async (pods: readonly PodObject[]) => [
@@ -97,7 +97,7 @@ describe('the warning reader', () => {
 
   it('times out after two seconds if listing events hangs, and does not retry immediately', async () => {
     const requests: string[] = [];
-    const api = kubeApiWith(new MemoryKubeApi(), {
+    const api = kubeApiWith(new HookedKubeApi(), {
       list: async (_resource, { fields = {} }, signal) => {
         requests.push(fields['involvedObject.uid'] ?? '');
         await sleep(clock, 30_000, signal);

@@ -4,13 +4,13 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { widget } from '../testing/informer-rig.ts';
-import { MemoryKubeApi } from '../testing/memory-kube-api.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import { events } from './event-object.ts';
 import type { EventInput } from './event-object.ts';
 import { EventRecorder } from './event-recorder.ts';
 
-let api: MemoryKubeApi;
+let api: HookedKubeApi;
 let clock: ManualClock;
 let metrics: RecordingMetrics;
 let recorder: EventRecorder;
@@ -18,7 +18,7 @@ let stopping: AbortController;
 let running: Promise<void>;
 
 beforeEach(() => {
-  api = new MemoryKubeApi();
+  api = new HookedKubeApi();
   clock = new ManualClock(Date.UTC(2026, 0, 1));
   metrics = new RecordingMetrics();
   recorder = new EventRecorder({

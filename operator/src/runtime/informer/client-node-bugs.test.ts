@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
-import { expired } from '../testing/memory-kube-api.ts';
+import { errors } from '../../../testing/gateway/faults.ts';
 
 // Regression tests for known bugs in other informer implementations. A title that starts with `#` cites an issue in
 // kubernetes-client/javascript. A title that starts with a label such as `0.1(b)` describes a bug that this project
@@ -21,7 +21,7 @@ describe('client-node', () => {
     await rig.start();
     for (let minute = 1; minute <= 30; minute++) {
       await rig.clock.advance(60_000);
-      rig.api.bookmark(widgets);
+      rig.api.bookmark();
       // The server closes watches periodically.
       if (minute % 5 === 0) {
         await rig.clock.advance(0);
@@ -47,7 +47,7 @@ describe('client-node', () => {
   test('#596, #958 and #364: a watch is restarted after a normal close and after any error', async () => {
     rig = informerRig();
     await rig.start();
-    const ends = [undefined, new Error('ECONNRESET'), expired(), new TypeError('terminated'), undefined];
+    const ends = [undefined, new Error('ECONNRESET'), errors.expired(), new TypeError('terminated'), undefined];
     for (const [i, end] of ends.entries()) {
       rig.api.endWatches(end);
       await rig.clock.advance(31_000);
@@ -102,16 +102,16 @@ describe('client-node', () => {
   test('0.1(c): a 410 error causes a relist, whether it arrives as an HTTP response or as a watch event', async () => {
     rig = informerRig();
     await rig.start();
-    rig.api.endWatches(expired());
+    rig.api.endWatches(errors.expired());
     await rig.clock.advance(0);
     expect([count('list'), rig.api.watchers]).toEqual([2, 1]);
-    rig.api.bookmark(widgets);
+    rig.api.bookmark();
     await rig.clock.advance(0);
     let rejected = false;
     rig.api.before = ({ verb }) => {
       if (verb !== 'watch' || rejected) return;
       rejected = true;
-      throw expired();
+      throw errors.expired();
     };
     rig.api.endWatches();
     await rig.clock.advance(0);
@@ -121,7 +121,7 @@ describe('client-node', () => {
   test('0.1(d): repeated 410 errors cause backoff', async () => {
     rig = informerRig();
     rig.api.before = ({ verb }) => {
-      if (verb === 'watch') throw expired();
+      if (verb === 'watch') throw errors.expired();
     };
     await rig.start();
     await rig.clock.advance(600_000);
@@ -132,7 +132,7 @@ describe('client-node', () => {
     rig = informerRig();
     rig.api.put(widgets, widget('a'));
     await rig.start();
-    rig.api.endWatches(expired());
+    rig.api.endWatches(errors.expired());
     rig.api.remove(widgets, key('a'));
     rig.api.put(widgets, widget('a'));
     await rig.clock.advance(0);
@@ -145,7 +145,7 @@ describe('client-node', () => {
     rig.api.before = ({ verb }) => {
       if (verb !== 'watch') return;
       at.push(rig.clock.monotonicMs());
-      throw expired();
+      throw errors.expired();
     };
     await rig.start();
     await rig.clock.advance(120_000);

@@ -20,7 +20,7 @@ test('the group reports a problem until its caches have synced, and while a cach
   expect(group.problem()).toBe('the cache of widgets has been stale for 121 s: the API server is not responding');
   rig.api.before = () => {};
   await rig.clock.advance(30_000);
-  rig.api.bookmark(widgets);
+  rig.api.bookmark();
   await rig.clock.advance(0);
   expect(group.problem()).toBeUndefined();
   stopping.abort(new Error('stopped'));
@@ -48,7 +48,7 @@ test('resyncs all objects periodically, with jitter', async () => {
   const resync = { informer, intervalMs: 600_000, clock, random: new SeededRandom(1), add };
   const running = resyncPeriodically(resync, stopping.signal);
   for (let minute = 0; minute < 25; minute++) {
-    rig.api.bookmark(widgets);
+    rig.api.bookmark();
     await clock.advance(60_000);
   }
   expect(added.map((one) => one.split(' ')[0])).toEqual(['ns/a', 'ns/b', 'ns/a', 'ns/b']);

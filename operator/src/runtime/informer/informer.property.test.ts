@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
-import { expired } from '../testing/memory-kube-api.ts';
+import { errors } from '../../../testing/gateway/faults.ts';
 
 const name = fc.constantFrom('a', 'b', 'c', 'd', 'e');
 const step = fc.oneof(
@@ -44,7 +44,7 @@ test("after any sequence of faults, the cache and its observers converge to the 
           const next = isFaulty ? faults.next().value : 'none';
           if (next === 'refused' || isUnavailable)
             throw new KubeError('refused', { status: 0, reason: 'ECONNREFUSED' });
-          if (next === 'expired') throw expired();
+          if (next === 'expired') throw errors.expired();
           if (next === 'hangs') {
             await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
           }
@@ -55,12 +55,12 @@ test("after any sequence of faults, the cache and its observers converge to the 
           else if (one.kind === 'remove') rig.api.remove(widgets, { namespace: 'ns', name: one.name });
           else if (one.kind === 'pass') await rig.clock.advance(one.ms);
           else if (one.kind === 'compact') rig.api.compact();
-          else if (one.kind === 'bookmark') rig.api.bookmark(widgets);
+          else if (one.kind === 'bookmark') rig.api.bookmark();
           else if (one.kind === 'end') rig.api.endWatches();
           else if (one.kind === 'up') isUnavailable = false;
           else if (one.kind === 'down') isUnavailable = true;
           if (one.kind === 'reset' || one.kind === 'down' || one.kind === 'expire') {
-            rig.api.endWatches(one.kind === 'expire' ? expired() : new Error('ECONNRESET'));
+            rig.api.endWatches(one.kind === 'expire' ? errors.expired() : new Error('ECONNRESET'));
           }
           // The informer may have seen all, some or none of the changes so far.
           if (one.kind !== 'pass') await Promise.resolve();
@@ -69,7 +69,9 @@ test("after any sequence of faults, the cache and its observers converge to the 
         isUnavailable = false;
         await rig.clock.advance(300_000);
         const state = (objects: readonly KubeObject[]) =>
-          objects.toSorted((one, other) => one.metadata.name.localeCompare(other.metadata.name));
+          objects
+.map((object) => ({ ...object, metadata: { ...object.metadata, managedFields: undefined } }))
+.toSorted((one, other) => one.metadata.name.localeCompare(other.metadata.name));
         expect(state(rig.informer.list())).toEqual(state(rig.api.objects(widgets)));
         expect([...known.values()].toSorted()).toEqual(
           rig.informer

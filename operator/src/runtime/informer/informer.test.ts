@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, describe, expect, test } from 'vitest';
+import { configMaps } from '../../../testing/kinds/plain-kinds.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { WatchOptions } from '../../ports/kube-api.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
-import type { Call } from '../testing/memory-kube-api.ts';
+import type { Call } from '../../../testing/hooked-kube-api.ts';
 
 let rig: InformerRig;
 afterEach(async () => {
@@ -20,6 +21,8 @@ function count(verb: Call['verb']): number {
   return rig.api.calls.filter((call) => call.verb === verb).length;
 }
 
+/** Advances the server's resource version without an event for the informer. */
+const writeOtherKind = () => rig.api.put(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata: key('other') });
 const serverError = () => new KubeError('broken', { status: 500, reason: 'InternalError' });
 const key = (name: string) => ({ namespace: 'ns', name });
 
@@ -40,6 +43,7 @@ describe('listing', () => {
     for (const name of ['a', 'b', 'c']) rig.api.put(widgets, widget(name));
     rig.api.before = ({ verb, options }) => {
       if (verb === 'list' && options !== undefined && 'continue' in options && options.continue !== undefined) {
+        rig.api.put(widgets, widget('c', { size: 2 }));
         rig.api.compact();
       }
     };
@@ -81,7 +85,7 @@ describe('watching', () => {
     rig = informerRig();
     await rig.start();
     for (let i = 0; i < 40; i++) {
-      rig.api.bookmark(widgets);
+      rig.api.bookmark();
       await rig.clock.advance(1);
       rig.api.endWatches();
       await rig.clock.advance(1);
@@ -94,20 +98,20 @@ describe('watching', () => {
 
   test('resumes from the last version or bookmark without a relist', async () => {
     rig = informerRig();
+    const listed = rig.api.put(widgets, widget('a'));
     await rig.start();
-    const put = rig.api.put(widgets, widget('a'));
+    const watched = rig.api.put(widgets, widget('b'));
     await rig.clock.advance(1);
     rig.api.endWatches();
     await rig.clock.advance(1);
-    rig.api.bookmark(widgets);
+    const bookmarked = writeOtherKind();
+    rig.api.bookmark();
     await rig.clock.advance(1);
     rig.api.endWatches();
     await rig.clock.advance(1);
-    expect(watches().map(({ resourceVersion }) => Number(resourceVersion))).toEqual([
-      100,
-      Number(put.metadata.resourceVersion),
-      102,
-    ]);
+    expect(watches().map(({ resourceVersion }) => resourceVersion)).toEqual(
+      [listed, watched, bookmarked].map(({ metadata }) => metadata.resourceVersion),
+    );
     expect(count('list')).toBe(1);
   });
 
@@ -126,12 +130,13 @@ describe('watching', () => {
   test('drops a connection after 100 s of silence and resumes from the last version', async () => {
     rig = informerRig();
     await rig.start();
-    rig.api.bookmark(widgets);
+    const bookmarked = writeOtherKind();
+    rig.api.bookmark();
     await rig.clock.advance(99_000);
     expect(count('watch')).toBe(1);
     await rig.clock.advance(1000);
     expect(count('watch')).toBe(2);
-    expect(watches()[1]?.resourceVersion).toBe('101');
+    expect(watches()[1]?.resourceVersion).toBe(bookmarked.metadata.resourceVersion);
     expect(count('list')).toBe(1);
   });
 
@@ -146,7 +151,7 @@ describe('watching', () => {
   test('backs off if several watches in a row close immediately', async () => {
     rig = informerRig();
     rig.api.before = ({ verb }) => {
-      if (verb === 'watch') setImmediate(() => rig.api.endWatches());
+      if (verb === 'watch') rig.clock.after(0, () => rig.api.endWatches());
     };
     await rig.start();
     await rig.clock.advance(60_000);
@@ -157,8 +162,9 @@ describe('watching', () => {
   test('relists when a restored server does not know the resource version', async () => {
     rig = informerRig();
     await rig.start();
+    const unknown = watches()[0]?.resourceVersion;
     rig.api.before = ({ verb, options }) => {
-      const isOld = options !== undefined && 'resourceVersion' in options && options.resourceVersion === '100';
+      const isOld = options !== undefined && 'resourceVersion' in options && options.resourceVersion === unknown;
       if (verb === 'watch' && isOld)
         throw new KubeError('Too large resource version', { status: 504, reason: 'Timeout' });
     };
@@ -213,7 +219,7 @@ describe('staleness', () => {
     await rig.start();
     for (let i = 0; i < 5; i++) {
       await rig.clock.advance(60_000);
-      rig.api.bookmark(widgets);
+      rig.api.bookmark();
     }
     await rig.clock.advance(0);
     expect(rig.informer.staleMs).toBe(0);
@@ -245,10 +251,10 @@ describe('the cache', () => {
 
   test('does not store managedFields', async () => {
     rig = informerRig();
-    const object = widget('a');
-    rig.api.put(widgets, { ...object, metadata: { ...object.metadata, ...{ managedFields: [{ manager: 'x' }] } } });
+    const { metadata } = rig.api.put(widgets, widget('a', { size: 1 }));
+    expect(metadata).toHaveProperty('managedFields');
     await rig.start();
     expect(rig.informer.get(key('a'))?.metadata).not.toHaveProperty('managedFields');
-    expect(rig.informer.get(key('a'))?.metadata.uid).toBe('uid-1');
+    expect(rig.informer.get(key('a'))?.metadata.uid).toBe(metadata.uid);
   });
 });

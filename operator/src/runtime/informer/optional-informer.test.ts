@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { widget, widgets } from '../testing/informer-rig.ts';
-import { MemoryKubeApi } from '../testing/memory-kube-api.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import type { Informer } from './informer.ts';
 import { OptionalInformer } from './optional-informer.ts';
@@ -17,13 +17,14 @@ let rig: Rig;
 afterEach(async () => {
   rig.stopping.abort(new Error('stopped'));
   await rig.running;
+  await settle();
   rig.clock.checkNoTimers();
   if (rig.api.watchers > 0) throw new Error(`${rig.api.watchers} watches are still open`);
 });
 
 /** The `serves` callback returns whether the API server currently serves the Widget kind. */
 function optionalRig(serves: () => boolean) {
-  const [api, clock, logger] = [new MemoryKubeApi(), new ManualClock(), new RecordingLogger()];
+  const [api, clock, logger] = [new HookedKubeApi([widgets]), new ManualClock(), new RecordingLogger()];
   const notified: Informer[] = [];
   let probes = 0;
   const discovery = {

@@ -26,7 +26,8 @@ describe('a candidate', () => {
     expect(rig.lease).toMatchObject({ holder: 'one', durationSeconds: 15, transitions: 0 });
     expect(rig.lease?.renewTime).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
     expect(one.metrics.value('leader_election_master_status{operator}')).toBe(1);
-    expect(one.elected[0]).toMatchObject({ transitions: 0, leaseUid: 'uid-1' });
+    const [lease] = rig.api.objects(leases);
+    expect(one.elected[0]).toMatchObject({ transitions: 0, leaseUid: lease?.metadata.uid });
   });
 
   test('does not take over while the holder renews the lease, even if their clocks differ', async () => {

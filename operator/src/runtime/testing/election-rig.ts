@@ -6,7 +6,7 @@ import type { KubeApi } from '../../ports/kube-api.ts';
 import { Elector } from '../leader/elector.ts';
 import type { Leadership } from '../leader/elector.ts';
 import { leases, readLease } from '../leader/lease.ts';
-import { MemoryKubeApi } from './memory-kube-api.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './recorders.ts';
 
 export const leaseKey = { namespace: 'ns', name: 'operator' };
@@ -20,9 +20,9 @@ export interface Candidate {
   readonly ended: Promise<void>;
 }
 
-/** Runs several candidates for one lease against an in-memory API server. */
+/** Runs several candidates for one lease against the simulated API server. */
 export class ElectionRig {
-  readonly api = new MemoryKubeApi();
+  readonly api = new HookedKubeApi();
   readonly clock = new ManualClock(Date.UTC(2026, 0, 1));
   readonly candidates: Candidate[] = [];
 

@@ -4,7 +4,7 @@ import { SeededRandom } from '../../../testing/seeded-random.ts';
 import type { KubeObject, Resource } from '../../ports/kube-api.ts';
 import { Informer } from '../informer/informer.ts';
 import type { Change } from '../informer/object-cache.ts';
-import { MemoryKubeApi } from './memory-kube-api.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './recorders.ts';
 
 export const widgets: Resource = { apiVersion: 'test.dev/v1', kind: 'Widget', plural: 'widgets', namespaced: true };
@@ -20,12 +20,12 @@ export function widget(name: string, more: Partial<KubeObject['metadata']> & { r
 }
 
 export interface InformerRig {
-  readonly api: MemoryKubeApi;
+  readonly api: HookedKubeApi;
   readonly clock: ManualClock;
   readonly metrics: RecordingMetrics;
   readonly logger: RecordingLogger;
   readonly informer: Informer;
-  /** The observed changes, formatted as `type name`. Additions and deletions are followed by the UID. */
+  /** The observed changes, formatted as `type name`. Additions and deletions add `uid-N` for the Nth UID seen. */
   readonly changes: string[];
   readonly start: () => Promise<void>;
   /** Stops the informer. Rejects if the informer failed or leaked timers or watches. */
@@ -39,13 +39,14 @@ interface RigOptions {
   readonly namespace?: string;
 }
 
-/** Runs a widget informer against an in-memory API server. */
+/** Runs a widget informer against the simulated API server. */
 export function informerRig(options: RigOptions = {}): InformerRig {
-  const api = new MemoryKubeApi();
+  const api = new HookedKubeApi([widgets]);
   const clock = new ManualClock();
   const metrics = new RecordingMetrics();
   const logger = new RecordingLogger();
   const changes: string[] = [];
+  const uids: string[] = [];
   const informer = new Informer({
     api,
     resource: widgets,
@@ -57,7 +58,7 @@ export function informerRig(options: RigOptions = {}): InformerRig {
     metrics,
     logger,
   });
-  informer.feed.addObserver({ observe: (change) => changes.push(describe(change)), observeList: () => {} });
+  informer.feed.addObserver({ observe: (change) => changes.push(describe(change, uids)), observeList: () => {} });
   const stopping = new AbortController();
   let running: Promise<void> | undefined;
   const start = async () => {
@@ -73,7 +74,9 @@ export function informerRig(options: RigOptions = {}): InformerRig {
   return { api, clock, metrics, logger, informer, changes, start, stop };
 }
 
-function describe(change: Change): string {
-  const { name, uid } = change.object.metadata;
-  return change.type === 'updated' ? `updated ${name}` : `${change.type} ${name} ${uid}`;
+function describe(change: Change, uids: string[]): string {
+  const { name, uid = '' } = change.object.metadata;
+  if (change.type === 'updated') return `updated ${name}`;
+  if (!uids.includes(uid)) uids.push(uid);
+  return `${change.type} ${name} uid-${uids.indexOf(uid) + 1}`;
 }

@@ -125,7 +125,7 @@ describe('when the server normalizes values', () => {
     const applied = rig.informer.get(key);
     if (applied === undefined) throw new Error('nothing was applied');
     rig.api.remove(widgets, key);
-    rig.api.put(widgets, { ...applied, metadata: { ...applied.metadata, uid: 'other' } });
+    rig.api.put(widgets, applied);
     await rig.clock.advance(0);
     expect(await reconcile(applier, sized('1024Mi'))).toBe('drifted');
   });

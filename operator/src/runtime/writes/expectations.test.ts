@@ -4,7 +4,7 @@ import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { Informer } from '../informer/informer.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
-import { expired } from '../testing/memory-kube-api.ts';
+import { errors } from '../../../testing/gateway/faults.ts';
 import { Expectations } from './expectations.ts';
 
 const never = new AbortController().signal;
@@ -86,6 +86,8 @@ describe('waiting for the cache after a write', () => {
   });
 
   test('there is no wait if the write changed nothing', async () => {
+    await applySize(1);
+    await rig.clock.advance(0);
     disconnect();
     await applySize(1);
     expect(expectations.awaited('owner')).toBeUndefined();
@@ -121,7 +123,7 @@ describe('waiting for the cache after a write', () => {
       await promise;
       return before;
     };
-    rig.api.endWatches(expired());
+    rig.api.endWatches(errors.expired());
     await rig.clock.advance(0);
     await applySize(2);
     rig.api.before = ({ verb }) => {
@@ -141,7 +143,7 @@ describe('waiting for the cache after a write', () => {
     rig.api.endWatches(new Error('ECONNRESET'));
     await rig.clock.advance(1000);
     await applySize(2);
-    rig.api.endWatches(expired());
+    rig.api.endWatches(errors.expired());
     await rig.clock.advance(2000);
     expect(elsewhere.feed.listsStarted).toBe(2);
     expect(expectations.awaited('owner')?.what).toBe('widgets ns/a');
@@ -186,11 +188,13 @@ describe('waiting for the cache after a deletion', () => {
   });
 
   test('a deletion timestamp ends the wait', async () => {
-    rig.api.delete = async () => true;
+    rig.api.put(widgets, widget('a', { size: 1, finalizers: ['test.dev/keep'] }));
+    const network = disconnect();
     await deleteIt();
     expect(expectations.awaited('owner')).toBeDefined();
-    rig.api.put(widgets, widget('a', { size: 1, deletionTimestamp: '2026-01-01T00:00:00Z' }));
-    await rig.clock.advance(0);
+    network.back();
+    await rig.clock.advance(2000);
+    expect(rig.informer.get(key)?.metadata.deletionTimestamp).toBeDefined();
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 
@@ -198,11 +202,11 @@ describe('waiting for the cache after a deletion', () => {
     const network = disconnect();
     await rig.clock.advance(0);
     await deleteIt();
-    rig.api.put(widgets, widget('a', { size: 9 }));
+    const { uid } = rig.api.put(widgets, widget('a', { size: 9 })).metadata;
     rig.api.compact();
     network.back();
     await rig.clock.advance(5000);
-    expect(rig.informer.get(key)?.metadata.uid).toBe('uid-2');
+    expect(rig.informer.get(key)?.metadata.uid).toBe(uid);
     expect(expectations.awaited('owner')).toBeUndefined();
   });
 });
