@@ -122,6 +122,8 @@ async function execute(node: LinksTarget, input: LinkInput): Promise<LinkOutput 
       return change(node, input.key, { method: 'PATCH', body: JSON.stringify({ url: input.value }) });
     case 'delete':
       return change(node, input.key, { method: 'DELETE' });
+    case 'restore':
+      throw new Error('only the simulator restores links');
   }
 }
 

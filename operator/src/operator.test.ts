@@ -2,10 +2,10 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { HookedKubeApi } from '../testing/hooked-kube-api.ts';
 import { SeededRandom } from '../testing/seeded-random.ts';
 import { Operator } from './operator.ts';
 import { readOptions } from './options.ts';
-import { HookedKubeApi } from '../testing/hooked-kube-api.ts';
 import { clusters, shortLinks } from './reconcile/kube/watched.ts';
 import { RecordingLogger, RecordingMetrics } from './runtime/testing/recorders.ts';
 

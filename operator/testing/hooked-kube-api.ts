@@ -52,7 +52,11 @@ export class HookedKubeApi implements KubeApi {
   constructor(custom: readonly Resource[] = []) {
     const clock = new ManualClock();
     const kinds = custom.map((resource) => ({ resource, schema: {}, hasStatus: true, hasGeneration: true }));
-    this.#core = new Core({ clock, kinds: [...plainKinds, ...storageKinds, ...workloadKinds, ...kinds], maxHistory: 10_000 });
+    this.#core = new Core({
+      clock,
+      kinds: [...plainKinds, ...storageKinds, ...workloadKinds, ...kinds],
+      maxHistory: 10_000,
+    });
     this.#server = new ApiServer(this.#core, clock);
     for (const name of ['default', 'ns']) {
       this.put(namespacesOf, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });

@@ -63,7 +63,7 @@ export const allowed: Readonly<
   threads: {
     values: ['adapters', 'servers', 'services', 'engine', 'core', 'ports', 'telemetry', 'config', 'common', 'proto'],
   },
-  sim: { values: ['core', 'engine', 'services', 'ports', 'config', 'common'] },
+  sim: { values: ['core', 'engine', 'services', 'ports', 'config', 'checkers', 'common'] },
   // The operator's layers are named `operator/<directory in operator/src>`, and `operator` stands for the files
   // directly in operator/src.
   'operator/ports': { values: ['common'] },
@@ -104,7 +104,9 @@ export const allowed: Readonly<
       'proto',
     ],
   },
-  e2e: { values: ['common', 'proto'] },
+  // The linearizability checker in e2e/checkers, which the simulator shares with the tests on real nodes.
+  checkers: { values: ['common'] },
+  e2e: { values: ['checkers', 'common', 'proto'] },
   // Tests compatibility with earlier releases from the outside, as a user would.
   compat: { values: ['e2e', 'common', 'proto'] },
   bench: {
@@ -180,6 +182,7 @@ export function layerOf(path: string): string | undefined {
   const parts = path.split('/');
   if (parts[0] === 'operator')
     return parts[1] === 'src' && parts.length > 3 ? `operator/${parts[2] ?? ''}` : 'operator';
+  if (path.startsWith('e2e/checkers/')) return 'checkers';
   if (parts[0] !== 'node') return parts.length > 1 ? parts[0] : undefined;
   if (parts[1] === 'sim') return 'sim';
   return parts[1] === 'src' && parts.length > 3 ? parts[2] : 'main';

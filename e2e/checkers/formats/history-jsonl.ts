@@ -110,7 +110,8 @@ function linkInput(op: JsonObject): LinkInput | undefined {
   const { f, key, value } = op;
   if (typeof key !== 'string') return undefined;
   if (f === 'get' || f === 'delete') return { f, key };
-  return (f === 'create' || f === 'update') && typeof value === 'string' ? { f, key, value } : undefined;
+  const hasValue = f === 'create' || f === 'update' || f === 'restore';
+  return hasValue && typeof value === 'string' ? { f, key, value } : undefined;
 }
 
 function linkOutput(op: JsonObject, input: LinkInput): LinkOutput | undefined {

@@ -9,6 +9,8 @@ export type LinkInput =
   /** `through` records how the link was read. The field is only for debugging, and the model ignores it. */
   | { readonly f: 'get'; readonly key: string; readonly through?: 'api' | 'redirect' }
   | { readonly f: 'update'; readonly key: string; readonly value: string }
+  /** Undoes the last update or deletion. `value` is the destination before that change. */
+  | { readonly f: 'restore'; readonly key: string; readonly value: string }
   | { readonly f: 'delete'; readonly key: string };
 
 /**
@@ -44,6 +46,8 @@ export const linkModel: Model<LinkState, LinkInput, LinkOutput> = {
         return state.kind === 'absent' ? { kind: 'live', url: input.value } : state;
       case 'update':
         return state.kind === 'live' ? { kind: 'live', url: input.value } : state;
+      case 'restore':
+        return { kind: 'live', url: input.value };
       case 'delete':
         return state.kind === 'live' ? GONE : state;
     }
@@ -52,6 +56,7 @@ export const linkModel: Model<LinkState, LinkInput, LinkOutput> = {
 
 function isExpectedOutput(state: LinkState, input: LinkInput, output: LinkOutput): boolean {
   if (input.f === 'create') return output.result === (state.kind === 'absent' ? 'ok' : 'conflict');
+  if (input.f === 'restore') return output.result === 'ok';
   if (state.kind !== 'live') return output.result === state.kind;
   return output.result === 'ok' && (input.f !== 'get' || output.value === state.url);
 }

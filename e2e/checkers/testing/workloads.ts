@@ -69,7 +69,11 @@ export const appendWorkload: Workload<KvValue, KvInput, KvOutput> = {
 export const linkWorkload: Workload<LinkState, LinkInput, LinkOutput> = {
   model: linkModel,
   inputs: fc.oneof(
-    fc.record({ f: fc.constantFrom('create' as const, 'update' as const), key: keys, value: values }),
+    fc.record({
+      f: fc.constantFrom('create' as const, 'update' as const, 'restore' as const),
+      key: keys,
+      value: values,
+    }),
     fc.record({ f: fc.constantFrom('get' as const, 'delete' as const), key: keys }),
   ),
   outputs: (input) => {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { describe, expect, it } from 'vitest';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';
 import { sleep } from '../../ports/abort.ts';
-import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import type { CachedObjects } from '../kube/caches.ts';
 import type { ClaimObject, EventObject, PodObject } from '../kube/kube-views.ts';
 import { WarningReader } from './warnings.ts';

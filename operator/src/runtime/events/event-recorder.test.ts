@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { widget } from '../testing/informer-rig.ts';
-import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import { events } from './event-object.ts';
 import type { EventInput } from './event-object.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, describe, expect, test } from 'vitest';
+import { errors } from '../../../testing/gateway/faults.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
-import { errors } from '../../../testing/gateway/faults.ts';
 
 // Regression tests for known bugs in other informer implementations. A title that starts with `#` cites an issue in
 // kubernetes-client/javascript. A title that starts with a label such as `0.1(b)` describes a bug that this project

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { errors } from '../../../testing/gateway/faults.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
-import { errors } from '../../../testing/gateway/faults.ts';
 
 const name = fc.constantFrom('a', 'b', 'c', 'd', 'e');
 const step = fc.oneof(
@@ -70,8 +70,8 @@ test("after any sequence of faults, the cache and its observers converge to the 
         await rig.clock.advance(300_000);
         const state = (objects: readonly KubeObject[]) =>
           objects
-.map((object) => ({ ...object, metadata: { ...object.metadata, managedFields: undefined } }))
-.toSorted((one, other) => one.metadata.name.localeCompare(other.metadata.name));
+            .map((object) => ({ ...object, metadata: { ...object.metadata, managedFields: undefined } }))
+            .toSorted((one, other) => one.metadata.name.localeCompare(other.metadata.name));
         expect(state(rig.informer.list())).toEqual(state(rig.api.objects(widgets)));
         expect([...known.values()].toSorted()).toEqual(
           rig.informer

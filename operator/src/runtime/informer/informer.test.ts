@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, describe, expect, test } from 'vitest';
+import type { Call } from '../../../testing/hooked-kube-api.ts';
 import { configMaps } from '../../../testing/kinds/plain-kinds.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { WatchOptions } from '../../ports/kube-api.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
-import type { Call } from '../../../testing/hooked-kube-api.ts';
 
 let rig: InformerRig;
 afterEach(async () => {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { afterEach, expect, test } from 'vitest';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import { widget, widgets } from '../testing/informer-rig.ts';
-import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from '../testing/recorders.ts';
 import type { Informer } from './informer.ts';
 import { OptionalInformer } from './optional-informer.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Call } from '../../../testing/hooked-kube-api.ts';
 import { kubeApiWith } from '../../../testing/kube-api-with.ts';
 import { sleep } from '../../ports/abort.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import { ElectionRig } from '../testing/election-rig.ts';
-import type { Call } from '../../../testing/hooked-kube-api.ts';
 
 const fault = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant('none' as const), ms: fc.integer({ min: 0, max: 200 }) }) },

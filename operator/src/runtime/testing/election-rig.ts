@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import { Elector } from '../leader/elector.ts';
 import type { Leadership } from '../leader/elector.ts';
 import { leases, readLease } from '../leader/lease.ts';
-import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './recorders.ts';
 
 export const leaseKey = { namespace: 'ns', name: 'operator' };

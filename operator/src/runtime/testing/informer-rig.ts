@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
+import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import type { KubeObject, Resource } from '../../ports/kube-api.ts';
 import { Informer } from '../informer/informer.ts';
 import type { Change } from '../informer/object-cache.ts';
-import { HookedKubeApi } from '../../../testing/hooked-kube-api.ts';
 import { RecordingLogger, RecordingMetrics } from './recorders.ts';
 
 export const widgets: Resource = { apiVersion: 'test.dev/v1', kind: 'Widget', plural: 'widgets', namespaced: true };

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { errors } from '../../../testing/gateway/faults.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { Informer } from '../informer/informer.ts';
 import { informerRig, widget, widgets } from '../testing/informer-rig.ts';
 import type { InformerRig } from '../testing/informer-rig.ts';
-import { errors } from '../../../testing/gateway/faults.ts';
 import { Expectations } from './expectations.ts';
 
 const never = new AbortController().signal;
