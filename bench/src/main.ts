@@ -115,7 +115,7 @@ async function reportOf(
     case 'stopped-follower':
       return benchStoppedFollower(plan, processes);
     case 'size':
-      return benchSize(sized, processes);
+      return size({ ...sized, packages, hasRealUrls: flags['real-urls'], sealBytes: flags['seal-bytes'] }, processes);
     case 'search':
       return benchSearch({ ...sized, packages, urlFile: flags.urls, settings: flags.set }, processes);
     case 'series':
@@ -162,6 +162,12 @@ async function reportOf(
 async function soak(...args: Parameters<typeof benchSoak>): Promise<Report> {
   const report = await benchSoak(...args);
   if (Object.values(report.growth).some(({ hasGrown }) => hasGrown)) process.exitCode = exitGrowth;
+  return report;
+}
+
+async function size(...args: Parameters<typeof benchSize>): Promise<Report> {
+  const report = await benchSize(...args);
+  if (report.unbounded.length > 0) process.exitCode = exitGrowth;
   return report;
 }
 

@@ -90,7 +90,19 @@ const flags = {
   urls: {
     kind: 'string',
     default: '',
-    help: 'File with one URL per line (workload: search). Defaults to the URLs that the load:real script uses.',
+    help: 'File with one URL per line (workload: search). Defaults to the repository URLs of all npm packages.',
+  },
+  'real-urls': {
+    kind: 'bool',
+    default: false,
+    help: 'Use the repository URLs of all npm packages instead of generated URLs (workload: size).',
+  },
+  'seal-bytes': {
+    kind: 'bytes',
+    default: 256 * 2 ** 20,
+    min: 64 * 2 ** 10,
+    max: 2 ** 30,
+    help: 'Size at which a generation is sealed, which bounds the hot tier (workload: size).',
   },
   nodes: {
     kind: 'int',

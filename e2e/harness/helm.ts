@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { createReadStream, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createGunzip } from 'node:zlib';
-import { fetchTarball } from '../load-real/input/packages.ts';
-import { readTarFile } from '../load-real/input/tar.ts';
+import { fetchTarball } from './npm-tarball.ts';
 import { root } from './program.ts';
+import { readTarFile } from './tar.ts';
 import { readZipFile } from './zip.ts';
 
 export type Program = { readonly path: string } | { readonly missing: string };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Launches local clusters for all scenarios, compatibility tests, load tests and benchmarks.
+// Launches local clusters for all scenarios, compatibility tests and benchmarks.
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

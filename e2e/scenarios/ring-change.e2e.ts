@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
+import { createBatch } from '../harness/batch-client.ts';
 import { cli } from '../harness/command-line.ts';
 import { hasten, ringStatus, stateOf } from '../harness/ring.ts';
 import type { RingView } from '../harness/ring.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { TestNode } from '../harness/test-node.ts';
 import { eventually } from '../harness/wait.ts';
-import { createBatch } from '../load-real/load/batch-client.ts';
 
 // These values yield about 400 chunks. The new node's share of the chunk copies varies randomly. With 400 chunks, the
 // 5% tolerance below equals four standard deviations.

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
-import { fetchTarball, packageFiles } from '../../../e2e/load-real/input/packages.ts';
-import { urlsOf } from '../../../e2e/load-real/input/url-stream.ts';
 import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 
 const seed = 20_261_128;
@@ -10,19 +8,6 @@ const firstMs = Date.UTC(2026, 0, 1);
 const yearMs = 365 * 86_400_000;
 const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 const codeLength = 8;
-
-/**
- * Returns the distinct repository URLs from the npm package `packageFiles.repositories`. If there are more than
- * `count`, returns an evenly spaced sample.
- */
-export async function realUrls(directory: string, count: number): Promise<readonly string[]> {
-  const spec = packageFiles.repositories;
-  const urls = new Set<string>();
-  for await (const url of urlsOf(await fetchTarball(spec, directory), spec)) urls.add(url);
-  const all = [...urls];
-  if (count >= all.length) return all;
-  return Array.from({ length: count }, (_, i) => all[Math.floor((i * all.length) / count)] ?? '');
-}
 
 /**
  * Returns one link per URL, to model a year-old shard. The links have random codes, 10,000 creators and random creation

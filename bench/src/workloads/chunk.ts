@@ -4,9 +4,10 @@ import { buildChunk, measureSpeed, sizesOf } from '../chunks/measure-chunk.ts';
 import type { ChunkSizes, ChunkSpeed, Speed } from '../chunks/measure-chunk.ts';
 import { postgresSizes } from '../chunks/postgres.ts';
 import type { PostgresSizes } from '../chunks/postgres.ts';
-import { linksOf, realUrls } from '../chunks/real-links.ts';
+import { linksOf } from '../chunks/real-links.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
+import { realUrls } from '../urls/real-urls.ts';
 
 export interface ChunkPlan {
   readonly directory: string;

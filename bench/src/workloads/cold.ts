@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { realUrls } from '../chunks/real-links.ts';
 import { startDelayedStore, whyNoFarStore } from '../cold/far-store.ts';
 import type { FarStore } from '../cold/far-store.ts';
 import { oneOfEachBlock, placeLinks } from '../cold/placed-links.ts';
@@ -12,6 +11,7 @@ import { renderTable } from '../report/text.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
 import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
+import { realUrls } from '../urls/real-urls.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface ColdPlan extends Pick<BenchPlan, 'directory' | 'basePort' | 'progress' | 'note'> {

@@ -9,7 +9,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import { realUrls } from '../chunks/real-links.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import { LatencyHistogram } from '../load/latency.ts';
 import { measure } from '../load/measure.ts';
@@ -25,6 +24,7 @@ import type { SeededLink } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { untilRetired } from '../shortlink/uploads.ts';
+import { realUrls } from '../urls/real-urls.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface SearchPlan extends BenchPlan {

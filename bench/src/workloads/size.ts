@@ -10,19 +10,28 @@ import { residentBytesOf } from '../machine/memory.ts';
 import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
+import { checkRedirects } from '../redirects/check-redirects.ts';
 import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
+import { unboundedParts } from '../shortlink/hot-tier.ts';
+import type { HotTier } from '../shortlink/hot-tier.ts';
 import { createLinks } from '../shortlink/seed-links.ts';
+import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, untilRetired } from '../shortlink/uploads.ts';
+import { realUrls } from '../urls/real-urls.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface SizePlan extends BenchPlan {
   readonly links: number;
+  readonly hasRealUrls: boolean;
+  /** The directory for the download of the real URLs. */
+  readonly packages: string;
+  readonly sealBytes: number;
 }
 
-interface SizeResult {
+interface SizeResult extends HotTier {
   readonly links: number;
   /** Links created per second during the batch load. */
   readonly filledPerSecond: number;
@@ -34,7 +43,6 @@ interface SizeResult {
   readonly tableBytes: number;
   /** Time from starting a new node until it has received a snapshot of the shard. */
   readonly snapshotMs: number;
-  readonly snapshotBytes: number;
   readonly createsPerSecond: number;
   readonly createP99Ms: number;
   /** Measured over links sampled evenly from the whole data set. */
@@ -44,6 +52,8 @@ interface SizeResult {
 
 export interface SizeReport {
   readonly results: readonly SizeResult[];
+  /** The parts of the hot tier that grew with the number of links. */
+  readonly unbounded: readonly string[];
   readonly text: string;
 }
 
@@ -67,39 +77,54 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
       directory: join(plan.directory, `shortlink-${links}`),
       nodes: 1,
       basePort: plan.basePort,
-      settings: [],
+      settings: [`chunks.sealAfterBytes=${plan.sealBytes}`],
     });
     const node = defined(cluster.nodes[0], 'the node');
+    const nextRow = plan.hasRealUrls ? await realRows(plan.packages, links) : rowSource(seed);
     const startedMs = performance.now();
-    const codes = await fill(node, { ...plan, links });
+    const sample = await fill(node, { ...plan, links }, nextRow);
     const filledPerSecond = (links / (performance.now() - startedMs)) * 1000;
     await untilRetired(node);
     await untilQuiet([node.pid()], mergesQuietMs);
     const settledPerSecond = (links / (performance.now() - startedMs - mergesQuietMs)) * 1000;
-    const measured = await measureAt(plan, { cluster, node, codes });
+    const hotKeys = await gauge(node, 'shortlink_node_hot_keys');
+    const measured = await measureAt(plan, { cluster, node, sample });
     results.push({
       links,
       filledPerSecond,
       settledPerSecond,
+      hotKeys,
       ...measured,
       ...(await measureSnapshot(cluster)),
     });
     await processes.stopAll();
   }
-  return { results, text: render(results) };
+  const unbounded = unboundedParts(defined(results[0], 'a result'), defined(results[1], 'a result'), plan.sealBytes);
+  return { results, unbounded, text: render(results, unbounded) };
+}
+
+/** Returns a source of rows with real URLs, which repeats them if there are fewer than `count`. */
+async function realRows(packages: string, count: number): Promise<() => LinkRow> {
+  const urls = await realUrls(packages, count);
+  const nextRow = rowSource(seed);
+  let taken = 0;
+  return () => ({ ...nextRow(), url: defined(urls[taken++ % urls.length], 'a URL') });
 }
 
 /**
- * Creates the links and returns an evenly spaced sample of their codes. The sample size does not depend on the number
+ * Creates the links and returns an evenly spaced sample of them. The sample size does not depend on the number
  * of links, so the same fraction of the sample fits in the link cache in every run.
  */
-async function fill(node: TestNode, { links, codes, progress }: SizePlan): Promise<string[]> {
-  const nextRow = rowSource(seed);
+async function fill(
+  node: TestNode,
+  { links, codes, progress }: SizePlan,
+  nextRow: () => LinkRow,
+): Promise<SeededLink[]> {
   const every = Math.max(1, Math.floor(links / codes));
-  const sample: string[] = [];
+  const sample: SeededLink[] = [];
   for (let total = 0; total < links;) {
     const rows = Array.from({ length: Math.min(partLinks, links - total) }, nextRow);
-    for (const { code } of await createLinks(node, rows)) if (total++ % every === 0) sample.push(code);
+    for (const link of await createLinks(node, rows)) if (total++ % every === 0) sample.push(link);
     progress(`${total} links`);
   }
   return sample;
@@ -121,19 +146,24 @@ async function measureSnapshot(cluster: TestCluster): Promise<Pick<SizeResult, '
 interface Bench {
   readonly cluster: TestCluster;
   readonly node: TestNode;
-  readonly codes: readonly string[];
+  readonly sample: readonly SeededLink[];
 }
 
-async function measureAt(plan: SizePlan, { cluster, node, codes }: Bench) {
+async function measureAt(plan: SizePlan, { cluster, node, sample }: Bench) {
   await node.kill();
   const startedMs = performance.now();
   await node.startUntilReady();
   const startMs = performance.now() - startedMs;
+  await checkRedirects(node.redirect, sample);
   await untilQuiet([node.pid()]);
   const load = { clients: creates, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + 1), load);
   await untilQuiet([node.pid()]);
-  const redirects = await redirectRate(plan, node, codes);
+  const redirects = await redirectRate(
+    plan,
+    node,
+    sample.map(({ code }) => code),
+  );
   return {
     startMs,
     memoryBytes: residentBytesOf(node.pid()),
@@ -154,7 +184,7 @@ async function redirectRate(plan: SizePlan, node: TestNode, codes: readonly stri
   return runWrk({ ...load, seconds: plan.measureMs / 1000 });
 }
 
-function render(results: readonly SizeResult[]): string {
+function render(results: readonly SizeResult[], unbounded: readonly string[]): string {
   const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
   const mib = (bytes: number): string => whole(bytes / 2 ** 20);
   const rows = results.map((one) => [
@@ -163,6 +193,7 @@ function render(results: readonly SizeResult[]): string {
     whole(one.settledPerSecond),
     (one.startMs / 1000).toFixed(1),
     mib(one.memoryBytes),
+    whole(one.hotKeys),
     mib(one.tableBytes),
     (one.snapshotMs / 1000).toFixed(1),
     mib(one.snapshotBytes),
@@ -177,6 +208,7 @@ function render(results: readonly SizeResult[]): string {
     'settled/s',
     'startup s',
     'MiB memory',
+    'hot keys',
     'MiB tables',
     'snapshot s',
     'MiB snapshot',
@@ -185,5 +217,6 @@ function render(results: readonly SizeResult[]): string {
   return [
     'one node, restarted after a kill -9; redirects cycle through a sample of all links, on one thread',
     renderTable([...columns, ...rates], rows),
+    unbounded.length === 0 ? 'the hot tier is bounded' : `GROWING with the number of links: ${unbounded.join(', ')}`,
   ].join('\n\n');
 }

@@ -13,27 +13,6 @@ export interface PackageFile {
   readonly file: string;
 }
 
-export const packageFiles = {
-  repositories: {
-    name: 'all-the-package-repos',
-    version: '2.0.3148',
-    integrity: 'sha512-t4Eyvjw40rO1SHldm1kpramQJcgKpWfLxJHRyD85cPnrlfzzo5dS+pnfvsy+evkauV61B2Rkk7yYta1kK6UV4Q==',
-    file: 'package/data/packages.json',
-  },
-  compatData: {
-    name: '@mdn/browser-compat-data',
-    version: '8.1.9',
-    integrity: 'sha512-7d8D9yzVS4ugLbt4clzc5DKU8dq85K0lRebjzpP43GxSr7vYKmczgfuEU+0beimjl5YmnHkcErtolg5t5ttb0A==',
-    file: 'package/data.json',
-  },
-  icons: {
-    name: 'simple-icons',
-    version: '16.37.0',
-    integrity: 'sha512-8mCJIhpMYOL9g13GW59EiL3sVXJnTEKGCTZFaekl9UQ3Qo0SwVjnLaJ82QiaH8BKBdouEDzrHMXIWh8cBIy48A==',
-    file: 'package/data/simple-icons.json',
-  },
-} as const satisfies Record<string, PackageFile>;
-
 const run = promisify(execFile);
 const downloadLimitMs = 600_000;
 const maxOutputBytes = 64 * 2 ** 20;
@@ -55,7 +34,7 @@ export async function fetchTarball(spec: PackageFile, directory: string): Promis
 }
 
 /** Returns the file name that `npm pack` gives the tarball. For a scoped package, the name starts with the scope. */
-export function tarballName({ name, version }: PackageFile): string {
+function tarballName({ name, version }: PackageFile): string {
   return `${name.replace(/^@/, '').replace('/', '-')}-${version}.tgz`;
 }
 

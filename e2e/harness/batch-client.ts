@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { InputLink } from '../input/url-stream.ts';
 
 export type RowResult =
   | { readonly kind: 'created'; readonly code: string; readonly url: string }
@@ -25,7 +24,7 @@ const timeoutMs = 60_000;
  */
 export async function createBatch(
   api: string,
-  links: readonly Pick<InputLink, 'url'>[],
+  links: readonly { readonly url: string }[],
 ): Promise<readonly RowResult[]> {
   const request = {
     method: 'POST',
@@ -49,7 +48,7 @@ async function send(url: string, request: RequestInit, rows: number): Promise<At
     if (response.status === 200) return readResults(text, rows);
     const retryReason = `${response.status} ${text.slice(0, 300)}`;
     if (response.status < 500 && response.status !== 429) throw new BatchRejectedError(retryReason);
-    return { results: [], retryReason: retryReason };
+    return { results: [], retryReason };
   } catch (error) {
     if (error instanceof BatchRejectedError) throw error;
     return { results: [], retryReason: error instanceof Error ? error.message : String(error) };
@@ -63,7 +62,7 @@ class BatchRejectedError extends Error {}
  * Parses a batch response.
  * @throws Error if the response does not have the documented format.
  */
-export function readResults(text: string, rows: number): Attempt {
+function readResults(text: string, rows: number): Attempt {
   const parsed = JSON.parse(text) as { readonly results: readonly WireResult[] };
   if (parsed.results.length !== rows)
     throw new BatchRejectedError(`the API returned ${parsed.results.length} results for ${rows} links`);
