@@ -36,7 +36,6 @@ e2e: $(STAMP) ## Run the Kubernetes scenarios on kind; LEVEL=smoke, full or soak
 
 processes: binding ## Run the scenarios on local node processes
 	@$(NODE) tools/run-tests.ts full processes
-	@$(NODE) tools/run-tests.ts full operator-processes
 
 sim: $(STAMP) ## Run the long simulations and the mutants
 	@$(NODE) tools/run-tests.ts full sim

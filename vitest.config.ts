@@ -52,8 +52,7 @@ const isolated = '{client,node}/**/*.isolated.test.ts';
 
 // `unit` and `operator` contain the tests that start no nodes. `charts` renders the charts with Helm and tests their
 // alerts. `object-store` starts real S3 servers, and `processes` starts real nodes; both run one file at a time, so that
-// tests do not compete for ports and CPU. `kubernetes` runs its scenarios on a real Kubernetes cluster, and
-// `operator-processes` runs the same scenarios on a test double with real nodes.
+// tests do not compete for ports and CPU. `kubernetes` runs its scenarios on a real Kubernetes cluster.
 export default defineConfig({
   test: {
     projects: [
@@ -155,16 +154,6 @@ export default defineConfig({
           name: 'kubernetes-plain',
           include: scenariosOf(level, 'scenarios/plain'),
           globalSetup: ['e2e/kubernetes/global-setup.ts'],
-          fileParallelism: false,
-        },
-      },
-      {
-        test: {
-          name: 'operator-processes',
-          env: { E2E_PROVIDER: 'process' },
-          setupFiles,
-          chaiConfig,
-          include: scenariosOf(level),
           fileParallelism: false,
         },
       },

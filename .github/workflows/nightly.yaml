@@ -21,7 +21,6 @@ jobs:
             mutants,
             processes,
             mixed-versions,
-            operator-processes,
             package,
             source-build,
             arm64,

@@ -5,15 +5,13 @@ import { arch, platform, userInfo } from 'node:os';
 
 export type Family = 'IPv4' | 'IPv6';
 
-/**
- * The pod network for each address family. Pod addresses start with `prefix`, and `bridge` is the address of the bridge
- * between the pods and the tests.
- */
-export const podNet = {
-  IPv4: { prefix: '10.99.0.', length: 24, bridge: '10.99.0.254', host: '127.0.0.1', other: '-6' },
-  IPv6: { prefix: 'fd00::', length: 64, bridge: 'fd00::ffff', host: '::1', other: '-4' },
-} as const satisfies Readonly<Record<Family, unknown>>;
-export const podBridge = 'pods';
+export const loopback: Readonly<Record<Family, string>> = { IPv4: '127.0.0.1', IPv6: '::1' };
+
+/** For each family, the address of the only other interface, and the `ip` flag that selects the other family. */
+const networks = {
+  IPv4: { address: '10.99.0.1/24', other: '-6' },
+  IPv6: { address: 'fd00::1/64 nodad', other: '-4' },
+} as const;
 
 /** Creates network and mount namespaces in which the current user has root privileges. */
 const unshare = ['unshare', ...(userInfo().uid === 0 ? [] : ['--user', '--map-root-user']), '--net', '--mount'];
@@ -33,21 +31,17 @@ my $program = pack 'S x6 P', 6, $filter;
 syscall($prctl, 38, 1, 0, 0, 0) == 0 && syscall($prctl, 22, 2, $program) == 0 or die "no filter: $!";
 exec { $ARGV[0] } @ARGV or die "$ARGV[0]: $!";`;
 
-/**
- * Returns the script that sets up the namespace. The script mounts the file $E2E_HOSTS as /etc/hosts. It also mounts a
- * private /run directory, because `ip netns` stores its namespaces there.
- */
+/** Returns the script that sets up the namespace. The script mounts the file $E2E_HOSTS as /etc/hosts. */
 function script(family: Family): string {
-  const { other, bridge, length } = podNet[family];
+  const { address, other } = networks[family];
   return `
 set -eu
 ip link set lo up
 ip ${other} address flush dev lo
-ip link add ${podBridge} type bridge
-ip link set ${podBridge} addrgenmode none
-ip address add ${bridge}/${length} dev ${podBridge}${family === 'IPv6' ? ' nodad' : ''}
-ip link set ${podBridge} up
-mount -t tmpfs tmpfs /run
+ip link add eth0 type bridge
+ip link set eth0 addrgenmode none
+ip address add ${address} dev eth0
+ip link set eth0 up
 mount --bind "$E2E_HOSTS" /etc/hosts
 exec "$@"`;
 }
@@ -61,7 +55,7 @@ export function inOwnNetwork(family: Family, command: readonly string[]): readon
 /** Returns the reason why `inOwnNetwork` does not work on this machine, or undefined if it works. */
 export function whyNoOwnNetwork(family: Family): string | undefined {
   if (platform() !== 'linux') return 'only Linux has network namespaces';
-  const [program = '', ...args] = inOwnNetwork(family, ['ip', 'netns', 'add', 'tried']);
+  const [program = '', ...args] = inOwnNetwork(family, ['true']);
   const { status, error, stderr } = spawnSync(program, args, { env: { ...process.env, E2E_HOSTS: '/etc/hosts' } });
   return status === 0
     ? undefined

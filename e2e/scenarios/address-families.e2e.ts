@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, it } from 'vitest';
-import { inOwnNetwork, podNet, whyNoOwnNetwork } from '../harness/own-network.ts';
+import { inOwnNetwork, loopback, whyNoOwnNetwork } from '../harness/own-network.ts';
 import type { Family } from '../harness/own-network.ts';
 import { root } from '../harness/program.ts';
 
@@ -17,9 +17,9 @@ afterAll(() => rmSync(directory, { recursive: true }));
 /** Runs a command in a network with a single address family, and returns its stdout and stderr. */
 async function run(family: Family, command: readonly string[], more: NodeJS.ProcessEnv = {}): Promise<string> {
   const hosts = join(directory, `hosts-${family}`);
-  writeFileSync(hosts, `${podNet[family].host} localhost\n`);
+  writeFileSync(hosts, `${loopback[family]} localhost\n`);
   const [program = '', ...args] = inOwnNetwork(family, command);
-  const env = { ...process.env, E2E_HOSTS: hosts, E2E_FAMILY: family, ...more };
+  const env = { ...process.env, E2E_HOSTS: hosts, ...more };
   const child = spawn(program, args, { cwd: root, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   return out + err;
@@ -45,19 +45,14 @@ describe.each([
   const why = whyNoOwnNetwork(family);
   if (why !== undefined) process.stderr.write(`no nodes are started ${where}: ${why}\n`);
 
-  // These scenarios use real nodes, the operator, and a test double of the API server.
-  it.skipIf(why !== undefined).each([
-    ['a cluster forms and serves redirects', 'smoke/install'],
-    ['a cluster closes its plaintext ports', 'full/api-tls-required'],
-  ])(`%s ${where}`, { timeout: limitMs }, async (_what, scenario) => {
-    const vitest = [join('node_modules', '.bin', 'vitest'), 'run', '--project', 'operator-processes', scenario];
-    const output = await run(family, [process.execPath, ...vitest], { NO_COLOR: '1', LEVEL: 'full' });
-    expect(output).toMatch(/Tests +1 passed/);
+  it.skipIf(why !== undefined)(`a cluster forms and serves redirects ${where}`, { timeout: limitMs }, async () => {
+    const command = [process.execPath, 'e2e/harness/pod-like-cluster.ts', join(directory, family)];
+    expect(await run(family, command)).toContain('the link returns 302 https://example.com/');
   });
 
   it.skipIf(why !== undefined)(`the operator responds to probes ${where}`, { timeout: limitMs }, async () => {
     const kubeconfig = join(directory, 'kubeconfig');
-    const { host } = podNet[family];
+    const host = loopback[family];
     const url = `http://${host.includes(':') ? `[${host}]` : host}`;
     const content = {
       'current-context': 'none',

@@ -97,7 +97,6 @@ export function fullStages(): Stage[] {
     stage('processes-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
     vitest('processes-bundles', ['bundles'], 'e2e/scenarios/'),
     vitest('mixed-versions-slow', ['processes'], slow, files.mixedVersions),
-    vitest('operator-processes', ['operator-processes']),
     vitest('package', ['package']),
     vitest('source-build', ['platforms'], 'source.platform.ts'),
     onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),

@@ -5,10 +5,6 @@ import type { LinksTarget } from '../../harness/links-api.ts';
 
 /** An optional provider capability that a scenario may require. */
 export type Capability =
-  /** The operator and clusters can be installed with the Helm charts. */
-  | 'helm'
-  /** kubectl is available with this project's plugin. */
-  | 'kubectl'
   /** Namespaces that tests may create and delete. */
   | 'namespaces'
   | 'objectStore'
@@ -20,18 +16,10 @@ export type Capability =
   | 'partition'
   /** An API server that can be stopped. */
   | 'apiServer'
-  /** An API server that enforces the validation rules of the CRD. */
-  | 'rules'
-  /** Pods have DNS names, which TLS certificates require. */
-  | 'tls'
-  /** A second image of the operator. */
-  | 'operatorUpgrade'
   /** The images and the chart of an earlier release. */
   | 'release'
   /** An ingress controller that a scenario can install and then reach on the loopback interface. */
-  | 'ingress'
-  /** Several operator instances can run at the same time. */
-  | 'twoOperators';
+  | 'ingress';
 
 /** The limits of a ResourceQuota, keyed by resource name, such as `requests.memory`. */
 export type Quota = Readonly<Record<string, string>>;
@@ -115,10 +103,8 @@ export interface Machines {
  * operator.
  */
 export interface Provider extends AsyncDisposable {
-  readonly name: 'kind' | 'existing' | 'process';
+  readonly name: 'kind' | 'existing';
   readonly kube: KubeApi;
-  /** Spec fields that every ShortLinkCluster needs on this provider. */
-  readonly specs: Readonly<Record<string, unknown>>;
   /** The namespace that all scenarios share, or undefined if each scenario creates its own namespace. */
   readonly namespace: string | undefined;
   /** The resource quota for each scenario's pods, or undefined if there is none. */
@@ -130,8 +116,7 @@ export interface Provider extends AsyncDisposable {
   readonly operator: OperatorControl;
   /**
    * Runs kubectl as a user would, and returns its output.
-   * @throws if the provider lacks the `kubectl` capability, or if kubectl fails. If kubectl fails, the error includes
-   * its error output.
+   * @throws if kubectl fails. The error includes its error output.
    */
   kubectl(...args: readonly string[]): Promise<string>;
   /**
@@ -139,7 +124,6 @@ export interface Provider extends AsyncDisposable {
    * @throws if the provider lacks the `release` capability
    */
   installRelease(version: ReleasedVersion): Promise<ReleasedOperator>;
-  /** @throws if the provider lacks the `helm` capability */
   clusterChart(): ClusterChart;
   readonly machines: Machines;
   readonly apiServer: { stop(): Promise<void>; start(): Promise<void> };

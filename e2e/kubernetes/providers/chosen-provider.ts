@@ -6,13 +6,11 @@ import type { Provider } from '../contract/provider.ts';
 export async function chosenProvider(): Promise<Provider> {
   const name = process.env['E2E_PROVIDER'] ?? 'kind';
   switch (name) {
-    case 'process':
-      return (await import('./process/process-provider.ts')).ProcessProvider.open();
     case 'kind':
       return (await import('./kind/kind-provider.ts')).openKind(installed());
     case 'existing':
       return (await import('./existing/existing-provider.ts')).openExisting(installed());
     default:
-      throw new Error(`E2E_PROVIDER is ${name}, but must be kind, existing or process`);
+      throw new Error(`E2E_PROVIDER is ${name}, but must be kind or existing`);
   }
 }

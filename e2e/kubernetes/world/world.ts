@@ -71,7 +71,6 @@ export class World {
       this.objects,
       { namespace: this.namespace, name },
       {
-        ...this.provider.specs,
         ...spec,
       },
     );

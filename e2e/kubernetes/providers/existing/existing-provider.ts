@@ -46,13 +46,6 @@ function whyNot(
       return objectStore === undefined ? 'E2E_S3_ENDPOINT is not set' : undefined;
     case 'namespaces':
       return namespace === undefined ? undefined : `all scenarios share the namespace ${namespace}`;
-    case 'helm':
-    case 'kubectl':
-    case 'rules':
-    case 'tls':
-    case 'operatorUpgrade':
-    case 'twoOperators':
-      return undefined;
   }
 }
 

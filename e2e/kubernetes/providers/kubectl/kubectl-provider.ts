@@ -45,7 +45,6 @@ export interface Platform {
 export class KubectlProvider implements Provider {
   readonly name: 'kind' | 'existing';
   readonly kube: KubeApi;
-  readonly specs = {};
   readonly images: Provider['images'];
   readonly operator: HelmOperator;
   readonly machines: Machines;

@@ -5,7 +5,7 @@ import { scenario } from '../../world/scenario.ts';
 
 scenario(
   'if spec.tls.api is Required, the plaintext ports are closed, but the operator still reaches every node',
-  { limitMs: 600_000, needs: ['tls'] },
+  { limitMs: 600_000 },
   async (world) => {
     const cluster = await world.cluster();
     const exposed = await world.expose(cluster);

@@ -14,21 +14,20 @@ const url = 'https://example.com/kept';
 
 scenario(
   'a Helm-installed cluster passes helm test, and keeps its links across an upgrade and a reinstallation',
-  { limitMs: 900_000, needs: ['helm'] },
+  { limitMs: 900_000 },
   async (world) => {
     const { provider, namespace } = world;
     const release = { namespace, name: clusterName };
     const chart = provider.clusterChart();
     const cluster = new TestedCluster(world.objects, release, {});
-    const spec = { ...baseSpec, ...provider.specs };
 
-    await chart.install(release, spec);
+    await chart.install(release, baseSpec);
     await cluster.untilConverged(convergenceTimeoutMs);
     await world.timed('helm test', async () => chart.test(release));
     const target = asTarget(await world.expose(cluster), await cluster.token());
     expect((await createLink(target, { url, code: 'kept' }, { 'idempotency-key': 'kept' })).status).toBe(201);
 
-    await chart.install(release, { ...spec, redirect: { maxAgeSeconds: 7 }, tls: { api: 'Required' } });
+    await chart.install(release, { ...baseSpec, redirect: { maxAgeSeconds: 7 }, tls: { api: 'Required' } });
     await cluster.untilConverged(convergenceTimeoutMs);
     await world.timed('helm test over TLS', async () => chart.test(release));
     expect(await visit(target, 'kept')).toEqual({ status: 302, location: url });
@@ -43,7 +42,7 @@ scenario(
     await eventually('the pods to terminate', async () => (await cluster.pods()).length === 0, convergenceTimeoutMs);
     expect(await claimsOf(world)).toEqual(volumes);
 
-    await chart.install(release, spec);
+    await chart.install(release, baseSpec);
     await cluster.untilConverged(convergenceTimeoutMs);
     expect(await visit(target, 'kept')).toEqual({ status: 302, location: url });
     expect(await claimsOf(world)).toEqual(volumes);

@@ -6,7 +6,7 @@ import { condition } from '../../world/tested-cluster.ts';
 
 scenario(
   'if OpenShift rejects the default user ID, the status reports it, and setting spec.userIDs lets the pods start',
-  { limitMs: 600_000, needs: ['rules'] },
+  { limitMs: 600_000 },
   async (world) => {
     const rule = openShiftRule(world.namespace);
     for (const [resource, object] of rule) await world.objects.apply(resource, object);

@@ -9,7 +9,7 @@ const watchedMs = 30_000;
 
 scenario(
   'upgrading the operator restarts no pod, and all ports are open after the nodes are upgraded',
-  { limitMs: 780_000, needs: ['helm', 'kubectl', 'operatorUpgrade'] },
+  { limitMs: 780_000 },
   async (world) => {
     const cluster = await world.cluster();
     const uids = await cluster.podUids();

@@ -14,7 +14,7 @@ const url = 'https://example.com/';
 
 scenario(
   'the documented backup and point-in-time restore steps work while the source cluster keeps uploading',
-  { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
+  { limitMs: 900_000, needs: ['objectStore'] },
   async (world) => {
     const { store, spec } = await world.objectStoreSpec();
     const prefix = String(spec['url']);

@@ -16,7 +16,7 @@ const limitMs = 240_000;
 
 scenario(
   'the documented steps salvage a cluster from one surviving pod, first with kubectl and then with Helm',
-  { limitMs: 1_500_000, needs: ['helm', 'kubectl', 'objectStore'] },
+  { limitMs: 1_500_000, needs: ['objectStore'] },
   async (world) => {
     const { namespace, provider, objects } = world;
     const { store, spec: bucket } = await world.objectStoreSpec();

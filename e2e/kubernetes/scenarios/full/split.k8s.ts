@@ -7,7 +7,7 @@ const limitMs = 240_000;
 
 scenario(
   'a shard splits and merges under load without a failed request, and the status shows the new ranges',
-  { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
+  { limitMs: 900_000, needs: ['objectStore'] },
   async (world) => {
     const { spec } = await world.objectStoreSpec();
     const cluster = await world.cluster({ objectStore: spec, balancing: { window: '10s' } });

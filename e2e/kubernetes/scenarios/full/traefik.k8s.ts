@@ -14,7 +14,7 @@ const url = 'https://example.com/sale';
 
 scenario(
   'Traefik serves links, the API and watches through the documented HTTPRoutes and Ingresses',
-  { limitMs: 1_200_000, needs: ['helm', 'ingress'] },
+  { limitMs: 1_200_000, needs: ['ingress'] },
   async (world) => {
     const { provider, namespace } = world;
     await using traefik = await startTraefik(world, hosts);

@@ -14,10 +14,8 @@ scenario(
   async (world) => {
     const cluster = await world.cluster();
     const uids = await cluster.podUids();
-    if (world.provider.whyNot('rules') === undefined) {
-      await expect(cluster.apply({ storage: { size: '512Mi' } })).rejects.toThrow(/cannot shrink/);
-      await expect(cluster.apply({ shards: { initial: 7 } })).rejects.toThrow(/is immutable/);
-    }
+    await expect(cluster.apply({ storage: { size: '512Mi' } })).rejects.toThrow(/cannot shrink/);
+    await expect(cluster.apply({ shards: { initial: 7 } })).rejects.toThrow(/is immutable/);
     await using load = await world.load(cluster);
     const { bad } = world.provider.images;
     await cluster.apply({ image: bad });

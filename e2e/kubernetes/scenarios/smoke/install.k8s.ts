@@ -13,8 +13,7 @@ scenario(
   { limitMs: 420_000 },
   async (world) => {
     const { provider } = world;
-    if (provider.whyNot('helm') === undefined)
-      await world.timed('installation by Helm', async () => provider.operator.reinstall());
+    await world.timed('installation by Helm', async () => provider.operator.reinstall());
     const startMs = performance.now();
     const cluster = await world.createWithoutWaiting();
     // Expose the Service while the pods are starting, so that its creation does not add to the measured time.

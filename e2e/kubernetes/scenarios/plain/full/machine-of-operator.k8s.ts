@@ -12,7 +12,7 @@ const convergenceTimeoutMs = 300_000;
 
 scenario(
   'if the machine that runs the operator fails, links are still served and the status shows a warning',
-  { limitMs: 1_200_000, needs: ['kubectl', 'power'] },
+  { limitMs: 1_200_000, needs: ['power'] },
   async (world) => {
     const { namespace, provider } = world;
     const cluster = await world.cluster({ ring: { outAfter: '30m' } });

@@ -8,7 +8,7 @@ const stepMs = 300_000;
 
 scenario(
   'if a machine failure stops two of five pods, both nodes are reported as lost and the ring is repaired',
-  { limitMs: 1_500_000, needs: ['kubectl', 'power', 'objectStore'] },
+  { limitMs: 1_500_000, needs: ['power', 'objectStore'] },
   async (world) => {
     const { namespace, provider } = world;
     const { spec: objectStore } = await world.objectStoreSpec();

@@ -11,7 +11,7 @@ const advice = /delete the ShortLinkCluster and re-create it with bootstrap\.fro
 
 scenario(
   'if a cluster is recreated without its volumes, following the instructions in its status restores the links',
-  { limitMs: 900_000, needs: ['kubectl', 'objectStore'] },
+  { limitMs: 900_000, needs: ['objectStore'] },
   async (world) => {
     const { namespace, provider } = world;
     const { spec } = await world.objectStoreSpec();

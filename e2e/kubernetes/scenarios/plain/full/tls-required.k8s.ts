@@ -12,13 +12,13 @@ const fetchScript =
 
 scenario(
   'if spec.tls.api is Required, the plaintext ports are closed, but the kubectl plugin and helm test still work',
-  { limitMs: 600_000, needs: ['helm', 'kubectl'] },
+  { limitMs: 600_000 },
   async (world) => {
     const { namespace, provider } = world;
     const release = { namespace, name: clusterName };
     const chart = provider.clusterChart();
     const cluster = new TestedCluster(world.objects, release, {});
-    await chart.install(release, { ...baseSpec, ...provider.specs, tls: { api: 'Required' } });
+    await chart.install(release, { ...baseSpec, tls: { api: 'Required' } });
     await cluster.untilConverged(240_000);
 
     const fetchFromPod = async (url: string): Promise<string> => {

@@ -6,7 +6,7 @@ import { clusterName } from '../../../world/world.ts';
 
 scenario(
   'kubectl wait returns only after a rolling restart has replaced the last pod',
-  { limitMs: 420_000, needs: ['kubectl'] },
+  { limitMs: 420_000 },
   async (world) => {
     const { namespace, provider } = world;
     const cluster = await world.cluster();
