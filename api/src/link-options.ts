@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The schemas of the link options, which change the response to a visit.
 import { limits } from '@shortlink/common/limits.ts';
-import { booleanOptions, mapBooleanOptions, optionAttributes } from '@shortlink/common/link-attributes.ts';
+import {
+  booleanOptions,
+  mapBooleanOptions,
+  mapTextOptions,
+  optionAttributes,
+  textOptions,
+} from '@shortlink/common/link-attributes.ts';
+import type { TextOptionName } from '@shortlink/common/link-attributes.ts';
 import { maxRules, ruleDevices } from '@shortlink/common/redirect-rules.ts';
 import { z } from 'zod';
 import { boundedArray, timestamp, timestampMs } from './schemas.ts';
@@ -23,27 +30,30 @@ const rule = z
   })
   .meta({ id: 'RedirectRule', description: 'A visitor must match one value of each list that is present.' });
 
-const { validFromMs, expiredUrl, maxVisits: visitLimit, urlTemplate } = optionAttributes;
+const { validFromMs, maxVisits: visitLimit } = optionAttributes;
 const maxVisits = z.int().meta({ minimum: 1, maximum: visitLimit.max });
-const template = z.string().meta({ maxLength: urlTemplate.maxBytes });
 const rules = boundedArray(rule, maxRules);
 const rulesDescription = 'The first rule that matches the visitor replaces the destination.';
+
+function textOf(name: TextOptionName): z.ZodString {
+  const { format, maxBytes } = textOptions[name];
+  return z.string().meta({ ...(format && { format }), maxLength: maxBytes });
+}
 
 /** Responses omit unset options. */
 export const optionFields = {
   validFrom: timestamp.optional().describe(validFromMs.description),
-  expiredUrl: url.optional().describe(expiredUrl.description),
+  ...mapTextOptions((name) => textOf(name).optional().describe(textOptions[name].description)),
   hasPassword: z.boolean().optional().describe('True if visitors must enter a password.'),
   maxVisits: maxVisits.optional().describe(visitLimit.description),
   ...mapBooleanOptions((name) => z.boolean().optional().describe(booleanOptions[name].description)),
-  urlTemplate: template.optional().describe(urlTemplate.description),
   rules: rules.optional().describe(rulesDescription),
 };
 
 /** In requests, null removes an option. */
 export const optionChangeFields = {
   validFrom: timestampMs.nullish().describe(validFromMs.description),
-  expiredUrl: url.nullish().describe(expiredUrl.description),
+  ...mapTextOptions((name) => textOf(name).nullish().describe(textOptions[name].description)),
   password: z
     .string()
     .meta({ minLength: 1, maxLength: limits.passwordMaxBytes })
@@ -51,7 +61,6 @@ export const optionChangeFields = {
     .describe('Visitors must enter it. Only a hash is stored.'),
   maxVisits: maxVisits.nullish().describe(visitLimit.description),
   ...mapBooleanOptions((name) => z.boolean().nullish().describe(booleanOptions[name].description)),
-  urlTemplate: template.nullish().describe(urlTemplate.description),
   rules: rules.nullish().describe(rulesDescription),
 };
 

@@ -1120,6 +1120,8 @@ export interface Change {
     readonly validFrom?: string | null;
     /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
     readonly expiredUrl?: string | null;
+    /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+    readonly urlTemplate?: string | null;
     /** Visitors must enter it. Only a hash is stored. */
     readonly password?: string | null;
     /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1130,8 +1132,6 @@ export interface Change {
     readonly forwardPath?: boolean | null;
     /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
     readonly confirmVisit?: boolean | null;
-    /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-    readonly urlTemplate?: string | null;
     /** The first rule that matches the visitor replaces the destination. */
     readonly rules?: ReadonlyArray<RedirectRule> | null;
     /** The required revision. */
@@ -1574,6 +1574,8 @@ export interface ExportedLink {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1584,8 +1586,6 @@ export interface ExportedLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
@@ -1619,6 +1619,8 @@ export interface ExportedVersion {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1629,8 +1631,6 @@ export interface ExportedVersion {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
@@ -1665,6 +1665,8 @@ export interface FoundLink {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1675,8 +1677,6 @@ export interface FoundLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
@@ -1774,6 +1774,8 @@ export interface ImportedLink {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1784,8 +1786,6 @@ export interface ImportedLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
@@ -1817,6 +1817,8 @@ export interface ImportedVersion {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1827,8 +1829,6 @@ export interface ImportedVersion {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** Only administrators export it. A link with hasPassword but no hash is imported as disabled. */
@@ -1928,6 +1928,8 @@ export interface Link {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1938,8 +1940,6 @@ export interface Link {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */
@@ -1973,6 +1973,8 @@ export interface LinkChanges {
   readonly validFrom?: string | null;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string | null;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string | null;
   /** Visitors must enter it. Only a hash is stored. */
   readonly password?: string | null;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -1983,8 +1985,6 @@ export interface LinkChanges {
   readonly forwardPath?: boolean | null;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean | null;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
 }
@@ -2165,6 +2165,8 @@ export interface NewLink {
   readonly validFrom?: string | null;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string | null;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string | null;
   /** Visitors must enter it. Only a hash is stored. */
   readonly password?: string | null;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -2175,8 +2177,6 @@ export interface NewLink {
   readonly forwardPath?: boolean | null;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean | null;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
 }
@@ -2801,6 +2801,8 @@ export interface TrashedLink {
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
+  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
+  readonly urlTemplate?: string;
   /** True if visitors must enter a password. */
   readonly hasPassword?: boolean;
   /** The exact number of visits that are redirected; 1 makes a one-time link. */
@@ -2811,8 +2813,6 @@ export interface TrashedLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
-  /** The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments. */
-  readonly urlTemplate?: string;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The visits that count towards maxVisits, if any. Omitted by writes, lists and stale reads. */

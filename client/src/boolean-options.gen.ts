@@ -21,6 +21,9 @@ export const booleanOptions = {
 export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];
 
+/** The options of every kind that a request can set or remove. */
+export const settableOptionNames = ["validFrom","expiredUrl","urlTemplate","password","maxVisits","forwardQuery","forwardPath","confirmVisit","rules"] as const;
+
 /** Returns whether a boolean option that withholds the destination is on. */
 export function hasBooleanRestriction(link: { readonly [Name in BooleanOptionName]?: boolean | undefined }): boolean {
   return booleanOptionNames.some((name) => booleanOptions[name].isRestriction && link[name] === true);

@@ -94,6 +94,38 @@ export const booleanOptions = {
   },
 } as const satisfies Record<string, BooleanOptionSpec>;
 
+interface TextOptionSpec extends AttributeSpec {
+  readonly kind: 'line';
+  /** The OpenAPI format of the value, if it has one. */
+  readonly format: 'uri' | undefined;
+}
+
+/**
+ * The options whose value is one line of text. Adding an entry here adds the option to both APIs and the CLI. A new
+ * option also needs a field in `links.proto` and an implementation in `link-gate.ts`. If visitors are sent to its
+ * value, `check-attributes.ts` and `link-destinations.ts` must treat it as a destination.
+ */
+export const textOptions = {
+  expiredUrl: {
+    tag: 6,
+    level: recordLevel,
+    kind: 'line',
+    maxBytes: 8192,
+    format: 'uri',
+    flag: 'expired-url',
+    description: 'Where visitors go instead of 410 after the expiry or the last allowed visit.',
+  },
+  urlTemplate: {
+    tag: 13,
+    level: visitOptionLevel,
+    kind: 'line',
+    maxBytes: 8192,
+    format: undefined,
+    flag: 'url-template',
+    description: 'The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments.',
+  },
+} as const satisfies Record<string, TextOptionSpec>;
+
 /**
  * The attributes that change the response to a visit. An attribute has an `apiName` if the APIs do not use its stored
  * name.
@@ -108,13 +140,6 @@ export const optionAttributes = {
     apiName: 'validFrom',
     description: 'Visitors get 404 until this time.',
   },
-  expiredUrl: {
-    tag: 6,
-    level: recordLevel,
-    kind: 'line',
-    maxBytes: 8192,
-    description: 'Where visitors go instead of 410 after the expiry or the last allowed visit.',
-  },
   /** The hash may be revealed only in an administrator's export. */
   passwordHash: { tag: 7, level: recordLevel, kind: 'line', maxBytes: 160, apiName: 'password' },
   maxVisits: {
@@ -127,13 +152,7 @@ export const optionAttributes = {
   rules: { tag: 10, level: recordLevel, kind: 'rules' },
   /** The visits that counted towards `maxVisits` before the link was imported. */
   importedVisits: { tag: 11, level: recordLevel, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits' },
-  urlTemplate: {
-    tag: 13,
-    level: visitOptionLevel,
-    kind: 'line',
-    maxBytes: 8192,
-    description: 'The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments.',
-  },
+  ...textOptions,
   ...booleanOptions,
 } as const satisfies Record<string, StoredSpec>;
 
@@ -166,20 +185,27 @@ const optionNames = Object.keys(optionAttributes) as readonly OptionName[];
 export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];
 
+export type TextOptionName = keyof typeof textOptions;
+const textOptionNames = Object.keys(textOptions) as readonly TextOptionName[];
+
 /** The options that a request can set or remove, by their API names. */
 export const settableOptionNames = [
   'validFrom',
-  'expiredUrl',
+  ...textOptionNames,
   'password',
   'maxVisits',
   ...booleanOptionNames,
-  'urlTemplate',
   'rules',
 ] as const;
 
 /** Returns an object with one property for each boolean option. */
 export function mapBooleanOptions<T>(valueOf: (name: BooleanOptionName) => T): Record<BooleanOptionName, T> {
   return Object.fromEntries(booleanOptionNames.map((name) => [name, valueOf(name)])) as Record<BooleanOptionName, T>;
+}
+
+/** Returns an object with one property for each text option. */
+export function mapTextOptions<T>(valueOf: (name: TextOptionName) => T): Record<TextOptionName, T> {
+  return Object.fromEntries(textOptionNames.map((name) => [name, valueOf(name)])) as Record<TextOptionName, T>;
 }
 
 export interface AttributeValues {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates the table of boolean link options. The client and the console need a copy because they cannot import
-// `common`.
-import { booleanOptions, mapBooleanOptions } from '@shortlink/common/link-attributes.ts';
+// Generates the table of boolean link options, and the names of all settable options. The client and the console need
+// a copy because they cannot import `common`.
+import { booleanOptions, mapBooleanOptions, settableOptionNames } from '@shortlink/common/link-attributes.ts';
 import type { Generated } from './base/generated.ts';
 
 export function booleanOptionsFile(): Generated {
@@ -15,6 +15,9 @@ export const booleanOptions = ${JSON.stringify(table, undefined, 2)} as const;
 
 export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];
+
+/** The options of every kind that a request can set or remove. */
+export const settableOptionNames = ${JSON.stringify(settableOptionNames)} as const;
 
 /** Returns whether a boolean option that withholds the destination is on. */
 export function hasBooleanRestriction(link: { readonly [Name in BooleanOptionName]?: boolean | undefined }): boolean {

@@ -2,6 +2,7 @@
 // Converts between links and the text of their form fields, and detects conflicting edits.
 import type { Api } from '@shortlink/client';
 import { booleanOptionNames, booleanOptions, mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
+import type { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { describeRules, parseRules, rulesText } from './rule-rows.ts';
@@ -29,16 +30,7 @@ export type Edits = Readonly<Partial<Record<DraftField, { readonly from: string;
 
 export const draftFields = Object.keys(fieldLabels) as readonly DraftField[];
 
-export const optionFields = [
-  'validFrom',
-  'expiredUrl',
-  'password',
-  'maxVisits',
-  ...booleanOptionNames,
-  'urlTemplate',
-  'rules',
-] as const;
-export type OptionField = (typeof optionFields)[number];
+export type OptionField = (typeof settableOptionNames)[number];
 
 /** Stands for a stored password, which the API never returns. It cannot be typed. */
 export const storedPassword = '\n';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The form fields for the options of a link: start time, fallback, password, visit limit, query forwarding and rules.
 import type { Api } from '@shortlink/client';
-import { booleanOptionNames, booleanOptions } from '@shortlink/client/boolean-options.gen.ts';
+import { booleanOptionNames, booleanOptions, settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import type { VNode } from 'preact';
 import { nodeSettings } from '../state/node-settings.ts';
 import { plural } from '../text/format.ts';
@@ -12,7 +12,6 @@ import { Field, FieldNote } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
 import { Notice } from '../ui/states.tsx';
-import { optionFields } from './draft.ts';
 import type { OptionField } from './draft.ts';
 import { PasswordField } from './password-field.tsx';
 import { PathFields } from './path-fields.tsx';
@@ -61,7 +60,7 @@ function AccessFields({ bind, link }: OptionProps): VNode {
     <Disclosure
       title="Access and routing"
       hint="Password, visit limit, start time and rules"
-      startsOpen={optionFields.filter(isAccessField).some((name) => bind(name).value !== '')}
+      startsOpen={settableOptionNames.filter(isAccessField).some((name) => bind(name).value !== '')}
     >
       <div class="field-grid">
         <PasswordField key={link?.revision} {...bind('password')} isStored={link?.hasPassword === true} />

@@ -4,13 +4,19 @@ import { readFile } from 'node:fs/promises';
 import type { LinkChanges } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { decodeText } from '@shortlink/common/decode-text.ts';
-import { booleanOptions, mapBooleanOptions, optionAttributes } from '@shortlink/common/link-attributes.ts';
-import type { BooleanOptionName, settableOptionNames } from '@shortlink/common/link-attributes.ts';
+import {
+  booleanOptions,
+  mapBooleanOptions,
+  mapTextOptions,
+  optionAttributes,
+  textOptions,
+} from '@shortlink/common/link-attributes.ts';
+import type { BooleanOptionName, settableOptionNames, TextOptionName } from '@shortlink/common/link-attributes.ts';
 import { maxRules } from '@shortlink/common/redirect-rules.ts';
 import { parseRule } from '../output/rule-text.ts';
 
 const removal = "Pass '' to remove.";
-const { validFromMs, expiredUrl, maxVisits, urlTemplate } = optionAttributes;
+const { validFromMs, maxVisits } = optionAttributes;
 
 type BooleanFlag = (typeof booleanOptions)[BooleanOptionName]['flag'];
 interface BooleanFlagSpec {
@@ -28,9 +34,17 @@ function booleanFlags<Prefix extends '' | 'no-'>(prefix: Prefix): Record<`${Pref
   return Object.fromEntries(entries) as Record<`${Prefix}${BooleanFlag}`, BooleanFlagSpec>;
 }
 
+type TextFlag = (typeof textOptions)[TextOptionName]['flag'];
+const textFlags = Object.fromEntries(
+  Object.values(textOptions).map(({ flag, description }) => [
+    flag,
+    { kind: 'string', unit: 'URL', help: `${description} ${removal}` },
+  ]),
+) as Record<TextFlag, { readonly kind: 'string'; readonly unit: string; readonly help: string }>;
+
 export const optionFlags = {
   'valid-from': { kind: 'string', unit: 'TIME', help: `${validFromMs.description} Use RFC 3339. ${removal}` },
-  'expired-url': { kind: 'string', help: `${expiredUrl.description} ${removal}` },
+  ...textFlags,
   password: { kind: 'string', verbatim: true, help: 'Password that visitors must enter.' },
   'password-file': {
     kind: 'string',
@@ -39,7 +53,6 @@ export const optionFlags = {
   },
   'max-visits': { kind: 'string', unit: 'N', help: `${maxVisits.description} ${removal}` },
   ...booleanFlags(''),
-  'url-template': { kind: 'string', unit: 'URL', help: `${urlTemplate.description} ${removal}` },
   rule: {
     kind: 'list',
     default: [],
@@ -56,10 +69,7 @@ export const optionRemovalFlags = {
 } as const;
 
 type OptionFlags = Readonly<
-  Record<
-    'valid-from' | 'expired-url' | 'password' | 'password-file' | 'max-visits' | 'url-template',
-    string | undefined
-  > &
+  Record<'valid-from' | 'password' | 'password-file' | 'max-visits' | TextFlag, string | undefined> &
     Partial<Record<BooleanFlag | keyof typeof optionRemovalFlags, boolean>> & { rule: readonly string[] }
 >;
 type Options = { readonly [Name in (typeof settableOptionNames)[number]]: LinkChanges[Name] | undefined };
@@ -69,11 +79,10 @@ export async function optionsOfFlags(flags: OptionFlags): Promise<Options> {
   const { rule: rules } = flags;
   return {
     validFrom: orRemoval(flags['valid-from'], (text) => text),
-    expiredUrl: orRemoval(flags['expired-url'], (text) => text),
+    ...mapTextOptions((name) => orRemoval(flags[textOptions[name].flag], (text) => text)),
     password: await passwordOf(flags),
     maxVisits: orRemoval(flags['max-visits'], visitsOf),
     ...mapBooleanOptions((name) => booleanOf(flags, booleanOptions[name].flag)),
-    urlTemplate: orRemoval(flags['url-template'], (text) => text),
     rules: rules.length === 0 ? undefined : rules.filter((text) => text.trim() !== '').map(parseRule),
   };
 }

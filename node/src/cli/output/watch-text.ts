@@ -2,7 +2,7 @@
 // Formats watch events as text or JSON.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { mapBooleanOptions, publicAttributesOf } from '@shortlink/common/link-attributes.ts';
+import { mapBooleanOptions, mapTextOptions, publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { normalizeRule } from '@shortlink/common/redirect-rules.ts';
 import type { Link } from '@shortlink/proto/links.ts';
 import type { Change, StreamState, WatchResponse } from '@shortlink/proto/watch.ts';
@@ -67,11 +67,10 @@ function linkJson(link: Link): Readonly<Record<string, unknown>> {
     revision: Number(link.revision),
     ...publicAttributesOf(link),
     validFrom: timeOf(link.validFrom) ?? undefined,
-    expiredUrl: link.expiredUrl || undefined,
+    ...mapTextOptions((name) => link[name] || undefined),
     hasPassword: link.hasPassword || undefined,
     maxVisits: link.maxVisits || undefined,
     ...mapBooleanOptions((name) => link[name] || undefined),
-    urlTemplate: link.urlTemplate || undefined,
     rules: link.rules.length === 0 ? undefined : link.rules.map(normalizeRule),
   };
 }

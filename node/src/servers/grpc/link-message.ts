@@ -4,6 +4,7 @@ import { create } from '@bufbuild/protobuf';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import {
   mapBooleanOptions,
+  mapTextOptions,
   optionsOf,
   publicAttributeNames,
   publicAttributesOf,
@@ -53,15 +54,14 @@ export function changesOf(request: UpdateLinkRequest): LinkChanges {
 }
 
 function optionsOfRequest(request: NewLinkMessage | UpdateLinkRequest): LinkOptions & Pick<NewLink, 'password'> {
-  const { validFrom, expiredUrl, password, maxVisits, urlTemplate } = request;
+  const { validFrom, password, maxVisits } = request;
   const rules = request.rules.length === 0 ? undefined : request.rules;
   return {
     validFromMs: millisecondsOf(validFrom, 'valid_from'),
-    expiredUrl,
     password,
     maxVisits,
-    urlTemplate,
     rules,
+    ...mapTextOptions((name) => request[name]),
     ...mapBooleanOptions((name) => request[name]),
   };
 }
@@ -113,15 +113,14 @@ export function optionFieldsOf(link: SavedLink): Partial<LinkMessage> | undefine
   const options = optionsOf(link);
   const warnings = link.warnings && { warnings: [...link.warnings] };
   if (options === undefined) return blocked ? { blocked } : warnings;
-  const { validFromMs, expiredUrl = '', passwordHash, maxVisits = 0, urlTemplate = '', rules = [] } = options;
+  const { validFromMs, passwordHash, maxVisits = 0, rules = [] } = options;
   return {
     ...(validFromMs === undefined ? {} : { validFrom: timestampOf(validFromMs) }),
-    expiredUrl,
     blocked,
     ...warnings,
     hasPassword: passwordHash !== undefined,
     maxVisits,
-    urlTemplate,
+    ...mapTextOptions((name) => options[name] ?? ''),
     ...mapBooleanOptions((name) => options[name] ?? false),
     rules: rules.map(({ devices = [], languages = [], countries = [], percent, url }) =>
       create(RedirectRuleSchema, {

@@ -2,7 +2,7 @@
 import type { optionFields } from '@shortlink/api/link-options.ts';
 import type { Json } from '@shortlink/api/operation.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { mapBooleanOptions, optionsOf } from '@shortlink/common/link-attributes.ts';
+import { mapBooleanOptions, mapTextOptions, optionsOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
 
 type OptionsJson = { readonly [Name in keyof typeof optionFields]?: Json<(typeof optionFields)[Name]> };
@@ -14,16 +14,15 @@ type OptionsJson = { readonly [Name in keyof typeof optionFields]?: Json<(typeof
 export function optionsJson(link: LinkOptions): OptionsJson | undefined {
   const options = optionsOf(link);
   if (options === undefined) return undefined;
-  const { validFromMs, expiredUrl, passwordHash, maxVisits, urlTemplate, rules } = options;
+  const { validFromMs, passwordHash, maxVisits, rules } = options;
   const validFrom = validFromMs === undefined ? undefined : formatTimestamp(validFromMs);
   const hasPassword = passwordHash === undefined ? undefined : true;
   return {
     validFrom,
-    expiredUrl,
+    ...mapTextOptions((name) => options[name]),
     hasPassword,
     maxVisits,
     ...mapBooleanOptions((name) => options[name]),
-    urlTemplate,
     rules,
   };
 }
