@@ -7,7 +7,7 @@ SHELL := /bin/sh
 stage = $(if $(findstring command,$(origin STAGE)),$(STAGE)) $(if $(findstring command,$(origin RESUME)),--resume)
 
 .DEFAULT_GOAL := help
-.PHONY: help binding up test test-integration test-full verify fix e2e processes sim docs images package krew release clean
+.PHONY: help binding up test test-integration test-full verify fix e2e processes sim conformance-data docs images package krew release clean
 
 help: ## List the targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -40,6 +40,9 @@ processes: binding ## Run the scenarios on local node processes
 sim: $(STAMP) ## Run the long simulations and the mutants
 	@$(NODE) tools/run-tests.ts full sim
 	@$(NODE) tools/run-tests.ts full mutants
+
+conformance-data: ## Download the third-party Raft scripts and histories that some tests need
+	@tools/ci/conformance-data.sh "$${CONFORMANCE_DATA:-.data/conformance}"
 
 # URL is where the site will be published. Without it, the site works at the root of any host.
 docs: $(STAMP) tools/site/$(STAMP) ## Build the documentation site in dist/docs; URL=https://…

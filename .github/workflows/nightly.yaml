@@ -36,6 +36,8 @@ jobs:
       - uses: ./.github/actions/setup
       - if: matrix.stage == 'source-build'
         run: sudo apt-get update && sudo apt-get install --yes libzstd-dev
+      - if: matrix.stage == 'conformance' || matrix.stage == 'slow-unit'
+        run: make conformance-data
       - run: make test-full STAGE=${{ matrix.stage }}
       - uses: actions/upload-artifact@v7
         if: failure()

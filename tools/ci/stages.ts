@@ -2,6 +2,7 @@
 // The stages of each test tier. CONTRIBUTING.md describes the tiers and their time budgets.
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 import { s3Servers } from './s3-servers.ts';
 import type { Stage } from './stage.ts';
 
@@ -9,12 +10,8 @@ const hourMs = 3_600_000;
 const node = process.execPath;
 const bin = (name: string): string => join('node_modules', '.bin', name);
 
-/**
- * Both directories are optional. `conformanceData` holds third-party test data. `kindLab` holds scripts that set up
- * Docker if it is not installed.
- */
-const conformanceData = process.env['CONFORMANCE_DATA'] ?? join('..', 'shared', 'data');
-const kindLab = process.env['KIND_LAB'] ?? join('..', 'shared', 'kind');
+/** A directory of scripts that provide Docker and kind on a machine without them. */
+const kindLab = process.env['KIND_LAB'] ?? '';
 
 const fast = '--tagsFilter=!slow';
 const slow = '--tagsFilter=slow';
@@ -135,10 +132,10 @@ function simulator(name: string, ...args: readonly string[]): Stage {
 }
 
 function onKind(inner: Stage, level = process.env['LEVEL'] ?? 'full'): Stage {
-  const lab = existsSync(kindLab) ? ['tools/ci/with-kind-lab.sh', kindLab] : [];
+  const lab = kindLab === '' ? [] : ['tools/ci/with-kind-lab.sh', kindLab];
   return { ...inner, command: [...lab, 'env', `LEVEL=${level}`, ...inner.command], timeoutMs: 5 * hourMs };
 }
 
 function requiring(path: string, inner: Stage): Stage {
-  return existsSync(path) ? inner : { ...inner, skip: `${path} does not exist` };
+  return existsSync(path) ? inner : { ...inner, skip: `${path} does not exist; run make conformance-data` };
 }

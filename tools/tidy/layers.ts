@@ -171,6 +171,11 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'the tests start the S3 servers, and must first compile them unless a build stage already has',
   },
   {
+    from: 'tools/ci/stages.ts',
+    to: 'common/src/testing/conformance-data.ts',
+    reason: 'the conformance stages read the same third-party data as the unit tests',
+  },
+  {
     from: 'node/sim/process/sim-codec.ts',
     to: 'node/src/adapters/system/zlib-chunk-codec.ts',
     reason: 'compression and digests are pure functions, and a different codec would produce a different chunk format',

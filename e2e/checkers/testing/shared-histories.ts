@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-
-const projectRoot = fileURLToPath(new URL('../../../', import.meta.url));
-const data = process.env['CONFORMANCE_DATA'] ?? join(projectRoot, '../shared/data');
+import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 
 /** The directory of third-party published histories, which is outside the repository. */
-export const historiesDirectory = join(data, 'linearizability');
+export const historiesDirectory = join(conformanceData, 'linearizability');
 export const hasPublishedHistories = existsSync(historiesDirectory);
 
 export function readPublishedHistory(name: string): string {

@@ -2,15 +2,12 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 import { describe, expect, it } from 'vitest';
 import { describeDifference, findScripts, runScript, runScriptFile } from './conformance/runner.ts';
 
 const ownScripts = join(import.meta.dirname, 'testdata');
-const projectRoot = join(import.meta.dirname, '../../../..');
-/**
- * The test scripts of etcd-io/raft are not part of this repository; CONFORMANCE_DATA names the directory that contains them.
- */
-const etcdScripts = join(process.env['CONFORMANCE_DATA'] ?? join(projectRoot, '../shared/data'), 'etcd-raft');
+const etcdScripts = join(conformanceData, 'etcd-raft');
 
 function expectPassed(path: string): void {
   const result = runScriptFile(path);
@@ -23,17 +20,20 @@ describe('the Raft test scripts of this project', () => {
   });
 });
 
-describe.skipIf(!existsSync(etcdScripts))('the scripts of etcd-io/raft (skipped without CONFORMANCE_DATA)', () => {
-  const scripts = existsSync(etcdScripts) ? findScripts(etcdScripts) : [];
+describe.skipIf(!existsSync(etcdScripts))(
+  'the scripts of etcd-io/raft (skipped without `make conformance-data`)',
+  () => {
+    const scripts = existsSync(etcdScripts) ? findScripts(etcdScripts) : [];
 
-  it('finds at least one script', () => {
-    expect(scripts.length).toBeGreaterThan(0);
-  });
+    it('finds at least one script', () => {
+      expect(scripts.length).toBeGreaterThan(0);
+    });
 
-  it.each(scripts.map((path) => [relative(etcdScripts, path), path]))('replays %s verbatim', (_name, path) => {
-    expectPassed(path);
-  });
-});
+    it.each(scripts.map((path) => [relative(etcdScripts, path), path]))('replays %s verbatim', (_name, path) => {
+      expectPassed(path);
+    });
+  },
+);
 
 describe('the script runner', () => {
   it.each(findScripts(ownScripts).map((path) => [basename(path), path]))(

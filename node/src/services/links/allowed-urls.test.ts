@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 import { describe, expect, test } from 'vitest';
 import { ownHostSet, parseDestination, publicHosts } from './allowed-urls.ts';
 
@@ -60,12 +61,9 @@ interface UrlCase {
   readonly failure?: boolean;
 }
 
-const file = join(
-  process.env['CONFORMANCE_DATA'] ?? join(import.meta.dirname, '../../../../shared/data'),
-  'urls/wpt-urltestdata.json',
-);
+const file = join(conformanceData, 'urls/wpt-urltestdata.json');
 
-describe.skipIf(!existsSync(file))(`Web Platform Tests (skipped if ${'urls/wpt-urltestdata.json'} is missing)`, () => {
+describe.skipIf(!existsSync(file))('Web Platform Tests (skipped if urls/wpt-urltestdata.json is missing)', () => {
   const cases = existsSync(file)
     ? (JSON.parse(readFileSync(file, 'utf8')) as (UrlCase | string)[]).filter((entry) => typeof entry !== 'string')
     : [];

@@ -1,0 +1,33 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Usage: conformance-data.sh DIRECTORY
+# Downloads the Raft test scripts of etcd and the histories of Porcupine, with their licenses, at pinned commits.
+set -eu
+target=$1
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# check_out OWNER/NAME COMMIT
+check_out() {
+  git init --quiet "$work/$1"
+  git -C "$work/$1" fetch --quiet --depth 1 "https://github.com/$1" "$2"
+  git -C "$work/$1" checkout --quiet FETCH_HEAD
+}
+
+check_out etcd-io/raft cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
+check_out anishathalye/porcupine 55508eb201b314c218d7e8412c3ea4b9499a5f53
+raft=$work/etcd-io/raft
+porcupine=$work/anishathalye/porcupine
+
+mkdir -p "$target/etcd-raft" "$target/linearizability"
+cp "$raft/LICENSE" "$target/etcd-raft"
+cp -R "$raft/testdata/." "$target/etcd-raft/interaction"
+cp -R "$raft/confchange/testdata/." "$target/etcd-raft/confchange"
+cp -R "$raft/quorum/testdata/." "$target/etcd-raft/quorum"
+
+cp -R "$porcupine/LICENSE.md" "$porcupine/test_data/jepsen" "$porcupine/test_data/kv" "$target/linearizability"
+# One file is empty, and has no verdict.
+find "$target/linearizability" -type f -size 0 -delete
+# Porcupine states the verdicts in its tests, as in `checkJepsen(t, 2, true)`.
+awk -F '[(), ]+' '/^\tcheckJepsen\(t, / { printf "etcd_%03d.log %slinearizable\n", $3, ($4 == "true" ? "" : "not-") }' \
+  "$porcupine/porcupine_test.go" > "$target/linearizability/jepsen/expected.txt"
