@@ -59,8 +59,13 @@ describe('alerts', () => {
       const page = readSource(`${runbooks}/${name}.md`);
       const titles = [...page.matchAll(/^#+ (.*)$/gm)].map(([, title]) => title);
       expect(titles, name).toEqual([name, 'Meaning', 'Impact', 'Diagnosis', 'Mitigation']);
-      expect(page, name).toMatch(/```sh\n(?:kubectl|sl) /);
+      expect(page, name).toMatch(/```sh\n(?:kubectl |sl[ _])/);
     }
+  });
+
+  test('the index defines exactly the shell functions that the runbooks use', () => {
+    const functionsIn = (page: string) => readSource(`${runbooks}/${page}.md`).match(/\bsl_\w+/g) ?? [];
+    expect(new Set(names.flatMap(functionsIn))).toEqual(new Set(functionsIn('README')));
   });
 
   test('an alert\'s rate window is at most half its "for" duration, so that a brief burst cannot trigger it', () => {
