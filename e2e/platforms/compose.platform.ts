@@ -19,7 +19,7 @@ import { checkProxy, clientThrough, visitThrough } from '../kubernetes/proxies/p
 import type { Proxy } from '../kubernetes/proxies/proxy-checks.ts';
 import { composeCommand, proxyImage } from '../kubernetes/proxies/proxy-images.ts';
 
-const release = '0.3.0';
+const release = '0.4.0';
 const images = { released: `shortlink/node:${release}`, current: 'shortlink/node:compose' };
 const limitMs = 2 * 3_600_000;
 const url = 'https://example.com/';
