@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { connect } from '../client/src/index.ts';
+import { defined } from '../common/src/assert.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { releasedTree } from './tools/released-tree.ts';
 import { commitOf, levelOf } from './tools/releases.ts';
@@ -188,7 +189,7 @@ const levelFourRequests: readonly Request[] = [
  * Sends a request and returns the parts of the response that programs rely on. These are the status, the `type` and
  * `field` values of an error, and the names and types of all other fields.
  */
-async function outcome(api: string, [line, body]: Request): Promise<unknown> {
+async function outcome(api: string, [line, body]: Request): Promise<object> {
   const [method = '', path = ''] = line.split(' ');
   const content =
     body === undefined ? {} : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
@@ -216,7 +217,8 @@ it.for(versions)(
       await connect({ nodes: [api], timeoutMs: 60_000 }).issueToken({ grants: ['read key=a'] });
     for (const request of [...requests, ...(levelOf(version) >= 4 ? levelFourRequests : [])]) {
       const [before, after] = await Promise.all(nodes.map(async ({ api }) => outcome(api, request)));
-      expect.soft(after, JSON.stringify(request)).toEqual(before);
+      // A response may gain fields.
+      expect.soft(after, JSON.stringify(request)).toMatchObject(defined(before, 'response'));
     }
   },
 );

@@ -75,7 +75,7 @@ describe('destinations', () => {
 });
 
 describe('credentials', () => {
-  it('keys with the same name, their sessions and their signed tokens are told apart', async () => {
+  it('keys with the same name, their sessions and their signed tokens are distinguished', async () => {
     const [one, other] = [await newKey('ci', 'editor'), await newKey('ci', 'editor')];
     await send('POST', 'links', { code: 'a', url }, one.token);
     await send('PATCH', 'links/a', { title: 'by the other key' }, other.token);
