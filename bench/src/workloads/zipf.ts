@@ -32,7 +32,7 @@ export interface ZipfReport {
 const seed = 10_000_000;
 const updateRates = [0, 100];
 /** The size of a cached link. The cache is sized for a tenth of the links. */
-const linkBytes = 300;
+const linkBytes = 140;
 /**
  * wrk's request list has this many entries per link. The list is therefore long enough that rarely requested links are
  * evicted from the cache well before it repeats.

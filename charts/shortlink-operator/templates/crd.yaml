@@ -1138,7 +1138,7 @@ spec:
                       maximum: 64
                     cacheSize:
                       type: string
-                      description: Size of each thread's link cache. A link uses about 300 bytes. 0 disables the cache.
+                      description: Size of each thread's link cache. A link uses about 140 bytes. 0 disables the cache.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$

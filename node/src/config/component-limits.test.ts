@@ -16,6 +16,7 @@ const gib = 2 ** 30;
 const generous: ComponentLimits = {
   rocksCacheBytes: 4 * gib,
   heapBytes: 4 * gib,
+  memoryBytes: 4 * gib,
   openFiles: Number.POSITIVE_INFINITY,
   canSharePorts: true,
 };

@@ -11,6 +11,8 @@ export interface ComponentLimits {
   readonly rocksCacheBytes: number;
   /** The heap limit of a JavaScript thread. */
   readonly heapBytes: number;
+  /** The memory of the container, or else of the machine. */
+  readonly memoryBytes: number;
   /** The process's open file limit, which includes connections. */
   readonly openFiles: number;
   /** Whether several threads can accept connections on one port (SO_REUSEPORT). */
@@ -30,6 +32,8 @@ type CappedOption = 'rocksdb.cacheBytes' | 'redirect.cacheBytes' | 'redirect.max
  * that limit.
  */
 const mapMaxBytes = 3 * 2 ** 30;
+/** Offsets in the link cache have 32 bits. */
+const linkCacheMaxBytes = 3 * 2 ** 30;
 /**
  * The largest fraction of the heap that a cache may use. The rest is left for requests and for the garbage that the
  * cache produces.
@@ -101,8 +105,6 @@ export function fitToComponents(config: Config, limits: ComponentLimits): Fitted
     warnings.push(`${name} was reduced from ${given} to ${used}: ${reason}`);
     return max;
   };
-  const heapMaxBytes = heapCacheBytes(limits.heapBytes);
-  const heapReason = 'the cache must fit in the heap of one thread';
   const { rocksdb, redirect } = config;
   const cacheBytes = fit(
     'rocksdb.cacheBytes',
@@ -110,7 +112,12 @@ export function fitToComponents(config: Config, limits: ComponentLimits): Fitted
     limits.rocksCacheBytes,
     'this is the maximum that RocksDB accepts',
   );
-  const linkCacheBytes = fit('redirect.cacheBytes', redirect.cacheBytes, heapMaxBytes, heapReason);
+  const linkCacheBytes = fit(
+    'redirect.cacheBytes',
+    redirect.cacheBytes,
+    wholeMib(Math.min(limits.memoryBytes / 2, linkCacheMaxBytes)),
+    'a link cache can use at most half of the memory, and at most 3GiB',
+  );
   const threadsMax = limits.canSharePorts ? redirect.threads : 1;
   const threads = fit('redirect.threads', redirect.threads, threadsMax, 'threads cannot share a port on this system');
   const connections = clientConnections(limits.openFiles) * redirectShareOfConnections;

@@ -44,8 +44,8 @@ export const redirectOptions = {
     min: 0,
     max: 16 * gib,
     help:
-      'Size of each redirect thread’s LRU link cache, at about 300 bytes per link. Limited to half of the thread’s ' +
-      'Node.js heap or 3GiB, whichever is less. With 0, every redirect reads the database.',
+      'Size of each redirect thread’s LRU link cache, at about 140 bytes per link. Limited to half of the memory ' +
+      'or 3GiB, whichever is less. With 0, every redirect reads the database.',
   },
   'redirect.leases': {
     kind: 'bool',

@@ -19,11 +19,13 @@ import type { Config, FlatConfig } from '../config/options.ts';
 import { dueJob } from '../core/backup/backup-policy.ts';
 import { emptyBackupState } from '../core/backup/backup-state.ts';
 import { freshLink } from '../core/statemachine/rows/link.ts';
+import { LinkCache } from '../engine/client/link-cache/link-cache.ts';
 import { ShardsClient } from '../engine/client/shards-client.ts';
 import { ByteCache } from '../engine/cold/read/byte-cache.ts';
 import { DiskCache } from '../engine/cold/read/disk-cache.ts';
 import { ChunkCluster } from '../engine/cold/testing/chunk-cluster.ts';
 import type { EngineConfig } from '../engine/contract/engine-config.ts';
+import { LinkVersions } from '../engine/contract/link-versions.ts';
 import { create, engineAt, read, write } from '../engine/testing/engine-client.ts';
 import { TestCluster } from '../engine/testing/test-cluster.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
@@ -105,8 +107,16 @@ const components: Readonly<Record<string, Component>> = {
       expect(store.property('rocksdb.block-cache-capacity')).toBe(config.rocksdb.cacheBytes);
     },
   },
-  'on-heap caches': {
-    takes: ['redirect.cacheBytes', 'chunks.blockCacheBytes'],
+  'the link cache': {
+    takes: ['redirect.cacheBytes'],
+    use: async ({ redirect }, extreme) => {
+      const cache = new LinkCache(new LinkVersions(), redirect.cacheBytes);
+      cache.put('a', cache.stamp(1, 'a'), { slot: 1, resolution: { kind: 'gone' } });
+      expect(cache.findLink('a', { slot: 1, timeMs: 0 })).toEqual(extreme === 'min' ? undefined : { kind: 'gone' });
+    },
+  },
+  'the block cache': {
+    takes: ['chunks.blockCacheBytes'],
     use: async (config) => {
       // Use a small heap with the usual proportions, because filling gigabytes would take too long.
       const resourceLimits = { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 6 };

@@ -589,7 +589,7 @@ export interface RedirectSpec {
   readonly maxAgeSeconds: number;
   /** Number of redirect threads per node. */
   readonly threads: number;
-  /** Size of each thread's link cache. A link uses about 300 bytes. 0 disables the cache. */
+  /** Size of each thread's link cache. A link uses about 140 bytes. 0 disables the cache. */
   readonly cacheSize: string;
   /**
    * Whether nodes serve redirects from memory while they hold a read lease. Disable this if machines can be suspended

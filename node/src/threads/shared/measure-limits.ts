@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the memory and open file limits of the process.
+import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { rocksCacheMaxBytes } from '../../adapters/rocksdb/rocks-options.ts';
 import { openFilesLimit } from '../../adapters/system/open-files.ts';
@@ -10,6 +11,7 @@ export function measureLimits(): ComponentLimits {
   return {
     rocksCacheBytes: rocksCacheMaxBytes,
     heapBytes: getHeapStatistics().heap_size_limit,
+    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
     openFiles: openFilesLimit(),
     // On macOS, Node.js rejects `reusePort` with ENOTSUP.
     canSharePorts: process.platform !== 'darwin',

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fills each on-heap cache with twice as much data as it can hold. Posts a message if the heap was not exhausted.
+// Fills the block cache with twice as much data as it can hold. Posts a message if the heap was not exhausted.
 import { parentPort, workerData } from 'node:worker_threads';
-import { fitToComponents, heapCacheBytes } from '../../config/component-limits.ts';
+import { heapCacheBytes } from '../../config/component-limits.ts';
 import type { Config } from '../../config/options.ts';
-import { LinkCache } from '../../engine/client/link-cache/link-cache.ts';
 import { ByteCache } from '../../engine/cold/read/byte-cache.ts';
-import { LinkVersions } from '../../engine/contract/link-versions.ts';
 import { measureLimits } from '../shared/measure-limits.ts';
 
 const limits = measureLimits();
@@ -17,22 +15,6 @@ const limits = measureLimits();
 const rowBytes = 500;
 const rowsOfBlock = 1000;
 
-function fillLinkCache(maxBytes: number): void {
-  const cache = new LinkCache(new LinkVersions(), maxBytes);
-  const url = 'https://example.org/';
-  for (let i = 0, filled = 0; filled < 2 * maxBytes; i++) {
-    const resolution = {
-      kind: 'found',
-      url: `${url}${i}`,
-      expiresAtMs: undefined,
-      createRevision: 1,
-      creatorId: 'ann',
-    } as const;
-    cache.put(`code${i}`, cache.stamp(1, `code${i}`), { slot: 1, resolution });
-    filled += 200 + url.length;
-  }
-}
-
 async function fillBlockCache(maxBytes: number): Promise<void> {
   const blockBytes = rowsOfBlock * rowBytes;
   const heap = { maxBytes: heapCacheBytes(limits.heapBytes), sizeOf: () => blockBytes };
@@ -42,7 +24,6 @@ async function fillBlockCache(maxBytes: number): Promise<void> {
   for (let i = 0; i * blockBytes < 2 * Math.min(maxBytes, heap.maxBytes); i++) await cache.get(`${i}`, load);
 }
 
-const { config } = fitToComponents(workerData as Config, limits);
-fillLinkCache(config.redirect.cacheBytes);
+const config = workerData as Config;
 await fillBlockCache(config.chunks.blockCacheBytes);
 parentPort?.postMessage('filled');

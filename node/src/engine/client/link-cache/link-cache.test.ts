@@ -53,6 +53,42 @@ it('checks expiry against the time of each view', () => {
   expect(cache.find('a', { ...view, timeMs: 2000 })?.kind).toBe('gone');
 });
 
+it.each<LinkResolution>([
+  found('https://bücher.example/書?q=😀', 253_402_300_799_999),
+  found(`https://a.example/${'x'.repeat(8000)}`),
+  { kind: 'found', url: 'https://a.example/', expiresAtMs: undefined, createRevision: 2 ** 53 - 1, creatorId: 'zoë' },
+  {
+    kind: 'conditional',
+    url: 'https://a.example/',
+    expiresAtMs: 5000,
+    createRevision: 7,
+    creatorId: '',
+    isEarly: true,
+    options: { validFromMs: 2000, forwardPath: true, rules: [{ countries: ['DE'], url: 'https://a.example/de' }] },
+  },
+  { kind: 'notFound', reason: 'blocked' },
+  { kind: 'gone', reason: 'expired', expiredUrl: 'https://a.example/over' },
+])('returns a resolution exactly as it was cached: %#', (resolution) => {
+  const { cache, keep } = cached();
+  keep('go.example/größe', resolution);
+  expect(cache.find('go.example/größe', view)).toStrictEqual(resolution);
+});
+
+it('keeps working after the version of a code has wrapped around', () => {
+  const { versions, cache, keep } = cached();
+  versions.words[2 * versions.bucketOf(shard, 'a')] = 2 ** 31 - 1;
+  versions.increment(shard, utf8('a'));
+  keep('a', found('https://a.example/'));
+  expect(cache.find('a', view)?.kind).toBe('found');
+});
+
+it('holds a link with a URL of 80 bytes in 140 bytes', () => {
+  const { cache, keep } = cached(140 * 5000);
+  const codes = Array.from({ length: 5000 }, (_, i) => `c${100_000 + i}`);
+  for (const code of codes) keep(code, found(`https://a.example/${code}`.padEnd(80, 'x')));
+  expect(codes.filter((code) => cache.find(code, view) !== undefined).length).toBeGreaterThan(4500);
+});
+
 it('stays within its byte limit and keeps frequently used entries', () => {
   const maxBytes = 30_000;
   const { cache, keep } = cached(maxBytes);
@@ -60,7 +96,7 @@ it('stays within its byte limit and keeps frequently used entries', () => {
   for (let i = 0; i < 10_000; i++) {
     keep(`cold${i}`, found('https://cold.example/'));
     expect(cache.find('hot', view)?.kind).toBe('found');
-    expect(cache.takeStats().bytes).toBeLessThanOrEqual(maxBytes + 500);
+    expect(cache.takeStats().bytes).toBeLessThanOrEqual(maxBytes);
   }
   expect(cache.find('cold0', view)).toBeUndefined();
   expect(cache.find('cold9999', view)?.kind).toBe('found');
@@ -84,7 +120,7 @@ it('does not evict cached links to make space for "not found" results', () => {
   expect(cache.find('a', view)?.kind).toBe('found');
   expect(cache.find('none0', view)).toBeUndefined();
   expect(cache.find('none9999', view)?.kind).toBe('notFound');
-  expect(cache.takeStats().bytes).toBeLessThanOrEqual(maxBytes / 16 + 600);
+  expect(cache.takeStats().bytes).toBeLessThanOrEqual(maxBytes / 16 + 100);
 });
 
 it("does not count an entry's bytes twice when the same code is cached again", () => {

@@ -7,13 +7,15 @@
 //    (`LeasedLinkReader`), or asks a node of the same region that holds a lease.
 // 3. `ConfirmedResolver` runs after a quorum has confirmed the read. It tries the cache, RocksDB, and then the chunks.
 //    Only this step can establish that a code does not exist.
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { attributeBytes } from '@shortlink/common/link-attributes.ts';
 import { resolutionAt } from '../../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
 import type { ReadView } from '../../contract/engine-api.ts';
 import type { LinkVersions } from '../../contract/link-versions.ts';
-import { AgeingMap } from './ageing-map.ts';
+import { RecordRing } from './record-ring.ts';
+import { readResolution, writeResolution } from './resolution-codec.ts';
 
 /** A code's version, recorded before its rows are read. */
 export interface LinkStamp {
@@ -21,18 +23,10 @@ export interface LinkStamp {
   readonly version: number;
 }
 
-interface Entry extends LinkStamp {
+interface Entry {
   /** The slot that the rows were read from. Installing a snapshot changes the slot, which invalidates the entry. */
   readonly slot: number;
   readonly resolution: LinkResolution;
-  readonly bytes: number;
-}
-
-interface AbsentEntry extends LinkStamp {
-  readonly slot: number;
-  /** The version of the chunk set that was searched. Another version may contain the code. */
-  readonly chunkSetVersion: number;
-  readonly bytes: number;
 }
 
 export interface LinkCacheStats {
@@ -41,31 +35,31 @@ export interface LinkCacheStats {
   readonly bytes: number;
 }
 
-/** The measured overhead of an entry, excluding string contents: objects, string headers and its map slot. */
-const entryBytes = 230;
-const absentBytes = 150;
+/** The memory per index slot. It is a little less than a typical entry needs, so that the index is rarely full. */
+const linkBytes = 80;
+const absentBytes = 32;
 /** The fraction of memory reserved for nonexistent codes, so that a flood of misses cannot evict real links. */
 const absentShare = 1 / 16;
 
 const notFound: LinkResolution = { kind: 'notFound' };
 
 /**
- * Caches link destinations in a serving thread's memory (`redirect.cacheBytes`).
+ * Caches link destinations for one serving thread, outside its JavaScript heap (`redirect.cacheBytes`).
  *
  * Each entry records the code's version and the shard's slot at the time of the read. The engine increments the version
  * whenever the link changes, and an entry is served only while both values still match (H-I12).
  */
 export class LinkCache {
   readonly #versions: LinkVersions;
-  readonly #links: AgeingMap<Entry>;
-  readonly #absent: AgeingMap<AbsentEntry>;
+  readonly #links: RecordRing;
+  readonly #absent: RecordRing;
   #hits = 0;
   #misses = 0;
 
   constructor(versions: LinkVersions, maxBytes: number) {
     this.#versions = versions;
-    this.#links = new AgeingMap(maxBytes * (1 - absentShare));
-    this.#absent = new AgeingMap(maxBytes * absentShare);
+    this.#links = new RecordRing(maxBytes * (1 - absentShare), linkBytes);
+    this.#absent = new RecordRing(maxBytes * absentShare, absentBytes);
   }
 
   /**
@@ -76,9 +70,9 @@ export class LinkCache {
     const link = this.findLink(code, view);
     if (link !== undefined) return link;
     const absent = this.#absent.get(code);
-    if (absent?.chunkSetVersion === view.chunkSetVersion && this.#isValid(absent, view)) {
+    // Another version of the chunk set may contain the code.
+    if (absent !== undefined && this.#readIsValid(absent, view) && absent.varint() === view.chunkSetVersion) {
       this.#hits++;
-      this.#absent.touch(code, absent);
       return notFound;
     }
     this.#misses++;
@@ -88,10 +82,9 @@ export class LinkCache {
   /** Like `find`, but only for codes that exist or once existed. It does not count misses. */
   findLink(code: string, view: Pick<ReadView, 'slot' | 'timeMs'>): LinkResolution | undefined {
     const entry = this.#links.get(code);
-    if (entry === undefined || !this.#isValid(entry, view)) return undefined;
+    if (entry === undefined || !this.#readIsValid(entry, view)) return undefined;
     this.#hits++;
-    this.#links.touch(code, entry);
-    return resolutionAt(entry.resolution, view.timeMs);
+    return resolutionAt(readResolution(entry), view.timeMs);
   }
 
   /** Counts a miss for a code that `findLink` did not find, but that was then read from storage. */
@@ -106,21 +99,13 @@ export class LinkCache {
   }
 
   /** Caches the result of a complete read that began after `stamp` was taken. */
-  put(code: string, stamp: LinkStamp, { slot, resolution }: Pick<Entry, 'slot' | 'resolution'>): void {
-    // Avoid a spread: V8 would store the remaining fields in a second object, costing every hit an extra memory access.
-    this.#links.set(code, {
-      bucket: stamp.bucket,
-      version: stamp.version,
-      slot,
-      resolution,
-      bytes: entryBytes + code.length + bytesOf(resolution),
-    });
+  put(code: string, stamp: LinkStamp, { slot, resolution }: Entry): void {
+    this.#links.set(code, (writer) => writeResolution(writeValidity(writer, stamp, slot), resolution));
   }
 
   /** Like `put`, for a code that has never existed. */
   putAbsent(code: string, stamp: LinkStamp, view: Pick<ReadView, 'slot' | 'chunkSetVersion'>): void {
-    const { slot, chunkSetVersion } = view;
-    this.#absent.set(code, { ...stamp, slot, chunkSetVersion, bytes: absentBytes + code.length });
+    this.#absent.set(code, (writer) => void writeValidity(writer, stamp, view.slot).varint(view.chunkSetVersion));
   }
 
   /** Returns the current size, and the hits and misses since the last call. */
@@ -131,16 +116,12 @@ export class LinkCache {
     return stats;
   }
 
-  #isValid({ slot, bucket, version }: LinkStamp & { readonly slot: number }, view: Pick<ReadView, 'slot'>): boolean {
-    return slot === view.slot && this.#versions.at(bucket) === version;
+  /** Reads what `writeValidity` wrote, and returns whether the entry is still valid. */
+  #readIsValid(entry: ByteReader, view: Pick<ReadView, 'slot'>): boolean {
+    return entry.varint() === view.slot && this.#versions.at(entry.varint()) === (entry.uint32() | 0);
   }
 }
 
-function bytesOf(resolution: LinkResolution): number {
-  if (resolution.kind === 'notFound') return 0;
-  if (resolution.kind === 'gone') return resolution.expiredUrl?.length ?? 0;
-  const characters = resolution.url.length + resolution.creatorId.length;
-  if (resolution.kind === 'found') return characters;
-  const { options } = resolution;
-  return characters + attributeBytes(options) + entryBytes * (1 + (options.rules?.length ?? 0));
+function writeValidity(writer: ByteWriter, { bucket, version }: LinkStamp, slot: number): ByteWriter {
+  return writer.varint(slot).varint(bucket).uint32(version);
 }
