@@ -63,6 +63,8 @@ services:
       start_period: 5m
     depends_on:
       backup-directory: { condition: service_completed_successfully }
+    # The node sizes its caches from this limit. With 0, there is none.
+    mem_limit: ${NODE_MEMORY:-0}
     cap_drop: [ALL]
     restart: unless-stopped
     stop_grace_period: 30s

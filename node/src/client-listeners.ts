@@ -10,6 +10,7 @@ import { newApiServers } from './api-servers.ts';
 import type { ListeningApi } from './api-servers.ts';
 import { visitorConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
+import { memorySizes } from './config/memory-budget.ts';
 import type { Config } from './config/options.ts';
 import { respAddresses } from './config/resp-options.ts';
 import { serveCalls } from './engine/client/calls.ts';
@@ -19,6 +20,7 @@ import type { ServedHosts } from './servers/served-hosts.ts';
 import { checkFree } from './servers/shared/listen.ts';
 import type { SharedReadiness } from './servers/shared/ready-route.ts';
 import { RemovalWatch } from './servers/shared/removal-watch.ts';
+import { copiesOfRequest } from './servers/shared/request-memory.ts';
 import { CacheService } from './services/caches/caches.ts';
 import { goLinkDomainSet } from './services/links/link-domains.ts';
 import type { CountBuffer } from './services/series/count-buffer.ts';
@@ -39,6 +41,7 @@ import { RedirectWorker } from './threads/redirect/redirect-worker.ts';
 import { SearchWorker } from './threads/search/search-worker.ts';
 import { newConnectionPool } from './threads/shared/connection-budget.ts';
 import type { ConnectionPool } from './threads/shared/connection-budget.ts';
+import { newRequestMemory } from './threads/shared/memory-watch.ts';
 import type { EngineShares } from './threads/shared/messages.ts';
 import { atOnce, portChannel } from './threads/shared/port-channel.ts';
 
@@ -105,7 +108,7 @@ export class ClientListeners {
     services.onMap((map) => hosts.update(map.domains));
     access.attach(services);
     services.events.onRecord(dependencies.onAudit);
-    const rooms = openRooms(services, dependencies);
+    const rooms = openRooms(services, dependencies, memorySizes(config).queueBytes);
     this.#config = config;
     const sharesConnections = liveAddresses(config).length + respAddresses(config.resp).length > 0;
     const pool = sharesConnections ? newConnectionPool(visitorConnections(dependencies.openFiles)) : undefined;
@@ -116,6 +119,7 @@ export class ClientListeners {
     this.#startJobs = () => startJobs(services, dependencies);
     this.#apis = newApiServers(config, access, {
       ...services,
+      ...apiMemory(config),
       rooms: rooms.rooms,
       caches: new CacheService({
         ...services,
@@ -276,6 +280,12 @@ function startRedirects(
     const data = { config, nodeId, shares, pool, visits, readiness: readiness.memory, ...ports };
     return new RedirectWorker(data, { onFatal, onMetrics: (snapshot) => hub.update(`redirect-${i}`, snapshot) });
   });
+}
+
+function apiMemory(config: Config) {
+  const { requestBytes, outputBytes } = memorySizes(config);
+  const limits = { pipelinesMaxBytes: requestBytes / copiesOfRequest, outputMaxBytes: outputBytes };
+  return { memory: newRequestMemory(config), limits };
 }
 
 function newConsoleSite({ links, redirect }: Config): ConsoleSite {

@@ -95,7 +95,8 @@ describe('node options', () => {
       if (spec === undefined) throw new Error(`there is no node option named ${name}`);
       // A field without a default corresponds to an option that defaults to the empty string.
       const fallback = toOptionValue(spec, schema.default) ?? (spec.default === '' ? '' : undefined);
-      expect(fallback).toEqual(spec.default);
+      // The operator omits default values, so a size that is derived from the memory limit may keep its released default.
+      if (spec.derived?.includes('node.memoryBytes') !== true) expect(fallback).toEqual(spec.default);
       switch (spec.kind) {
         case 'int':
         case 'durationMs':

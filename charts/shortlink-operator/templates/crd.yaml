@@ -730,7 +730,9 @@ spec:
                           message: must be between 64Ki and 16Gi
                     tailCacheSize:
                       type: string
-                      description: Size of the memory cache for chunk filters and indexes.
+                      description: >-
+                        Size of the memory cache for chunk filters and indexes. While this field has its default value,
+                        the node chooses a size that fits its memory limit.
                       default: 256Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -739,7 +741,9 @@ spec:
                           message: must be between 1Mi and 64Gi
                     blockCacheSize:
                       type: string
-                      description: Size of the memory cache for recently read chunk blocks.
+                      description: >-
+                        Size of the memory cache for recently read chunk blocks. While this field has its default value,
+                        the node chooses a size that fits its memory limit.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1010,7 +1014,10 @@ spec:
                           message: must be at most 1m
                     queueSize:
                       type: string
-                      description: Memory per redirect thread for visits that wait to be counted. Visits that do not fit are redirected but not counted.
+                      description: >-
+                        Memory per redirect thread for visits that wait to be counted. Visits that do not fit are
+                        redirected but not counted. While this field has its default value, the node chooses a size that
+                        fits its memory limit.
                       default: 8Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1138,7 +1145,9 @@ spec:
                       maximum: 64
                     cacheSize:
                       type: string
-                      description: Size of each thread's link cache. A link uses about 140 bytes. 0 disables the cache.
+                      description: >-
+                        Size of each thread's link cache. A link uses about 140 bytes. 0 disables the cache. While this
+                        field has its default value, the node chooses a size that fits its memory limit.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1242,7 +1251,9 @@ spec:
                           message: must be between 100ms and 1h
                     maxInflightSize:
                       type: string
-                      description: Maximum size of unacknowledged log entries sent to a follower.
+                      description: >-
+                        Maximum size of unacknowledged log entries sent to a follower. While this field has its default
+                        value, the node chooses a size that fits its memory limit.
                       default: 16Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1253,6 +1264,7 @@ spec:
                       type: string
                       description: >-
                         Maximum size of a shard's uncommitted log entries. Further writes are rejected as overloaded.
+                        While this field has its default value, the node chooses a size that fits its memory limit.
                       default: 64Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1288,7 +1300,9 @@ spec:
                           message: must be between 64Ki and 64Gi
                     storeCacheSize:
                       type: string
-                      description: Size of the RocksDB block cache.
+                      description: >-
+                        Size of the RocksDB block cache. While this field has its default value, the node chooses a size
+                        that fits its memory limit.
                       default: 128Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1297,7 +1311,9 @@ spec:
                           message: must be between 1Mi and 1Ti
                     memtableSize:
                       type: string
-                      description: Memory budget for the RocksDB memtables of shard state.
+                      description: >-
+                        Memory budget for the RocksDB memtables of shard state. While this field has its default value,
+                        the node chooses a size that fits its memory limit.
                       default: 32Mi
                       maxLength: 20
                       pattern: ^[0-9]+(Ki|Mi|Gi|Ti)?$
@@ -1348,8 +1364,8 @@ spec:
                 resources:
                   type: object
                   description: >-
-                    Compute resources of the node container. A node needs at least 512Mi of memory, and more if you
-                    increase cache sizes. A limit below the default request also lowers that request.
+                    Compute resources of the node container. A node needs at least 512Mi of memory, and sizes its
+                    caches from the limit. A limit below the default request also lowers that request.
                   default:
                     requests: { cpu: 250m, memory: 1Gi }
                   x-kubernetes-validations:

@@ -70,6 +70,8 @@ export function engineConfig({
       maxUncommittedEntriesSizeBytes: 64 * 1024 * 1024,
       maxInflightMsgs: 256,
       maxInflightBytes: 16 * 1024 * 1024,
+      maxWaitingBytes: 32 * 1024 * 1024,
+      logCacheBytes: 4 * 1024 * 1024,
     },
     ring: ring ?? { suspectAfterMs: 5_000, downAfterMs: 15_000, outAfterMs: 600_000, brakePercent: 34 },
     balancing: defaultBalancing,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { describeShare } from './memory-shares.ts';
 
 const kib = 2 ** 10;
 const mib = 2 ** 20;
@@ -107,14 +108,14 @@ export const chunkOptions = {
   },
   'chunks.tailCacheBytes': {
     kind: 'bytes',
-    default: 256 * mib,
+    derived: describeShare('chunks.tailCacheBytes'),
     min: mib,
     max: 64 * gib,
     help: 'Memory for caching chunk filters and indexes.',
   },
   'chunks.blockCacheBytes': {
     kind: 'bytes',
-    default: 64 * mib,
+    derived: describeShare('chunks.blockCacheBytes'),
     min: mib,
     max: 64 * gib,
     help:

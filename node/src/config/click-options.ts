@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { describeShare } from './memory-shares.ts';
 
 /** Options for click analytics. */
 export const clickOptions = {
@@ -33,7 +34,7 @@ export const clickOptions = {
   },
   'clicks.queueBytes': {
     kind: 'bytes',
-    default: 8 * 2 ** 20,
+    derived: describeShare('clicks.queueBytes'),
     min: 64 * 2 ** 10,
     max: 2 ** 30,
     help: 'Memory per redirect thread for visits that are waiting to be counted. Each visit takes as much memory as its request headers. Visits that do not fit are redirected but not counted.',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { describeShare } from './memory-shares.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -14,7 +15,7 @@ export const counterOptions = {
   },
   'counters.maxBytes': {
     kind: 'bytes',
-    default: 64 * mebibyte,
+    derived: describeShare('counters.maxBytes'),
     min: 64 * 1024,
     max: 1024 * mebibyte,
     help: 'Memory for uncommitted additions to series, per buffer. When it is full, further additions are rejected.',

@@ -33,6 +33,8 @@ export interface ConfigSources {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly file: ConfigFile | undefined;
+  /** The memory limit of the process's container, if it has one. */
+  readonly containerBytes?: number | undefined;
 }
 
 export type Loaded =
@@ -53,7 +55,11 @@ export function loadConfig(sources: ConfigSources): Loaded {
   ];
   const resolved = resolveOptions(options, layers);
   problems.push(...resolved.problems);
-  const normalized = normalize(resolved.values, new Set(problems.map((problem) => problem.option)));
+  const normalized = normalize(
+    resolved.values,
+    new Set(problems.map((problem) => problem.option)),
+    sources.containerBytes,
+  );
   problems.push(...normalized.problems);
   if (problems.length > 0) return { problems };
   const config: Config = nestValues(normalized.values);

@@ -67,6 +67,15 @@ export const nodeOptions = {
       'Accept IPv6 connections on 0.0.0.0 listeners if the host has IPv6, and bind 127.0.0.1 listeners to ::1 if it ' +
       'has no IPv4. The operator enables this for its pods.',
   },
+  'node.memoryBytes': {
+    kind: 'bytes',
+    derived: 'the container’s memory limit, if any',
+    min: 64 * 2 ** 20,
+    max: 2 ** 50,
+    help:
+      'Memory limit, from which the node sizes its heaps, caches and queues. Near the limit, it rejects requests as ' +
+      'overloaded. A lower limit of the container takes precedence.',
+  },
   'node.weight': {
     kind: 'int',
     default: 100,

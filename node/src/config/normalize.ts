@@ -14,6 +14,7 @@ import { isSameObjectStore } from '@shortlink/common/object-store-url.ts';
 import type { OptionProblem } from '@shortlink/common/options.ts';
 import { parseNamedAddress } from './addresses.ts';
 import type { NamedAddress } from './addresses.ts';
+import { budgetOptions } from './memory-budget.ts';
 import type { FlatConfig, RawConfig } from './options.ts';
 
 export interface Normalized {
@@ -68,11 +69,19 @@ const crossChecks: readonly CrossCheck[] = [
 /**
  * Fills in derived options and runs the cross-option checks.
  * @param bad the options that have already been reported as invalid
+ * @param containerBytes the memory limit of the process's container, if it has one
  */
-export function normalize(raw: RawConfig, bad: ReadonlySet<string>): Normalized {
+export function normalize(raw: RawConfig, bad: ReadonlySet<string>, containerBytes?: number): Normalized {
   const applicable = crossChecks.filter((check) => !check.reads.some((name) => bad.has(name)));
   return {
-    values: { ...raw, ...listening(raw), ...advertised(raw), ...hotLimit(raw), ...eraseWithin(raw) },
+    values: {
+      ...raw,
+      ...listening(raw),
+      ...advertised(raw),
+      ...hotLimit(raw),
+      ...eraseWithin(raw),
+      ...budgetOptions(raw, containerBytes),
+    },
     problems: applicable.flatMap((check) => check.run(raw)),
   };
 }
@@ -188,7 +197,7 @@ function livenessProblems(raw: RawConfig): OptionProblem[] {
 }
 
 function flowProblems(raw: RawConfig): OptionProblem[] {
-  if (raw['raft.maxUncommittedBytes'] >= raw['raft.maxInflightBytes']) return [];
+  if ((raw['raft.maxUncommittedBytes'] ?? Infinity) >= (raw['raft.maxInflightBytes'] ?? 0)) return [];
   const message = 'must be at least raft.maxInflightBytes';
   return [{ option: 'raft.maxUncommittedBytes', source: undefined, message }];
 }

@@ -12,6 +12,7 @@ import { counterOptions } from './counter-options.ts';
 import { eventOptions } from './event-options.ts';
 import { linkOptions } from './link-options.ts';
 import { liveOptions } from './live-options.ts';
+import { describeShare } from './memory-shares.ts';
 import { nodeOptions } from './node-options.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 import { oidcOptions } from './oidc-options.ts';
@@ -282,14 +283,14 @@ export const options = {
   },
   'rocksdb.cacheBytes': {
     kind: 'bytes',
-    default: 128 * mib,
+    derived: describeShare('rocksdb.cacheBytes'),
     min: mib,
     max: 1024 * gib,
     help: 'RocksDB block cache size, capped at 4095MiB.',
   },
   'rocksdb.memtableBytes': {
     kind: 'bytes',
-    default: 32 * mib,
+    derived: describeShare('rocksdb.memtableBytes'),
     min: mib,
     max: 4 * gib,
     help:

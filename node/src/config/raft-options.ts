@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { describeShare } from './memory-shares.ts';
 
 const kib = 2 ** 10;
 const mib = 2 ** 20;
@@ -43,14 +44,14 @@ export const raftOptions = {
   },
   'raft.maxInflightBytes': {
     kind: 'bytes',
-    default: 16 * mib,
+    derived: describeShare('raft.maxInflightBytes'),
     min: limits.proposalMaxBytes,
     max: gib,
     help: 'Maximum unacknowledged log bytes in flight to each follower.',
   },
   'raft.maxUncommittedBytes': {
     kind: 'bytes',
-    default: 64 * mib,
+    derived: describeShare('raft.maxUncommittedBytes'),
     min: limits.proposalMaxBytes,
     max: 4 * gib,
     help: 'Maximum uncommitted log bytes per shard. Further writes are rejected as overloaded.',

@@ -2,8 +2,8 @@
 import { domainLimits } from '@shortlink/common/domains.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
 import { checkAddressRange, checkListenAddress, checkReachableAddress } from './addresses.ts';
+import { describeShare } from './memory-shares.ts';
 
-const mib = 2 ** 20;
 const gib = 2 ** 30;
 const minuteMs = 60_000;
 
@@ -40,7 +40,7 @@ export const redirectOptions = {
   'redirect.threads': { kind: 'int', default: 1, min: 1, max: 64, help: 'Worker threads that serve redirects.' },
   'redirect.cacheBytes': {
     kind: 'bytes',
-    default: 64 * mib,
+    derived: describeShare('redirect.cacheBytes'),
     min: 0,
     max: 16 * gib,
     help:

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskCacheFiles } from '../adapters/chunk-files/disk-cache-files.ts';
 import { GrpcFixture } from '../adapters/peers/testing/grpc-fixture.ts';
@@ -14,6 +15,7 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import { fitToComponents } from '../config/component-limits.ts';
+import { memorySizes } from '../config/memory-budget.ts';
 import { options } from '../config/options.ts';
 import type { Config, FlatConfig } from '../config/options.ts';
 import { dueJob } from '../core/backup/backup-policy.ts';
@@ -43,7 +45,9 @@ import { chunkWorkSettings } from './chunk/chunk-settings.ts';
 import { engineConfig } from './engine/engine-settings.ts';
 import { openKv } from './engine/open-kv.ts';
 import { shortageOf } from './shared/disk-shortage.ts';
+import { heapSizesOf } from './shared/heap-sizes.ts';
 import { measureLimits } from './shared/measure-limits.ts';
+import { newRequestMemory } from './shared/memory-watch.ts';
 import { configWith } from './testing/config.ts';
 import { countClick, keepExpiredLink, recordSignIn } from './testing/service-limits.ts';
 
@@ -142,6 +146,16 @@ const components: Readonly<Record<string, Component>> = {
       await expect
         .poll(async () => (await cache.read('a', 0, 4))?.toString())
         .toBe(expected && utf8(expected).toString());
+    },
+  },
+  'the memory budget': {
+    takes: ['node.memoryBytes'],
+    use: async (config) => {
+      const release = newRequestMemory(config)?.reserve('write', limits.httpBodyMaxBytes);
+      expect(release).toBeDefined();
+      const { youngMib } = heapSizesOf('engine', memorySizes(config));
+      const worker = new Worker('', { eval: true, resourceLimits: { maxYoungGenerationSizeMb: youngMib } });
+      expect(await once(worker, 'exit')).toEqual([0]);
     },
   },
   'the search index': {

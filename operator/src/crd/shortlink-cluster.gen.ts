@@ -92,8 +92,8 @@ export interface ShortLinkClusterSpec {
   /** Minimum severity of the messages that nodes log. */
   readonly logLevel: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   /**
-   * Compute resources of the node container. A node needs at least 512Mi of memory, and more if you increase cache
-   * sizes. A limit below the default request also lowers that request.
+   * Compute resources of the node container. A node needs at least 512Mi of memory, and sizes its caches from the
+   * limit. A limit below the default request also lowers that request.
    */
   readonly resources: ResourcesSpec;
   /**
@@ -413,9 +413,15 @@ export interface ChunksSpec {
    * capacity for writes.
    */
   readonly bandwidth: string;
-  /** Size of the memory cache for chunk filters and indexes. */
+  /**
+   * Size of the memory cache for chunk filters and indexes. While this field has its default value, the node chooses a
+   * size that fits its memory limit.
+   */
   readonly tailCacheSize: string;
-  /** Size of the memory cache for recently read chunk blocks. */
+  /**
+   * Size of the memory cache for recently read chunk blocks. While this field has its default value, the node chooses a
+   * size that fits its memory limit.
+   */
   readonly blockCacheSize: string;
   /** Size of the disk cache for chunks that have no local copy. 0 disables the cache. */
   readonly diskCacheSize: string;
@@ -529,7 +535,7 @@ export interface ClicksSpec {
   readonly maxFlushInterval: string;
   /**
    * Memory per redirect thread for visits that wait to be counted. Visits that do not fit are redirected but not
-   * counted.
+   * counted. While this field has its default value, the node chooses a size that fits its memory limit.
    */
   readonly queueSize: string;
 }
@@ -589,7 +595,10 @@ export interface RedirectSpec {
   readonly maxAgeSeconds: number;
   /** Number of redirect threads per node. */
   readonly threads: number;
-  /** Size of each thread's link cache. A link uses about 140 bytes. 0 disables the cache. */
+  /**
+   * Size of each thread's link cache. A link uses about 140 bytes. 0 disables the cache. While this field has its
+   * default value, the node chooses a size that fits its memory limit.
+   */
   readonly cacheSize: string;
   /**
    * Whether nodes serve redirects from memory while they hold a read lease. Disable this if machines can be suspended
@@ -636,9 +645,15 @@ export interface LimitsSpec {
   readonly minFreeSize: string;
   /** Maximum clock skew. A leader steps down if its clock differs from a majority of nodes by more than this. */
   readonly clockMaxJump: string;
-  /** Maximum size of unacknowledged log entries sent to a follower. */
+  /**
+   * Maximum size of unacknowledged log entries sent to a follower. While this field has its default value, the node
+   * chooses a size that fits its memory limit.
+   */
   readonly maxInflightSize: string;
-  /** Maximum size of a shard's uncommitted log entries. Further writes are rejected as overloaded. */
+  /**
+   * Maximum size of a shard's uncommitted log entries. Further writes are rejected as overloaded. While this field has
+   * its default value, the node chooses a size that fits its memory limit.
+   */
   readonly maxUncommittedSize: string;
   /** Number of applied log entries that are kept for slow followers. */
   readonly logEntries: number;
@@ -649,9 +664,15 @@ export interface LimitsSpec {
   readonly logSize: string;
   /** Maximum total rate at which a node sends snapshots, in bytes per second. */
   readonly snapshotBandwidth: string;
-  /** Size of the RocksDB block cache. */
+  /**
+   * Size of the RocksDB block cache. While this field has its default value, the node chooses a size that fits its
+   * memory limit.
+   */
   readonly storeCacheSize: string;
-  /** Memory budget for the RocksDB memtables of shard state. */
+  /**
+   * Memory budget for the RocksDB memtables of shard state. While this field has its default value, the node chooses a
+   * size that fits its memory limit.
+   */
   readonly memtableSize: string;
 }
 
@@ -667,7 +688,7 @@ export interface ShutdownSpec {
 }
 
 /**
- * Compute resources of the node container. A node needs at least 512Mi of memory, and more if you increase cache sizes.
+ * Compute resources of the node container. A node needs at least 512Mi of memory, and sizes its caches from the limit.
  * A limit below the default request also lowers that request.
  */
 export interface ResourcesSpec {

@@ -95,7 +95,7 @@ function defaultSpec(cluster: ClusterInput): Fields {
     containers: [
       {
         name: nodeContainer,
-        env: [dualStackVariable, machineVariable],
+        env: [dualStackVariable, machineVariable, ...memoryVariables(pod)],
         resources: pod.resources,
         securityContext: restricted,
         startupProbe: {
@@ -221,6 +221,16 @@ const machineVariable = {
   name: environmentName(environmentPrefix, 'node.machine'),
   valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } },
 };
+
+/**
+ * Passes the memory limit to the node, which cannot read it from its cgroup in a sandboxed runtime. Without a limit,
+ * Kubernetes would substitute the memory of the whole machine. Releases before 0.5 ignore the variable.
+ */
+function memoryVariables({ resources: { limits } }: PodInput): readonly Fields[] {
+  if (!isFields(limits) || limits['memory'] === undefined) return [];
+  const resourceFieldRef = { resource: 'limits.memory', divisor: '1' };
+  return [{ name: environmentName(environmentPrefix, 'node.memoryBytes'), valueFrom: { resourceFieldRef } }];
+}
 
 function identityFlags(cluster: ClusterInput): readonly string[] {
   return [

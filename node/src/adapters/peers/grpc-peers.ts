@@ -52,6 +52,8 @@ export interface GrpcPeersOptions {
   readonly tls?: PeerCertificates | undefined;
   /** The combined rate limit for all snapshots that this node sends. */
   readonly snapshotBytesPerSecond: number;
+  /** The number of snapshots that may arrive at once; 8 by default. */
+  readonly maxSnapshots?: number;
   /** Raft messages to a peer are dropped while more than this many bytes are queued for it. */
   readonly queueMaxBytes: number;
   readonly handler: PeerHandler;
@@ -102,7 +104,7 @@ class GrpcTransport implements Peers {
       observer,
     });
     const acceptor = new Acceptor({ self, links: this.#links, clock, timers, observer });
-    const receiver = new SnapshotReceiver({ self, handler, timers, observer });
+    const receiver = new SnapshotReceiver({ self, handler, timers, observer, maxReceiving: options.maxSnapshots ?? 8 });
     this.#server.addService(
       { ...serviceDefinition(Peer), exchange: exchangeMethod },
       {

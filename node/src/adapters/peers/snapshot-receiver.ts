@@ -17,9 +17,9 @@ import type { PeersObserver } from './peers-observer.ts';
  * needed to send one part at the lowest rate limit.
  */
 const stallTimeoutMs = 120_000;
-const maxReceiving = 8;
 
 export interface SnapshotReceiverOptions {
+  readonly maxReceiving: number;
   readonly self: Self;
   readonly handler: PeerHandler;
   readonly timers: Timers;
@@ -38,6 +38,7 @@ export class SnapshotReceiver {
 
   /** Handles the `SendSnapshot` RPC. */
   receive(call: ServerReadableStream<SnapshotChunk, SnapshotDone>, done: Done): void {
+    const { maxReceiving } = this.#options;
     if (this.#receiving >= maxReceiving) {
       done({ code: status.RESOURCE_EXHAUSTED, details: `already receiving ${maxReceiving} snapshots` });
       return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads a node's configuration for CLI commands, and reports its errors and warnings.
 import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { flagProblem } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -36,7 +37,13 @@ export function readNodeFlags<T extends OptionTable & { readonly config: typeof 
   const file = raw.get('config');
   const rest = given.filter(([name]) => !raw.has(name)).flatMap(([name, value]) => flagsOf(name, value));
   const sources = { argv: rest, env: io.env, file: readConfigFile(typeof file === 'string' ? file : undefined) };
-  return { flags: resolved.values, config: configOrThrow(sources, io) };
+  return { flags: resolved.values, config: configOrThrow({ ...sources, containerBytes: containerBytes() }, io) };
+}
+
+/** Without a limit, Node.js returns 0 or a number that exceeds the machine's memory. */
+function containerBytes(): number | undefined {
+  const bytes = process.constrainedMemory();
+  return bytes > 0 && bytes <= totalmem() ? bytes : undefined;
 }
 
 /**

@@ -9,4 +9,8 @@ export interface RaftSettings {
   readonly maxUncommittedEntriesSizeBytes: number;
   readonly maxInflightMsgs: number;
   readonly maxInflightBytes: number;
+  /** The size limit for the writes that wait to be proposed. */
+  readonly maxWaitingBytes?: number;
+  /** The memory for the newest log entries. */
+  readonly logCacheBytes?: number;
 }

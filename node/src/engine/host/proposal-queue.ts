@@ -22,7 +22,7 @@ export type Releases = Pick<ReplicaLeases, 'changes' | 'hasChanges' | 'isChangin
 
 /** Limits on the number and size of queued requests. Further requests are immediately rejected as `overloaded`. */
 const maxWaitingRequests = 20_000;
-const maxWaitingBytes = 32 * 1024 * 1024;
+const defaultMaxWaitingBytes = 32 * 1024 * 1024;
 /** Low-priority requests are rejected at this fraction of the limits. */
 const lowPriorityShare = 1 / 8;
 /** The requests of one turn are batched into log entries of about this size. */
@@ -36,9 +36,14 @@ export class ProposalQueue {
   #waiting: WriteRequest[] = [];
   #waitingBytes = 0;
   readonly #pendingByIndex = new Map<number, PendingEntry>();
+  readonly #maxWaitingBytes: number;
+
+  constructor(maxWaitingBytes: number = defaultMaxWaitingBytes) {
+    this.#maxWaitingBytes = maxWaitingBytes;
+  }
 
   add(request: WriteRequest, isLowPriority?: (payload: Uint8Array) => boolean): void {
-    const load = Math.max(this.#waiting.length / maxWaitingRequests, this.#waitingBytes / maxWaitingBytes);
+    const load = Math.max(this.#waiting.length / maxWaitingRequests, this.#waitingBytes / this.#maxWaitingBytes);
     if (load >= 1 || (load >= lowPriorityShare && isLowPriority?.(request.payload) === true)) {
       request.respond('overloaded', errorPayload('too many writes are queued for this shard; retry with backoff'));
       return;

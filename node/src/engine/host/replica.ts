@@ -109,15 +109,16 @@ export class Replica {
     this.#options = options;
     this.key = options.key;
     this.machine = options.openMachine();
-    this.log = new GroupLog(options.kv, options.key, {
+    const maker = {
       appliedIndex: this.machine.appliedIndex,
       confState: (): ConfState => this.machine.confState,
       snapshot: (): Snapshot | SnapshotTemporarilyUnavailable => this.#offerSnapshot(),
-    });
+    };
+    this.log = new GroupLog(options.kv, options.key, maker, options.settings.logCacheBytes);
     this.#checkRecovered();
     const salt = options.random(0x7fff_ffff);
     this.reads = new ReadTracker(options.key.replicaId, salt);
-    this.proposals = new ProposalQueue();
+    this.proposals = new ProposalQueue(options.settings.maxWaitingBytes);
     this.meter = new LoadMeter(options.loadWindowMs);
     this.raw = new RawNode({
       id: options.key.replicaId,

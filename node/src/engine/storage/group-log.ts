@@ -25,7 +25,7 @@ import {
 import type { Truncation } from './log-codec.ts';
 
 /** The cache size for the newest entries, so that replication normally never reads the log from disk. */
-const cacheMaxBytes = 4 * 1024 * 1024;
+const defaultCacheMaxBytes = 4 * 1024 * 1024;
 /** The memory overhead of a cached entry: three objects and, on a follower, the rest of the message that carried it. */
 const cachedEntryBytes = 512;
 const readPageRows = 256;
@@ -75,10 +75,12 @@ export class GroupLog implements Storage {
   /** Consecutive entries, ending at `#lastIndex`. */
   #cache: Entry[] = [];
   #cacheBytes = 0;
+  readonly #cacheMaxBytes: number;
   readonly #bytes = new LogBytes();
 
   /** @throws DecodeError if the stored log is damaged, in which case the replica must not start. */
-  constructor(kv: KvEngine, replica: ReplicaKey, maker: SnapshotMaker) {
+  constructor(kv: KvEngine, replica: ReplicaKey, maker: SnapshotMaker, cacheMaxBytes: number = defaultCacheMaxBytes) {
+    this.#cacheMaxBytes = cacheMaxBytes;
     this.#kv = kv;
     this.#replica = replica;
     this.#maker = maker;
@@ -280,11 +282,11 @@ export class GroupLog implements Storage {
   }
 
   #evict(): void {
-    if (this.#cacheBytes <= cacheMaxBytes) return;
+    if (this.#cacheBytes <= this.#cacheMaxBytes) return;
     let drop = 0;
     let bytes = this.#cacheBytes;
     // Evict half of the cache at once, to amortize the cost of shifting the array.
-    while (bytes > cacheMaxBytes / 2 && drop < this.#cache.length - 1)
+    while (bytes > this.#cacheMaxBytes / 2 && drop < this.#cache.length - 1)
       bytes -= cachedBytes(defined(this.#cache[drop++], 'cached entry'));
     this.#dropFromCache(drop);
   }

@@ -12,6 +12,10 @@ export interface GrpcLimits {
   readonly streamMaxMessages: number;
   /** Memory per stream, for its pending requests and the responses that the client has not received yet. */
   readonly streamMaxBytes: number;
+  /** The memory that all pipelined streams share. */
+  readonly pipelinesMaxBytes: number;
+  /** The total size of the events that wait for slow room subscribers. */
+  readonly outputMaxBytes?: number;
   /** Concurrent `Watch` calls to the health service. */
   readonly maxWatchers: number;
   /** Link and key watches per stream. */
@@ -36,6 +40,7 @@ export const defaultGrpcLimits: GrpcLimits = {
   callsPerConnectionMax: 1000,
   streamMaxMessages: 1024,
   streamMaxBytes: 16 * 1024 * 1024,
+  pipelinesMaxBytes: Number.POSITIVE_INFINITY,
   maxWatchers: 1000,
   watchesPerStreamMax: 1000,
   watchedMaxBytes: limits.httpBodyMaxBytes + envelopeMaxBytes,

@@ -44,6 +44,7 @@ import type { Authenticator } from '../auth/authenticator.ts';
 import { waitUntilQuiet } from '../shared/late-clients.ts';
 import { boundAddress, handshakeTimeoutMs, listen, openConnections } from '../shared/listen.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
+import type { RequestMemory } from '../shared/request-memory.ts';
 import { adminHandlers } from './admin-handlers.ts';
 import { auditedCall } from './audited-calls.ts';
 import { authorization } from './authorization.ts';
@@ -66,6 +67,7 @@ import { seriesHandlers } from './series-handlers.ts';
 import { streamsHandlers } from './streams-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
 import { watchHandlers } from './watch-handlers.ts';
+import { withinMemory } from './within-memory.ts';
 import { writeAhead } from './write-ahead.ts';
 
 export interface GrpcServerOptions {
@@ -97,6 +99,8 @@ export interface GrpcServerOptions {
   readonly isReady: () => boolean;
   /** Enables TLS. With `requestCert` and `ca`, clients may authenticate with a certificate. */
   readonly tls?: TlsOptions | undefined;
+  /** Undefined if the node has no memory limit. */
+  readonly memory?: RequestMemory | undefined;
   readonly limits?: Partial<GrpcLimits> | undefined;
   /** Called with unexpected errors, for which the client receives INTERNAL. */
   readonly onError: (error: unknown) => void;
@@ -269,9 +273,12 @@ function guardedCalls(options: GrpcServerOptions): ServerInterceptor {
   const guard = authorization(options.authenticator, (service) => (scopes.has(service) ? scopes.get(service) : 'api'));
   return (method, call) => {
     const { path } = method;
-    const isAdmin = scopes.get(path.slice(1, path.lastIndexOf('/'))) === 'admin';
+    const service = path.slice(1, path.lastIndexOf('/'));
     const inner = method.responseStream ? writeAhead(call) : call;
-    return guard(method, isAdmin ? auditedCall(options, path, inner) : inner);
+    if (scopes.get(service) === 'admin') return guard(method, auditedCall(options, path, inner));
+    // Like admin calls, health checks must work under overload.
+    const { memory } = options;
+    return guard(method, memory === undefined || scopes.has(service) ? inner : withinMemory(memory, method, inner));
   };
 }
 

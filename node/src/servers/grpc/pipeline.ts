@@ -193,8 +193,9 @@ class PipelineStream<Request extends { readonly requestId: bigint }, Outcome> im
 
   /** Returns whether the stream has reached this fraction of either limit. */
   #isFull(share: number): boolean {
-    const { streamMaxMessages, streamMaxBytes } = this.#context.limits;
-    return this.#open.size + this.#unsent >= streamMaxMessages * share || this.#heldBytes >= streamMaxBytes * share;
+    const { limits, openStreams } = this.#context;
+    const maxBytes = Math.min(limits.streamMaxBytes, limits.pipelinesMaxBytes / openStreams.size);
+    return this.#open.size + this.#unsent >= limits.streamMaxMessages * share || this.#heldBytes >= maxBytes * share;
   }
 
   #pause(): void {

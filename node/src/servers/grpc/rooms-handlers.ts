@@ -29,7 +29,7 @@ type Call = ServerWritableStream<Buffer, Buffer>;
 
 export function roomsHandlers(context: GrpcContext, rooms: Rooms): RawHandlers<typeof RoomService> {
   const { method } = RoomService;
-  const budget = { bytes: 0, observer: roomsObserver(context.metrics) };
+  const budget = { bytes: 0, maxBytes: context.limits.outputMaxBytes, observer: roomsObserver(context.metrics) };
   return {
     publish: unary(context, method.publish, async ({ messages }) => {
       // Copy the data, because it is a view that would keep the whole request in memory while the message is queued.

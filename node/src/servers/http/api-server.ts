@@ -21,6 +21,7 @@ import { HttpListener } from '../shared/http-listener.ts';
 import { serveReady } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
+import type { RequestMemory } from '../shared/request-memory.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { audited, isAudited } from './audited-requests.ts';
 import { HttpError, problemResponse } from './error-body.ts';
@@ -49,6 +50,8 @@ export interface ApiServerOptions extends ApiServices, HostPolicy {
   /** Enables TLS. With `requestCert` and `ca`, clients may authenticate with a certificate. */
   readonly tls?: TlsOptions | undefined;
   readonly removal?: RemovalWatch | undefined;
+  /** Undefined if the node has no memory limit. */
+  readonly memory?: RequestMemory | undefined;
   /** Called with unexpected errors; the client receives a 500. */
   readonly onError: (error: unknown) => void;
 }
@@ -108,7 +111,7 @@ export class ApiServer {
     if (cors !== undefined) for (const [name, value] of Object.entries(cors)) response.setHeader(name, value);
     let result: ApiResponse;
     try {
-      result = await this.#respond(message, cors !== undefined);
+      result = await this.#respond(message, response, cors !== undefined);
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       const { body, ...head } = problemResponse(error);
@@ -121,7 +124,7 @@ export class ApiServer {
   }
 
   /** `isPage` is true if the request comes from an origin that CORS allows. */
-  async #respond(message: IncomingMessage, isPage: boolean): Promise<ApiResponse> {
+  async #respond(message: IncomingMessage, response: ServerResponse, isPage: boolean): Promise<ApiResponse> {
     if (isPage && message.method === 'OPTIONS')
       return { status: 204, headers: preflightHeaders(methods, message.headers) };
     const { path, query } = requestTarget(message.url ?? '/');
@@ -138,7 +141,7 @@ export class ApiServer {
       isPage || skipsPreflight,
     );
     const credentials = { authorization, hasClientCertificate, team, session: sessionTokenOf(message.headers) };
-    const { authenticator, singleSignOn, timeoutMs, acks, links } = this.#options;
+    const { authenticator, singleSignOn, timeoutMs, acks, links, memory } = this.#options;
     const authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
     const request = {
       id,
@@ -150,11 +153,12 @@ export class ApiServer {
       timeoutMs,
       acks,
       routingHint: links.routingHint(),
+      reserveMemory: () => memory?.reserveHttp(id, message, response),
     };
     const run = (describeChange: DescribeChange): Promise<ApiResponse> => {
-      const response = invoke(request, this.#handlers[id as keyof typeof operations], describeChange);
+      const result = invoke(request, this.#handlers[id as keyof typeof operations], describeChange);
       // The steps of a sign-in wait for the identity provider, and explain their own timeouts.
-      return operation.response.status === 303 ? response : withDeadline(response, timeoutMs);
+      return operation.response.status === 303 ? result : withDeadline(result, timeoutMs);
     };
     if (!isAudited(id, operation)) return run(() => undefined);
     return audited(this.#options.events, { operation, path, principal: () => authentication.principal }, run);

@@ -29,6 +29,8 @@ export interface ApiRequest extends RouteMatch {
   readonly timeoutMs: number;
   readonly acks: Acks;
   readonly routingHint: string | undefined;
+  /** @throws ServiceError overloaded */
+  readonly reserveMemory: () => void;
 }
 
 export interface ApiResponse {
@@ -50,6 +52,7 @@ export async function invoke(
   const isPublic = operation.access === 'public';
   if (!isPublic) await authentication.load();
   const admitted = admit(request);
+  request.reserveMemory();
   const body = operation.body && (await readJsonBody(message));
   // Authenticate again, because the token may have been revoked while the body was arriving.
   if (body !== undefined && !isPublic) await authentication.load();

@@ -19,6 +19,8 @@ export interface LiveRequest {
 
 /** A path or path prefix on the live port. */
 export interface LiveRoute {
+  /** Returns true if a GET with this query reads stored data and then ends, instead of waiting for changes. */
+  readonly isFiniteRead?: (query: string) => boolean;
   readonly owns: (path: string) => boolean;
   readonly methods: readonly string[];
   /** True for the routes of release 0.2, which accept any Host header unless `auth.strictHostCheck` is set. */

@@ -20,6 +20,7 @@ import { HttpListener } from '../shared/http-listener.ts';
 import { serveReady } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
+import type { RequestMemory } from '../shared/request-memory.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { browserCredentials, chargeAll, checkAny, loadWhileOpen, TemporaryAuthError } from './browser-credentials.ts';
 import { respondWithRetry, isEventSource } from './event-source.ts';
@@ -36,6 +37,8 @@ export interface LiveServerOptions extends HostPolicy {
   readonly idleTimeoutMs: number;
   readonly tls?: TlsOptions | undefined;
   readonly removal?: RemovalWatch | undefined;
+  /** Undefined if the node has no memory limit. */
+  readonly memory?: RequestMemory | undefined;
   /** Called with unexpected errors. */
   readonly onError: (error: unknown) => void;
 }
@@ -115,7 +118,7 @@ export class LiveServer {
     } catch (error) {
       if (!(error instanceof ServiceError) && !(error instanceof HttpError)) onError(error);
       if (response.headersSent) response.destroy();
-      else if (error instanceof TemporaryAuthError && isEventSource(message))
+      else if (isTemporary(error) && isEventSource(message))
         respondWithRetry(response, { reason: error.message, retryMs: endedRetryMs });
       else await this.#sendProblem(message, response, error);
     }
@@ -123,7 +126,8 @@ export class LiveServer {
 
   async #dispatch(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const { path, query } = requestTarget(message.url ?? '/');
-    const route = this.#options.routes.find(({ owns }) => owns(path));
+    const { routes, memory } = this.#options;
+    const route = routes.find(({ owns }) => owns(path));
     if (route === undefined)
       throw new HttpError(
         'noSuchResource',
@@ -156,6 +160,8 @@ export class LiveServer {
       ? contentEncodingProblem(message.headers['content-encoding'])
       : undefined;
     if (problem !== undefined) throw new HttpError('unsupportedMediaType', problem, { 'accept-encoding': 'identity' });
+    if (method === 'GET' && route.isFiniteRead?.(query) !== true) memory?.checkSpare();
+    else memory?.reserveHttp(`${method} ${routes.indexOf(route)}`, message, response);
     await route.handle({ message, response, path, query, demand, isAllowed: () => succeeds(check) });
   }
 
@@ -168,6 +174,10 @@ export class LiveServer {
     response.writeHead(status, { ...length, ...headers });
     await endResponse(message, response, text, this.#draining.signal);
   }
+}
+
+function isTemporary(error: unknown): error is Error {
+  return error instanceof TemporaryAuthError || (error instanceof ServiceError && error.kind === 'overloaded');
 }
 
 function succeeds(check: () => unknown): boolean {

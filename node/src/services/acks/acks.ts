@@ -24,7 +24,7 @@ import type { Append, StreamService } from '../streams/streams.ts';
  * write was committed before it tries another node.
  */
 const waitMaxMs = 3000;
-const queueMaxBytes = 16 * 1024 * 1024;
+const defaultQueueMaxBytes = 16 * 1024 * 1024;
 /** The overhead counted for each queued append, in addition to the size of its messages. */
 const appendOverheadBytes = 2048;
 
@@ -40,9 +40,11 @@ export interface BackgroundAppend extends MutationOptions {
 export class Acks {
   readonly #dependencies: ServiceDependencies;
   readonly #streams: StreamService;
+  readonly #queueMaxBytes: number;
   #queuedBytes = 0;
 
-  constructor(dependencies: ServiceDependencies, streams: StreamService) {
+  constructor(dependencies: ServiceDependencies, streams: StreamService, queueMaxBytes: number = defaultQueueMaxBytes) {
+    this.#queueMaxBytes = queueMaxBytes;
     this.#dependencies = dependencies;
     this.#streams = streams;
   }
@@ -75,7 +77,7 @@ export class Acks {
     if (closes || onlyCreates || [expected, order, fence, producer].some((condition) => condition !== undefined))
       throw invalidAck('cannot be none for an append that has a condition or a producer, or closes the stream');
     const bytes = appendCommand(this.#dependencies, name, append).messages.length + appendOverheadBytes;
-    if (this.#queuedBytes + bytes > queueMaxBytes)
+    if (this.#queuedBytes + bytes > this.#queueMaxBytes)
       throw new ServiceError('overloaded', 'too many unacknowledged appends are in progress; retry with backoff');
     this.#queuedBytes += bytes;
     void this.#streams

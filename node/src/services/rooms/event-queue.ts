@@ -2,11 +2,7 @@
 import type { RoomEvent, RoomsObserver } from '../../ports/rooms.ts';
 
 const queueMaxBytes = 4 * 1024 * 1024;
-/**
- * The total size limit for all queues of a server. While the total exceeds this limit, each queue may hold only
- * `crowdedQueueMaxBytes`.
- */
-const sharedMaxBytes = 128 * 1024 * 1024;
+const defaultSharedMaxBytes = 128 * 1024 * 1024;
 const crowdedQueueMaxBytes = 16 * 1024;
 const batchBytes = 64 * 1024;
 
@@ -18,6 +14,8 @@ export function sizeOfEvent(event: RoomEvent): number {
 /** The memory budget that all queues of a server share. */
 export interface QueueBudget {
   bytes: number;
+  /** While `bytes` exceeds this limit, each queue may hold only `crowdedQueueMaxBytes`. */
+  readonly maxBytes?: number | undefined;
   readonly observer: Pick<RoomsObserver, 'countInterruptions'>;
 }
 
@@ -40,7 +38,8 @@ export class EventQueue {
   push(event: RoomEvent): void {
     if (this.#isClosed) return;
     if ('isComplete' in event) this.#isComplete = event.isComplete;
-    if (this.#bytes >= (this.#budget.bytes > sharedMaxBytes ? crowdedQueueMaxBytes : queueMaxBytes)) this.#overflow();
+    const { bytes, maxBytes = defaultSharedMaxBytes } = this.#budget;
+    if (this.#bytes >= (bytes > maxBytes ? crowdedQueueMaxBytes : queueMaxBytes)) this.#overflow();
     this.#append(event);
     this.#wake?.();
   }

@@ -6,6 +6,7 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { heapCacheBytes } from '../../config/component-limits.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import { respAddresses } from '../../config/resp-options.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
 import { connectionCommands } from '../../servers/resp/connection-commands.ts';
@@ -46,7 +47,7 @@ function startCaches(): CacheNode {
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),
-    capacityBytes: heapCacheBytes(measureLimits().heapBytes),
+    capacityBytes: Math.min(heapCacheBytes(measureLimits().heapBytes), memorySizes(config).cachesBytes),
     onHandover: (cache, outcome) => {
       metrics.add('shortlink_node_cache_handovers_total', 1, { outcome });
       logger[outcome === 'complete' ? 'info' : 'warn']({ cache, outcome }, 'cache handover finished');
@@ -81,7 +82,7 @@ async function startResp(node: CacheNode): Promise<readonly RespServer[]> {
   };
   parts.defer(limitConnections({ max, pool, onRejected }));
   const servers: RespServer[] = [];
-  const outputBudget = new OutputBudget();
+  const outputBudget = new OutputBudget(memorySizes(config).outputBytes);
   for (const { isTls, address } of respAddresses(config.resp)) {
     const certificate = isTls ? access.tlsCertificate : access.certificate;
     assert(!isTls || certificate !== undefined, 'option validation guarantees that a TLS port has a certificate');

@@ -3,16 +3,21 @@
 // statistics. It has its own buffer, so a flood of visits neither delays the APIs nor displaces the series additions
 // that API clients send.
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
+import { Slots } from '../../adapters/system/slots.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { FileGeolocator } from '../../adapters/visitors/file-geolocator.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
+import type { CallOptions } from '../../ports/shards.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { ClickFolder } from '../../services/clicks/click-folder.ts';
 import { newClickReader } from '../../services/clicks/click-reader.ts';
+import type { ClickReader } from '../../services/clicks/click-reader.ts';
 import { ClickRecorder } from '../../services/clicks/click-recorder.ts';
 import { VisitorClassifier } from '../../services/visitors/visitors.ts';
 import { connectShards } from '../shared/connect-shards.ts';
@@ -32,6 +37,23 @@ const batchMaxVisits = 1000;
 const collectMs = 25;
 /** The time allowed for committing buffered clicks at shutdown. It counts against `shutdown.timeoutMs`. */
 const closeTimeoutMs = 2000;
+/** The segments and pages that one query holds at a time. */
+const queryBytes = 16 * 2 ** 20;
+
+/** Makes queries wait while the running ones fill their share of the memory. */
+function withinMemory(reader: ClickReader): ClickReader {
+  const slots = new Slots(Math.floor(memorySizes(config).clickQueryBytes / queryBytes));
+  const run = async <T>({ timeoutMs }: CallOptions, query: () => Promise<T>): Promise<T> => {
+    if (!(await slots.take(AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))))))
+      throw new ServiceError('overloaded', 'too many click statistics are being computed; retry with backoff');
+    return query().finally(() => slots.release());
+  };
+  return {
+    totals: async (series, options) => run(options, async () => reader.totals(series, options)),
+    sum: async (query, options) => run(options, async () => reader.sum(query, options)),
+    combinations: async (query, options) => run(options, async () => reader.combinations(query, options)),
+  };
+}
 
 /** Counts one batch, and returns the number of visits in it. */
 function countBatch(queue: VisitQueue, classifier: VisitorClassifier, recorder: ClickRecorder): number {
@@ -62,7 +84,7 @@ root.run(async () => {
   const tools = { shards, clock: systemClock, timers: systemTimers, random: new SystemRandom() };
   const recorder = new ClickRecorder({ ...tools, metrics, ...config.counters, ...config.clicks });
   const onError = (error: unknown): void => logger.error({ err: error }, 'failed to process click statistics');
-  serveCalls(newClickReader(tools), portChannel(root.data.queries), soon, onError);
+  serveCalls(withinMemory(newClickReader(tools)), portChannel(root.data.queries), soon, onError);
   // The clicks of a purged link stay in segments until their fold, which must leave enough time to erase them.
   const foldMs = Math.min(config.clicks.foldMs, config.streams.eraseWithinMs / 20);
   const folder = new ClickFolder({ ...tools, keepDays: config.clicks.keepDays, foldMs, onError });

@@ -18,7 +18,6 @@ import { portChannel, soon } from '../shared/port-channel.ts';
 import { WorkerThread } from '../shared/worker-thread.ts';
 import type { WorkerEvents } from '../shared/worker-thread.ts';
 
-const resourceLimits = { maxYoungGenerationSizeMb: 12 };
 const callLimit = { name: 'click statistics', maxPending: 256 };
 
 /** The main thread's handle on clicks-thread.ts. */
@@ -94,7 +93,7 @@ export class ClicksWorker {
     const data: ClicksThreadData = { ...this.#connect(), config: this.#config, visits: this.visits, queries };
     const transfer = [data.engine, data.coldTier, queries].filter((port) => port !== undefined);
     const url = new URL('clicks-thread.ts', import.meta.url);
-    this.#thread = new WorkerThread({ url, name: 'clicks', data, transfer, resourceLimits }, this.#events);
+    this.#thread = new WorkerThread({ url, name: 'clicks', data, transfer }, this.#events);
     if (this.#isShuttingDown) this.beginShutdown();
     return (this.#caller = connectCalls<ClickReader>(portChannel(port2), soon, callLimit));
   }

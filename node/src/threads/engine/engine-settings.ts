@@ -5,6 +5,7 @@ import { newestLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultRocksBudget } from '../../adapters/rocksdb/rocks-options.ts';
 import type { RocksBudget } from '../../adapters/rocksdb/rocks-options.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import { initialNodes } from '../../config/normalize.ts';
 import type { Config } from '../../config/options.ts';
 import type { EngineConfig } from '../../engine/contract/engine-config.ts';
@@ -16,6 +17,7 @@ const slowIntervalMs = 500;
 
 export function engineConfig(config: Config): EngineConfig {
   const { raft, shards, peer, redirect, api, grpc } = config;
+  const { queueBytes, logCacheBytes } = memorySizes(config);
   const ticks = (ms: number): number => Math.max(1, Math.ceil(ms / raft.tickMs));
   return {
     name: config.node.name,
@@ -41,6 +43,8 @@ export function engineConfig(config: Config): EngineConfig {
       maxUncommittedEntriesSizeBytes: raft.maxUncommittedBytes,
       maxInflightMsgs,
       maxInflightBytes: Math.max(raft.maxInflightBytes, maxSizePerMsgBytes),
+      maxWaitingBytes: queueBytes,
+      logCacheBytes,
     },
     ring: config.ring,
     balancing: config.balancing,

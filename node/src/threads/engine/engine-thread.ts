@@ -8,6 +8,7 @@ import { createGrpcPeers } from '../../adapters/peers/grpc-peers.ts';
 import type { GrpcPeers } from '../../adapters/peers/grpc-peers.ts';
 import { PeerCertificates } from '../../adapters/peers/peer-certificates.ts';
 import type { PeersObserver } from '../../adapters/peers/peers-observer.ts';
+import { flowControlWindowBytes } from '../../adapters/peers/server-window.ts';
 import { dataDirPaths, writeNodeIdFile } from '../../adapters/system/data-dir.ts';
 import { diskSpace, freeBytes } from '../../adapters/system/disk-space.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -15,6 +16,7 @@ import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { openTokenKey } from '../../adapters/system/token-key.ts';
 import { peerConnections } from '../../config/component-limits.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { regionOfNode } from '../../core/cluster/regions.ts';
 import { serveEngine } from '../../engine/client/engine-server.ts';
@@ -138,6 +140,7 @@ function newTransport(nodeId: string, open: OpenParts, observer: PeersObserver, 
     listen: config.peer.address,
     tls: peerCertificates(),
     snapshotBytesPerSecond: config.snapshot.bytesPerSecond,
+    maxSnapshots: Math.floor(memorySizes(config).snapshotBytes / flowControlWindowBytes),
     queueMaxBytes: 2 * config.raft.maxInflightBytes,
     handler: peerHandler(open),
     observer,

@@ -24,8 +24,6 @@ const hanging: EngineHealth = {
   ready: false,
   waitingFor: 'the stalled storage engine to respond',
 };
-/** Enough heap for about two seconds' worth of requests, entries and rows at full load. */
-const heapHeadroomMib = 128;
 
 /** The main thread's handle on the engine thread. */
 export class EngineWorker {
@@ -52,7 +50,6 @@ export class EngineWorker {
         url: new URL('engine-thread.ts', import.meta.url),
         name: 'engine',
         data,
-        heapHeadroomMib,
         onReport: (report) => this.#onReport(report),
       },
       { ...events, onMetrics },

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { localRooms, noRoomsObserver } from '../../services/rooms/testing/local-rooms.ts';
-import { RemoteRooms, serveRooms, unprocessedMaxBytes } from './rooms-bridge.ts';
+import { RemoteRooms, serveRooms } from './rooms-bridge.ts';
 import type { FromHub, ToHub } from './rooms-bridge.ts';
+
+const unprocessedMaxBytes = 32 * 1024 * 1024;
 
 function start() {
   const rooms = localRooms();
@@ -13,7 +15,7 @@ function start() {
       post: (batch) => (thread.isStalled ? void thread.held.push(...batch) : thread.receive(batch)),
       onBatch: (receive) => void (toHub = receive),
     },
-    { rooms, observer: noRoomsObserver, onError: (error) => expect.unreachable(String(error)) },
+    { rooms, observer: noRoomsObserver, unprocessedMaxBytes, onError: (error) => expect.unreachable(String(error)) },
   );
   const remote = new RemoteRooms({
     post: (batch) => toHub(structuredClone(batch)),

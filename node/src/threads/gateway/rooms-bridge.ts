@@ -34,7 +34,6 @@ export type FromHub =
   /** An event and all subscriptions that receive it, so that the event is copied between threads only once. */
   | { readonly type: 'event'; readonly ids: number[]; readonly event: RoomEvent };
 
-export const unprocessedMaxBytes = 32 * 1024 * 1024;
 /** The bytes that each recipient adds to an event's size. */
 const recipientBytes = 32;
 const callLimit = { name: 'room', maxPending: 50_000 };
@@ -47,6 +46,8 @@ interface RemoteSubscription {
 export interface RoomsServerOptions {
   readonly rooms: Rooms;
   readonly observer: RoomsObserver;
+  /** Subscriptions are interrupted while more than this waits for the other thread. */
+  readonly unprocessedMaxBytes: number;
   readonly onError: (error: unknown) => void;
 }
 
@@ -101,7 +102,7 @@ class RoomsServer {
     const subscription: RemoteSubscription = { unsubscribe: () => {}, isComplete: true };
     subscription.unsubscribe = await this.#options.rooms.subscribe(request, (event) => {
       if ('isComplete' in event) subscription.isComplete = event.isComplete;
-      const isCongested = this.#interrupted.size > 0 || this.#unprocessedBytes > unprocessedMaxBytes;
+      const isCongested = this.#interrupted.size > 0 || this.#unprocessedBytes > this.#options.unprocessedMaxBytes;
       if (isCongested && event.type !== 'subscribed') this.#interrupted.add(id);
       else this.#postEvent(id, event);
     });
@@ -118,7 +119,7 @@ class RoomsServer {
 
   #onProcessed(bytes: number): void {
     this.#unprocessedBytes -= bytes;
-    if (this.#interrupted.size === 0 || this.#unprocessedBytes > unprocessedMaxBytes / 2) return;
+    if (this.#interrupted.size === 0 || this.#unprocessedBytes > this.#options.unprocessedMaxBytes / 2) return;
     this.#options.observer.countInterruptions('subscriberQueue', this.#interrupted.size);
     for (const id of this.#interrupted)
       this.#postEvent(id, { type: 'interrupted', isComplete: this.#subscriptions.get(id)?.isComplete ?? false });

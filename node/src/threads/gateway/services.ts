@@ -9,6 +9,7 @@ import { sha256 } from '../../adapters/system/sha256.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { remoteSearch } from '../../engine/client/remote-search.ts';
@@ -234,7 +235,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     topics,
     groups,
     newLagMonitor: (listener) => new LagMonitor({ ...timedDependencies, ...listener, topics, groups }),
-    acks: new Acks(dependencies, streams),
+    acks: new Acks(dependencies, streams, memorySizes(config).queueBytes / 2),
     largeMessages: newLargeMessages(partsTools, streams),
     newExpiryJanitor: (onError) => new ExpiryJanitor({ ...timedDependencies, retention: policy, onError }),
     newStreamJanitor: (onError) => new StreamJanitor({ ...timedDependencies, onError }),

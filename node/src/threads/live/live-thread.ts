@@ -4,6 +4,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import { TokenRevoker } from '../../servers/auth/token-revoker.ts';
 import { LiveServer } from '../../servers/live/live-server.ts';
 import { roomRoutes } from '../../servers/live/rooms/room-routes.ts';
@@ -21,6 +22,7 @@ import { RemoteRooms } from '../gateway/rooms-bridge.ts';
 import { newServices } from '../gateway/services.ts';
 import { countConnection, limitConnections } from '../shared/connection-budget.ts';
 import { measureLimits } from '../shared/measure-limits.ts';
+import { newRequestMemory } from '../shared/memory-watch.ts';
 import type { DrainReport, LiveThreadCommand, LivePort, LiveThreadData } from '../shared/messages.ts';
 import { portChannel } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
@@ -36,9 +38,11 @@ const watchBytes = 32 * 1024;
 const maxConnections = Math.ceil(pool.max * 0.95);
 /** Leaves spare connections, so that a client over the watch limit still gets a response that says when to retry. */
 const watchShareOfConnections = 0.95;
+const { watchesBytes, outputBytes } = memorySizes(config);
+const memory = newRequestMemory(config);
 const maxWatches = Math.min(
   watchesMax,
-  Math.floor(measureLimits().heapBytes / 2 / watchBytes),
+  Math.floor(Math.min(measureLimits().heapBytes / 2, watchesBytes) / watchBytes),
   Math.ceil(maxConnections * watchShareOfConnections),
 );
 
@@ -62,19 +66,13 @@ root.run(async () => {
   const onLostAppend = countLostAppends(metrics, onError);
   const streamOptions = { tails: services.streamTails, onLostAppend, timeoutMs: config.request.timeoutMs };
   const routes = [
-    watchRoute({
-      watches: services.watches,
-      random,
-      metrics,
-      maxWatches,
-      stuckAfterMs,
-      onError,
-    }),
+    watchRoute({ watches: services.watches, random, metrics, maxWatches, stuckAfterMs, onError }),
     ...roomRoutes({
       ...tools,
       rooms: new RemoteRooms(portChannel(root.data.rooms)),
       observer: roomsObserver(metrics),
       maxSubscribers: maxWatches,
+      outputMaxBytes: outputBytes,
       stuckAfterMs,
       timeoutMs: config.request.timeoutMs,
     }),
@@ -102,6 +100,7 @@ root.run(async () => {
       idleTimeoutMs: config.connections.idleTimeoutMs,
       tls: certificate?.tls,
       removal,
+      memory,
       onError,
     });
     certificate?.onChange((next) => server.useCertificate(next));

@@ -12,9 +12,6 @@ import type { DrainReport, LiveThreadCommand, LivePort, LiveThreadData } from '.
 import { WorkerThread } from '../shared/worker-thread.ts';
 import type { WorkerEvents } from '../shared/worker-thread.ts';
 
-/** Enough heap for a few seconds' worth of pages read from a busy stream. The pages consist mostly of buffers. */
-const heapHeadroomMib = 128;
-
 /** The main thread's handle on live-thread.ts. */
 export class LiveWorker {
   readonly #config: Config;
@@ -86,7 +83,7 @@ export class LiveWorker {
     const url = new URL('live-thread.ts', import.meta.url);
     const onReport = (): void => this.#drained.resolve();
     this.#thread = new WorkerThread<LiveThreadCommand, DrainReport>(
-      { url, name: 'live', data, transfer, heapHeadroomMib, onReport },
+      { url, name: 'live', data, transfer, onReport },
       this.#events,
     );
     // Send the servers in a message, not in `data`. A transferred server starts accepting connections as soon as it

@@ -30,6 +30,7 @@ interface RoomDependencies {
 export function openRooms(
   { onMap, requireLevel }: Pick<Services, 'onMap' | 'requireLevel'>,
   { nodeId, engine, metrics, onError }: RoomDependencies,
+  unprocessedMaxBytes: number,
 ): NodeRooms {
   const observer = roomsObserver(metrics);
   const rooms = new RoomHub({
@@ -41,7 +42,7 @@ export function openRooms(
   onMap(({ nodes }) => rooms.setNodes(nodes.map(({ id }) => id)));
   const connect = (): MessagePort => {
     const { port1, port2 } = new MessageChannel();
-    serveRooms(portChannel(port1), { rooms, observer, onError });
+    serveRooms(portChannel(port1), { rooms, observer, unprocessedMaxBytes, onError });
     return port2;
   };
   return { rooms, connect };

@@ -7,12 +7,6 @@ import { WorkerThread } from '../shared/worker-thread.ts';
 import type { WorkerEvents } from '../shared/worker-thread.ts';
 import { connectSearch } from './connect-search.ts';
 
-/**
- * Limits V8's young generation. Without a limit, a scan would make the young generation grow to many times the size of
- * a batch.
- */
-const resourceLimits = { maxYoungGenerationSizeMb: 6 };
-
 /** The main thread's handle on search-thread.ts. */
 export class SearchWorker {
   readonly #connect: () => Omit<SearchThreadData, 'queries'>;
@@ -41,7 +35,7 @@ export class SearchWorker {
     const data: SearchThreadData = { ...this.#connect(), queries: port1 };
     const transfer = [data.engine, data.coldTier, data.queries].filter((port) => port !== undefined);
     const url = new URL('search-thread.ts', import.meta.url);
-    this.#thread = new WorkerThread({ url, name: 'search', data, transfer, resourceLimits }, this.#events);
+    this.#thread = new WorkerThread({ url, name: 'search', data, transfer }, this.#events);
     return connectSearch(port2);
   }
 }

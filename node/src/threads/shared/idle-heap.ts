@@ -74,7 +74,7 @@ export class IdleHeap {
       this.#minBytes = Math.min(this.#minBytes, heapBytes);
       return false;
     }
-    collect();
+    collectGarbage('last-resort');
     this.#collectionsLeft--;
     this.#idlePollsRequired = idlePolls.later;
     const after = getHeapStatistics();
@@ -84,13 +84,19 @@ export class IdleHeap {
   }
 }
 
+let gc: unknown;
+
 /**
- * Runs a full garbage collection. V8 exposes `gc` to contexts that are created while `--expose-gc` is set. The flag is
- * never cleared, because all threads share it and another thread may be creating a context at the same time.
+ * Runs a full garbage collection. Only `last-resort` returns all free pages to the operating system, but it discards
+ * optimized code.
+ *
+ * V8 exposes `gc` to contexts that are created while `--expose-gc` is set. The flag is never cleared, because all threads
+ * share it and another thread may be creating a context at the same time.
  */
-function collect(): void {
-  setFlagsFromString('--expose-gc');
-  const gc: unknown = runInNewContext('globalThis.gc');
-  // Only this flavor returns free pages to the operating system.
-  if (typeof gc === 'function') gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+export function collectGarbage(flavor: 'regular' | 'last-resort'): void {
+  if (gc === undefined) {
+    setFlagsFromString('--expose-gc');
+    gc = runInNewContext('globalThis.gc');
+  }
+  if (typeof gc === 'function') gc({ type: 'major', execution: 'sync', flavor });
 }

@@ -11,6 +11,7 @@ import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
 import { keepTicksFast } from './fast-ticks.ts';
 import { IdleHeap } from './idle-heap.ts';
+import { watchMemory } from './memory-watch.ts';
 import type { CommonReport, StopThreadCommand } from './messages.ts';
 import { startFailure } from './start-failure.ts';
 
@@ -38,6 +39,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
     keepTicksFast();
     this.data = workerData as Data;
     const { log, node } = this.data.config;
+    watchMemory(node.memoryBytes);
     this.#name = name;
     this.#needsNoStack = needsNoStack;
     this.logger = newLogger({ level: log.level, node: node.name, thread: name });

@@ -2,11 +2,14 @@
 // Starts and stops a worker thread, and makes the process exit if the thread fails.
 import type { Server, Socket } from 'node:net';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import type { MessagePort, ResourceLimits } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import { isRecord } from '@shortlink/common/cli/json.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
+import type { Config } from '../../config/options.ts';
 import type { MetricsReport } from '../../telemetry/local-metrics.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
 import { startWithHeapHeadroom } from './heap-headroom.ts';
+import { heapSizesOf } from './heap-sizes.ts';
 import type { CommonReport, StopThreadCommand } from './messages.ts';
 
 export interface WorkerEvents {
@@ -19,13 +22,8 @@ export interface WorkerPlan<Report> {
   /** The thread's entry module. */
   readonly url: URL;
   readonly name: ThreadName;
-  readonly data: object;
+  readonly data: { readonly config: Config };
   readonly transfer?: readonly MessagePort[];
-  readonly resourceLimits?: ResourceLimits;
-  /**
-   * How many MiB of garbage may accumulate before V8 collects it; see `startWithHeapHeadroom`. By default, V8 decides.
-   */
-  readonly heapHeadroomMib?: number;
   /** Receives the thread-specific reports. */
   readonly onReport?: (report: Report) => void;
 }
@@ -38,10 +36,12 @@ export class WorkerThread<Order, Report = never> {
   #stopping = false;
 
   constructor(plan: WorkerPlan<Report>, { onMetrics, onFatal }: WorkerEvents) {
-    const { url, name, data, transfer = [], resourceLimits, heapHeadroomMib, onReport } = plan;
+    const { url, name, data, transfer = [], onReport } = plan;
+    const { youngMib, headroomMib } = heapSizesOf(name, memorySizes(data.config));
+    const resourceLimits = { maxYoungGenerationSizeMb: youngMib };
     const transferList = [...transfer];
     const start = (): Worker => new Worker(url, { workerData: data, transferList, name, resourceLimits });
-    this.#worker = heapHeadroomMib === undefined ? start() : startWithHeapHeadroom(heapHeadroomMib, start);
+    this.#worker = headroomMib === undefined ? start() : startWithHeapHeadroom(headroomMib, start);
     this.#worker.on('message', (report: CommonReport | Report) => {
       if (!isCommon(report)) onReport?.(report);
       else if (report.type === 'metrics') onMetrics(report.metrics);

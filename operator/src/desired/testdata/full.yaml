@@ -319,6 +319,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            - name: SHORTLINK_NODE_MEMORY_BYTES
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
+                  divisor: '1'
             - name: NODE_OPTIONS
               value: --max-old-space-size=2048
             - name: POD_NAME

@@ -20,6 +20,8 @@ export interface RoomSubscribersOptions {
   readonly random: Random;
   readonly observer: RoomsObserver;
   readonly maxSubscribers: number;
+  /** The total size of the events that wait for slow subscribers. */
+  readonly outputMaxBytes?: number;
   /** A client that reads nothing for this long is disconnected. */
   readonly stuckAfterMs: number;
 }
@@ -40,7 +42,7 @@ export class RoomSubscribers {
 
   constructor(options: RoomSubscribersOptions) {
     this.#options = options;
-    this.#budget = { bytes: 0, observer: options.observer };
+    this.#budget = { bytes: 0, maxBytes: options.outputMaxBytes, observer: options.observer };
   }
 
   async serve(request: LiveRequest): Promise<void> {

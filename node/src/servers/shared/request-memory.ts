@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// Limits the memory of the requests in progress on one thread, so that overload causes errors instead of an
+// out-of-memory kill. A request reserves memory before its body is read: a multiple of its declared size, and as much as
+// recent requests of its kind turned out to need. The limit shrinks while the process is short of memory.
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+
+/** The objects of a request, apart from its body and response. */
+const overheadBytes = 16 * 1024;
+/** A body is held as bytes, as parsed values and as a command. */
+export const copiesOfRequest = 4;
+/** A response is held as rows and in encoded form. */
+export const copiesOfResponse = 2;
+/** Larger bodies and responses are streamed. */
+const bufferedMaxBytes = limits.httpBodyMaxBytes;
+/** Until the first request of some kind has completed, further ones reserve this fraction of the limit. */
+const firstGuessShare = 1 / 64;
+const firstGuessMaxBytes = 1024 * 1024;
+/** An estimate rises at once, and falls by this factor with each smaller request. */
+const decay = 7 / 8;
+/** Requests above this size are large. They leave a quarter of the limit to the small ones. */
+const smallMaxBytes = 256 * 1024;
+const largeShare = 3 / 4;
+/** This fraction of the limit is always available, so that a process that stays short of memory still serves. */
+const guaranteedShare = 1 / 8;
+
+/** Ends a reservation. `usedBytes` is the memory that the request needed, apart from its declared body. */
+export type Release = (usedBytes: number) => void;
+
+export class RequestMemory {
+  readonly #maxBytes: number;
+  readonly #spareBytes: () => number;
+  readonly #estimates = new Map<string, number>();
+  readonly #startedKinds = new Set<string>();
+  #heldBytes = 0;
+  #largeRequests = 0;
+
+  /** @param spareBytes returns how much more memory the process can safely use */
+  constructor(maxBytes: number, spareBytes: () => number) {
+    this.#maxBytes = maxBytes;
+    this.#spareBytes = spareBytes;
+  }
+
+  /**
+   * Reserves memory for a request. One large request at a time is admitted whatever its size, so that a valid request
+   * eventually succeeds.
+   * @param kind names the operation, from a fixed set
+   * @throws ServiceError overloaded
+   */
+  reserve(kind: string, bodyBytes = 0): Release {
+    const guessBytes = this.#startedKinds.has(kind)
+      ? Math.min(firstGuessMaxBytes, this.#maxBytes * firstGuessShare)
+      : 0;
+    const bytes = overheadBytes + copiesOfRequest * bodyBytes + (this.#estimates.get(kind) ?? guessBytes);
+    const isLarge = bytes > smallMaxBytes;
+    const maxBytes = Math.min(this.#maxBytes, Math.max(this.#maxBytes * guaranteedShare, this.#spareBytes()));
+    const fits = this.#heldBytes + bytes <= maxBytes * (isLarge ? largeShare : 1);
+    if (!fits && (!isLarge || this.#largeRequests > 0)) throw overloaded();
+    // The one request that does not fit must not displace the small ones.
+    const heldBytes = fits ? bytes : 0;
+    this.#startedKinds.add(kind);
+    this.#heldBytes += heldBytes;
+    if (isLarge) this.#largeRequests++;
+    return (usedBytes) => {
+      this.#heldBytes -= heldBytes;
+      if (isLarge) this.#largeRequests--;
+      this.#estimates.set(kind, Math.max(usedBytes, Math.floor((this.#estimates.get(kind) ?? 0) * decay)));
+    };
+  }
+
+  /** Reserves memory until the response has been sent. @throws ServiceError overloaded */
+  reserveHttp(kind: string, { headers, socket }: IncomingMessage, response: ServerResponse): void {
+    // A response that is already closed would never release the reservation.
+    if (response.closed || socket.destroyed) return;
+    const declared = headers['transfer-encoding'] === undefined ? Number(headers['content-length'] ?? 0) : undefined;
+    const release = this.reserve(kind, Math.min(declared ?? 0, bufferedMaxBytes));
+    const { bytesRead, bytesWritten } = socket;
+    let isReleased = false;
+    const onClose = (): void => {
+      if (isReleased) return;
+      isReleased = true;
+      socket.off('close', onClose);
+      const undeclared = declared === undefined ? Math.min(socket.bytesRead - bytesRead, bufferedMaxBytes) : 0;
+      const sent = Math.min(socket.bytesWritten - bytesWritten, bufferedMaxBytes);
+      release(copiesOfRequest * undeclared + copiesOfResponse * sent);
+    };
+    response.on('close', onClose);
+    // A pipelined response that is still queued when its connection closes emits no event.
+    if (response.socket === null) socket.setMaxListeners(0).on('close', onClose);
+  }
+
+  /** Admits a subscription, which needs little memory but for a long time. @throws ServiceError overloaded */
+  checkSpare(): void {
+    if (this.#spareBytes() <= 0) throw overloaded();
+  }
+}
+
+function overloaded(): ServiceError {
+  return new ServiceError('overloaded', 'this node is short of memory for further requests; retry with backoff');
+}
