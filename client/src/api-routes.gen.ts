@@ -21,6 +21,7 @@ export const routes = {
   importLinks: { method: 'POST', path: '/api/v1/links:import', hasIdempotencyKey: false },
   exportLinks: { method: 'GET', path: '/api/v1/links:export', hasIdempotencyKey: false },
   getDestinationPolicy: { method: 'GET', path: '/api/v1/destination-policy', hasIdempotencyKey: false },
+  fetchTitle: { method: 'POST', path: '/api/v1/links:fetchTitle', hasIdempotencyKey: false },
   listDomains: { method: 'GET', path: '/api/v1/domains', hasIdempotencyKey: false },
   putDomain: { method: 'PUT', path: '/api/v1/domains/{domain}', hasIdempotencyKey: false },
   deleteDomain: { method: 'DELETE', path: '/api/v1/domains/{domain}', hasIdempotencyKey: false },

@@ -141,6 +141,10 @@ export interface Methods {
   }, options?: CallOptions) => Promise<ExportPage>;
   /** Get the allowed and blocked destination hosts. */
   readonly getDestinationPolicy: (input?: Record<string, never>, options?: CallOptions) => Promise<DestinationPolicy>;
+  /** Fetch the title of a destination. Requires `links.fetchTitles`. The node follows up to 5 redirects, and reads at most 1 MiB within 3 seconds. Each caller may fetch 30 titles a minute from each node. */
+  readonly fetchTitle: (input: {
+    readonly body: Loose<TitleRequest>;
+  }, options?: CallOptions) => Promise<FetchedTitle>;
   /** List domains. */
   readonly listDomains: (input?: Record<string, never>, options?: CallOptions) => Promise<DomainList>;
   /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. If `creators` or `reservedCodes` is omitted, it keeps its value. */
@@ -1639,6 +1643,11 @@ export interface ExportedVersion {
   readonly usedVisits?: number;
 }
 
+export interface FetchedTitle {
+  /** Absent if the page has none, or could not be fetched. */
+  readonly title?: string;
+}
+
 export interface FoundLink {
   /** Ends in @DOMAIN unless the link belongs to the default domain. */
   readonly code: string;
@@ -2717,6 +2726,10 @@ export interface Teams {
   readonly teams: ReadonlyArray<Team>;
   /** The caller’s own creator ID, even if the request selects a team. */
   readonly memberId?: string;
+}
+
+export interface TitleRequest {
+  readonly url: string;
 }
 
 export interface Token {

@@ -29,6 +29,7 @@ import { decodeListCursor, encodeListCursor } from '../../node/src/services/link
 import { decodeIndexMessage, isIndexRequest } from '../../node/src/services/search/index-messages.ts';
 import { formatOffset, parseOffset } from '../../node/src/services/streams/stream-offset.ts';
 import { parsePosition } from '../../node/src/services/streams/stream-position.ts';
+import { titleOf } from '../../node/src/services/titles/html-title.ts';
 import { VisitorClassifier } from '../../node/src/services/visitors/visitors.ts';
 import { decodeWatchToken, encodeWatchToken } from '../../node/src/services/watch/watch-token.ts';
 import { loadKubeconfig } from '../../operator/src/adapters/kube/kubeconfig.ts';
@@ -89,6 +90,11 @@ const ofNode: readonly Target[] = [
       '\r\nGET http://a:80/abc HTTP/1.1\r\nhost: a\r\nConnection: close, x\r\nContent-Length: 0\r\n\r\n',
     ],
     readRequests,
+  ),
+  textTarget(
+    'html-title',
+    ['<meta charset="sjis"><!-- a --><svg/><script>b</script><title>c &amp; &#100;</title>'],
+    (html) => titleOf({ type: 'text/html', bytes: utf8(html) }),
   ),
   textTarget(
     'visitor',

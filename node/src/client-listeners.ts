@@ -292,6 +292,7 @@ function newConsoleSite({ links, redirect }: Config): ConsoleSite {
   return new ConsoleSite(loadConsoleBundle, {
     shortUrlBase: shortUrlBase(links.publicUrl, redirect.address),
     historyDays: links.historyDays,
+    fetchesTitles: links.fetchTitles,
     hasCountryDatabase: redirect.countryFile !== '',
     goLinkDomains: [...goLinkDomainSet(redirect.goLinkDomains)],
   });

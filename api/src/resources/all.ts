@@ -24,6 +24,7 @@ import { seriesOperations } from './series.ts';
 import { shardOperations } from './shards.ts';
 import { streamOperations } from './streams.ts';
 import { teamOperations } from './teams.ts';
+import { titleOperations } from './titles.ts';
 import { tokenOperations } from './tokens.ts';
 import { topicOperations } from './topics.ts';
 import { webhookOperations } from './webhooks.ts';
@@ -36,6 +37,7 @@ export const operations = {
   ...banOperations,
   ...importExportOperations,
   ...destinationPolicyOperations,
+  ...titleOperations,
   ...domainOperations,
   ...searchOperations,
   ...clickOperations,

@@ -850,6 +850,21 @@ spec:
                       description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, new clusters use 0, and clusters created before release 0.5 use the period of historyDays. Requires release 0.5 or later.
                       minimum: 0
                       maximum: 36500
+                    fetchTitles:
+                      type: boolean
+                      description: Whether nodes request each destination that is entered in the console, to suggest its title. Requires release 0.5 or later.
+                      default: false
+                    titleNetworks:
+                      type: array
+                      description: Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their pages. By default, only public addresses are allowed. Requires release 0.5 or later.
+                      default: []
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: An IP address or a CIDR range, such as 10.0.0.0/8 or fd00::/8.
+                        maxLength: 43
+                        pattern: ^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$
                     codeLength:
                       type: integer
                       format: int32

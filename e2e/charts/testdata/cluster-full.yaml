@@ -179,6 +179,7 @@ spec:
       - uploads.example.com
     codeLength: 7
     expiryInterval: 1m
+    fetchTitles: true
     historyDays: 7
     idempotencyWindow: 1h
     keepExpiredDays: 365
@@ -189,6 +190,8 @@ spec:
     reuseDeadCodes: true
     schemes:
       - https
+    titleNetworks:
+      - 10.1.0.0/16
   logLevel: debug
   monitoring:
     podMonitor:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { limits } from '@shortlink/common/limits.ts';
 import type { OptionTable } from '@shortlink/common/options.ts';
+import { checkAddressRange } from './addresses.ts';
 
 const hostPatterns = {
   kind: 'list',
@@ -75,6 +76,19 @@ export const linkOptions = {
   'links.blockedDestinations': {
     ...hostPatterns,
     help: 'Hosts that are rejected as new destinations, even if links.allowedDestinations matches them.',
+  },
+  'links.fetchTitles': {
+    kind: 'bool',
+    default: false,
+    help: 'Request each destination that is entered in the console, to suggest its title.',
+  },
+  'links.titleNetworks': {
+    kind: 'list',
+    default: [],
+    maxItems: 64,
+    unit: 'IP address or CIDR range',
+    check: checkAddressRange,
+    help: 'Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their pages. By default, only public addresses are allowed.',
   },
 } as const satisfies OptionTable;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends HTTP requests to URLs that users supply. Implementations connect only to allowed addresses, follow no
-// redirects and discard response bodies.
+// redirects, and discard response bodies unless the request has `read`.
 
 export interface OutboundRequest {
   readonly method: 'GET' | 'POST';
@@ -10,6 +10,8 @@ export interface OutboundRequest {
   readonly body?: string | undefined;
   /** Covers everything from name resolution to the response headers. */
   readonly timeoutMs: number;
+  /** Reads the body of a 200 response of this type, until it ends, reaches `maxBytes` or the timeout expires. */
+  readonly read?: { readonly contentType: RegExp; readonly maxBytes: number } | undefined;
 }
 
 export interface SendFailure {
@@ -17,13 +19,21 @@ export interface SendFailure {
   readonly message: string;
 }
 
-interface SendResponse {
+export interface Content {
+  /** The `Content-Type` header. */
+  readonly type: string;
+  /** The body, or its beginning. */
+  readonly bytes: Uint8Array;
+}
+
+export interface SendResponse {
   readonly kind: 'response';
   readonly status: number;
   readonly location?: string | undefined;
   /** The delay that `Retry-After` requests. It is not bounded. */
   readonly retryAfterMs?: number | undefined;
   readonly setCookies?: readonly string[] | undefined;
+  readonly content?: Content | undefined;
 }
 
 export type SendResult = SendResponse | SendFailure;

@@ -96,7 +96,10 @@ describe.each(roles)('a caller with the %s role', { tags: ['slow'] }, (role) => 
       if (isCovered(id) || access === 'public' || access === 'authenticated') continue;
       const filled = path.replaceAll(/\{\w+\}/g, '1') + (id === 'trimStream' ? '?before=1' : '');
       const response = await api.request(method, filled, { token: caller.token, body: body && (bodies[id] ?? {}) });
-      const isAllowed = role === 'admin' || (role === 'auditor' && forAuditors.has(id));
+      const isAllowed =
+        role === 'admin' ||
+        (id === 'fetchTitle' && allowed[role].create !== undefined) ||
+        (role === 'auditor' && forAuditors.has(id));
       expect.soft(response.status === 403, `${id}: ${JSON.stringify(response.body)}`).toBe(!isAllowed);
     }
     for (const method of contracts.flatMap(({ methods }) => methods)) {
@@ -162,6 +165,7 @@ const forEveryone = new Set(['getDestinationPolicy', 'LinksService.GetRoutingHin
  * permissions.
  */
 const bodies: Record<string, unknown> = {
+  fetchTitle: { url },
   addToSeries: { sums: { views: 1 } },
   configureSeries: { keepSeconds: 86_400 },
   createTopic: { partitions: 1 },

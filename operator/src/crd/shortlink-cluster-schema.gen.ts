@@ -581,6 +581,21 @@ export const shortLinkClusterSchema: Schema = {
               "minimum": 0,
               "maximum": 36500
             },
+            "fetchTitles": {
+              "type": "boolean",
+              "default": false
+            },
+            "titleNetworks": {
+              "type": "array",
+              "default": [],
+              "maxItems": 64,
+              "items": {
+                "type": "string",
+                "pattern": "^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){7}|([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,2})?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){0,3})?|[0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4}){3,5}::([0-9a-fA-F]{1,4})?)(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
+                "maxLength": 43
+              },
+              "x-kubernetes-list-type": "set"
+            },
             "codeLength": {
               "type": "integer",
               "format": "int32",

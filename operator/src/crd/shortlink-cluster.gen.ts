@@ -462,6 +462,16 @@ export interface LinksSpec {
    * Requires release 0.5 or later.
    */
   readonly keepExpiredDays?: number;
+  /**
+   * Whether nodes request each destination that is entered in the console, to suggest its title. Requires release 0.5
+   * or later.
+   */
+  readonly fetchTitles: boolean;
+  /**
+   * Private networks from which titles may be fetched. Everyone who may create links can then read the titles of their
+   * pages. By default, only public addresses are allowed. Requires release 0.5 or later.
+   */
+  readonly titleNetworks: readonly string[];
   /** Length of generated codes. */
   readonly codeLength: number;
   /** Whether the code of a deleted or expired link can be reused. Fixed when the cluster forms. */

@@ -64,19 +64,31 @@ export class GuardedHttpSender implements HttpSender {
 
   async #exchange(url: URL, request: OutboundRequest, signal: AbortSignal): Promise<SendResult> {
     if (this.#isClosed) throw new Error('the process is shutting down');
-    const { method, headers, body } = request;
+    const { method, headers, body, read } = request;
     const [client, agent] = url.protocol === 'https:' ? [https, this.#https] : [http, this.#http];
     return new Promise((resolve, reject) => {
       let hasResponse = false;
       const outgoing = client.request(url, { method, headers, agent, signal, ...parsing }, (response) => {
         hasResponse = true;
-        response.on('error', () => undefined).resume();
+        const { statusCode: status = 0, headers: fields } = response;
+        const { location, 'set-cookie': setCookies, 'content-type': type = '' } = fields;
+        const result = {
+          kind: 'response',
+          status,
+          location,
+          retryAfterMs: retryAfterMsOf(fields),
+          setCookies,
+        } as const;
+        response.on('error', () => undefined);
+        if (status === 200 && read?.contentType.test(type) === true)
+          return resolve(
+            firstBytes(response, read.maxBytes).then((bytes) => ({ ...result, content: { type, bytes } })),
+          );
+        response.resume();
         // Keep the connection only if the whole body arrived with the headers.
         setImmediate(() => {
           if (!response.complete) outgoing.destroy();
-          const { location, 'set-cookie': setCookies } = response.headers;
-          const retryAfterMs = retryAfterMsOf(response.headers);
-          resolve({ kind: 'response', status: response.statusCode ?? 0, location, retryAfterMs, setCookies });
+          resolve(result);
         });
       });
       outgoing.on('error', (error: NodeJS.ErrnoException) => {
@@ -107,6 +119,19 @@ export class GuardedHttpSender implements HttpSender {
   #forbidden(address: string): Error {
     return new ForbiddenAddress(`${address} is not a public address; to allow it, add it to ${this.#options.setting}`);
   }
+}
+
+/** Resolves with what has arrived when the body ends, fails or reaches `maxBytes`. */
+async function firstBytes(response: http.IncomingMessage, maxBytes: number): Promise<Uint8Array> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  response.on('data', (chunk: Buffer) => {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length >= maxBytes) response.destroy();
+  });
+  await new Promise((resolve) => void response.on('close', resolve));
+  return Buffer.concat(chunks, Math.min(length, maxBytes));
 }
 
 function failureOf(thrown: unknown): SendFailure {

@@ -4,7 +4,13 @@ import { expect, test, vi } from 'vitest';
 import { ConsoleSite, shortUrlBase } from './console-site.ts';
 
 const bundle = { 'index.html': '<meta content="%SETTINGS%">', 'console.js': 'run()' };
-const settings = { shortUrlBase: 'https://go/"', historyDays: 30, goLinkDomains: [], hasCountryDatabase: false };
+const settings = {
+  shortUrlBase: 'https://go/"',
+  historyDays: 30,
+  goLinkDomains: [],
+  hasCountryDatabase: false,
+  fetchesTitles: false,
+};
 const site = new ConsoleSite(async () => bundle, settings);
 const get = async (path: string, headers = {}, from = site) => from.respond(path, { method: 'GET', headers });
 

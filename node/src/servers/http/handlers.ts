@@ -21,6 +21,7 @@ import type { SearchService } from '../../services/search/search.ts';
 import type { SeriesService } from '../../services/series/series.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
 import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import type { Titles } from '../../services/titles/titles.ts';
 import type { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
 import type { Topics } from '../../services/topics/topics.ts';
 import type { Webhooks } from '../../services/webhooks/webhooks.ts';
@@ -59,6 +60,7 @@ import { signInHandlers } from './sign-in-handlers.ts';
 import type { SingleSignOn } from './sign-in-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { teamHandlers } from './team-handlers.ts';
+import { titleHandlers } from './title-handlers.ts';
 import { tokenHandlers } from './token-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
 import { userHandlers } from './user-handlers.ts';
@@ -72,6 +74,8 @@ export interface ApiServices extends StoredCredentials {
   readonly links: LinksService;
   /** The URL under which the default domain's links are served, or only `:PORT` if the host is unknown. */
   readonly shortUrlBase?: string | undefined;
+  /** Undefined unless `links.fetchTitles` is set. */
+  readonly titles?: Titles | undefined;
   readonly domains: DomainService;
   readonly bans: BanService;
   readonly events: EventService;
@@ -114,6 +118,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...teamHandlers(services),
     ...eventHandlers(services.events),
     ...importExportHandlers(services.importExport, services.clicks, services.search),
+    ...titleHandlers(services.titles),
     ...domainHandlers(services.domains),
     ...banHandlers(services.bans),
     ...searchHandlers(services.search, services.clicks),

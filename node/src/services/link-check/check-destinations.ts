@@ -6,6 +6,7 @@ import type { Timers } from '../../ports/clock.ts';
 import type { HttpSender } from '../../ports/http-sender.ts';
 import type { HostLists } from '../links/host-lists.ts';
 import { CookieJar } from './cookie-jar.ts';
+import { nextHop } from './next-hop.ts';
 import { PoliteSender } from './polite-sender.ts';
 
 export interface Verdict {
@@ -28,7 +29,6 @@ export interface CheckSettings {
 
 /** The limit of browsers (Fetch Standard, "HTTP-redirect fetch"). */
 const maxRedirects = 20;
-const redirectStatuses = new Set([301, 302, 303, 307, 308]);
 
 /** Returns a verdict for each URL. */
 export async function checkDestinations(
@@ -78,11 +78,11 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
     const where = hop === 0 ? '' : `redirects to ${href}: `;
     if (result.kind !== 'response')
       return { status: result.kind === 'unknownHost' ? 'dead' : 'unknown', detail: where + result.message };
-    const { status, location, setCookies = [] } = result;
+    const { status, setCookies = [] } = result;
     jar.store(hostname, setCookies);
-    if (!redirectStatuses.has(status) || location === undefined)
-      return { status: statusOf(status), detail: `${where}HTTP ${status}` };
-    url = URL.parse(percentEncodeBytes(location), href);
+    const next = nextHop(result, href);
+    if (next === undefined) return { status: statusOf(status), detail: `${where}HTTP ${status}` };
+    url = next;
   }
   return { status: 'unknown', detail: `more than ${maxRedirects} redirects` };
 }
@@ -90,9 +90,4 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
 function statusOf(httpStatus: number): Verdict['status'] {
   if (httpStatus === 404 || httpStatus === 410) return 'dead';
   return httpStatus < 300 ? 'ok' : 'unknown';
-}
-
-/** A header value has one character per byte. Browsers percent-encode those bytes, which keeps raw UTF-8 intact. */
-function percentEncodeBytes(location: string): string {
-  return location.replaceAll(/[\u0080-\u00FF]/g, (byte) => `%${byte.codePointAt(0)?.toString(16).toUpperCase()}`);
 }

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import { hostsOf } from '@shortlink/common/domains.ts';
+import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
@@ -72,6 +73,7 @@ import { StreamJanitor } from '../../services/streams/maintenance/stream-janitor
 import { StreamTails } from '../../services/streams/stream-tails.ts';
 import { newStreamService } from '../../services/streams/streams.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
+import { Titles } from '../../services/titles/titles.ts';
 import { ConsumerGroups } from '../../services/topics/consumer-groups.ts';
 import { LagMonitor } from '../../services/topics/lag-monitor.ts';
 import type { LagListener } from '../../services/topics/lag-monitor.ts';
@@ -80,6 +82,7 @@ import { ShardFeeds } from '../../services/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/watch/watches.ts';
 import type { WatchService } from '../../services/watch/watches.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
+import { version } from '../../telemetry/version.ts';
 import { connectBackups, connectMaintenance } from '../chunk/chunk-clients.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import type { ShardPorts } from '../shared/connect-shards.ts';
@@ -92,6 +95,7 @@ import type { WebhookServices } from './webhook-services.ts';
 export interface Services extends WebhookServices {
   readonly shards: Shards;
   readonly links: LinksService;
+  readonly titles: Titles | undefined;
   readonly domains: DomainService;
   readonly bans: BanService;
   readonly events: EventService;
@@ -177,6 +181,12 @@ function linkPolicy(config: Config, { engine, shards }: ReturnType<typeof connec
   };
 }
 
+function titlesOf({ fetchTitles, titleNetworks }: Config['links'], { destinations }: LinkPolicy): Titles | undefined {
+  if (!fetchTitles) return undefined;
+  const sender = new GuardedHttpSender({ allowedNetworks: titleNetworks, setting: 'links.titleNetworks' });
+  return new Titles({ sender, clock: systemClock, destinations, userAgent: `shortlink-title-bot/${version}` });
+}
+
 function systemDependencies(config: Config, shards: Services['shards']) {
   return {
     shards,
@@ -223,6 +233,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     kv: newKvService(dependencies),
     events,
     failedSignIns: new FailedSignIns(events, systemTimers, config.node.name),
+    titles: titlesOf(config.links, policy),
     domains: newDomainService(dependencies, policy.destinations),
     bans: newBanService({ ...dependencies, policy }),
     importExport: newImportExportService(dependencies, policy),
