@@ -19,6 +19,8 @@ interface SpecCommon {
 
 export interface StringSpec extends SpecCommon {
   readonly kind: 'string';
+  /** Replaces the default limit on the number of characters. */
+  readonly maxLength?: number;
   readonly default?: string;
   readonly check?: ValueCheck;
   /** The value is a file or directory path. */
@@ -119,7 +121,8 @@ export function parseOption(spec: OptionSpec, given: unknown): Parsed {
 function parseString(spec: StringSpec, raw: unknown): Parsed {
   const text = scalarText(raw);
   if (text === undefined) return { problem: `${show(raw)} is not a string` };
-  if (text.length > textMaxLength) return { problem: `is longer than ${textMaxLength} characters` };
+  const { maxLength = textMaxLength } = spec;
+  if (text.length > maxLength) return { problem: `is longer than ${maxLength} characters` };
   if (text === '' && spec.required === true) return { problem: 'must not be empty' };
   const wrong = spec.check?.(text);
   if (wrong === undefined) return { value: text };

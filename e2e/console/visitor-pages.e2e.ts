@@ -7,12 +7,18 @@ import { eventually } from '../harness/wait.ts';
 import { useSite } from './testing/site.ts';
 import { expectAccessible, expectText, field, press } from './testing/steps.ts';
 
+const logo =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 60 20"><path d="M0 20L10 0l10 20zM24 0h14v20H24z"/><circle cx="51" cy="10" r="9" fill="#f5b400"/></svg>';
 const site = useSite({
   authentication: false,
   nodes: 2,
   set: [
     'redirect.organization=Müller & Partner',
     'redirect.contactUrl=mailto:help@example.com',
+    `redirect.logo=data:image/svg+xml;base64,${btoa(logo)}`,
+    // This color has too little contrast for text on a light background.
+    'redirect.accentColor=#f5b400',
+    'redirect.texts=de.continue: Los geht’s',
     'redirect.goLinkDomains=go.example',
     'redirect.missesPerMinute=20',
     'redirect.trustedProxies=127.0.0.1',
@@ -41,6 +47,7 @@ test('every visitor page is accessible and loads no additional resources', async
   const expiresAt = new Date(Date.now() + 2000).toISOString();
   const links = {
     expired: { expiresAt },
+    early: { validFrom: '2999-01-01T00:00:00Z' },
     used: { maxVisits: 1 },
     locked: { password: 'p' },
     confirm: { confirmVisit: true },
@@ -54,7 +61,11 @@ test('every visitor page is accessible and loads no additional resources', async
 
   const page = await (await site.open('/', { userAgent: userAgents.chrome })).context().newPage();
   const problems: string[] = [];
-  page.on('request', (request) => void (request.isNavigationRequest() || problems.push(request.url())));
+  page.on(
+    'request',
+    (request) =>
+      void (request.isNavigationRequest() || request.url().startsWith('data:') || problems.push(request.url())),
+  );
   page.on('console', (message) => void (message.text().includes('Content Security') && problems.push(message.text())));
   const show = async (name: string, address: string, status: number, text: string): Promise<void> => {
     expect((await page.goto(new URL(address, redirect).href))?.status(), name).toBe(status);
@@ -67,6 +78,7 @@ test('every visitor page is accessible and loads no additional resources', async
     await route.fulfill({ response: await route.fetch({ url: route.request().url().replace(go, redirect), headers }) });
   });
   await show('not-found', '/unknown', 404, 'Link not found');
+  await show('scheduled', '/early', 404, 'Not available yet');
   await show('expired', '/expired', 410, 'has expired');
   await show('used-up', '/used', 410, 'is used up');
   await show('deleted', '/deleted', 410, 'has been removed');
@@ -76,6 +88,11 @@ test('every visitor page is accessible and loads no additional resources', async
   await show('go-unknown', `${go}/Lunch`, 404, 'Create this link');
   await show('go-markup', `${go}/<b>${'long'.repeat(40)}`, 404, '<b>long');
   await show('confirm', '/confirm', 200, 'Open this link?');
+  for (const [locale, text] of Object.entries({ 'de-AT': 'Los geht’s', ja: 'パスワードが必要です' })) {
+    const translated = await (await site.open('/', { locale })).context().newPage();
+    await translated.goto(`${redirect}/locked`);
+    await capture(translated, `password-${locale}`, text);
+  }
   await show('password', '/locked', 200, 'Enter the password');
   await field(page, 'Password').fill('wrong');
   await press(page, 'Continue');

@@ -1112,6 +1112,24 @@ spec:
                       description: Target of a contact link on the pages that visitors see, such as `mailto:help@example.com`. Requires release 0.4 on the nodes.
                       maxLength: 2000
                       pattern: ^(https?://|mailto:)[!-~]+$
+                    logo:
+                      type: string
+                      description: Logo on the pages that visitors see, as a data URL such as `data:image/png;base64,iVBOR`. Requires release 0.5 or later.
+                      maxLength: 65536
+                      pattern: ^data:image/(png|jpeg|gif|webp|svg\+xml);base64,[A-Za-z0-9+/= \r\n]+$
+                    accentColor:
+                      type: string
+                      description: Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Requires release 0.5 or later.
+                      maxLength: 7
+                      pattern: ^#?([0-9A-Fa-f]{3}){1,2}$
+                    texts:
+                      type: string
+                      description: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. Requires release 0.5 or later.'
+                      maxLength: 16384
+                    hideScheduledLinks:
+                      type: boolean
+                      description: Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". Requires release 0.5 or later.
+                      default: false
                     missesPerMinute:
                       type: integer
                       format: int32

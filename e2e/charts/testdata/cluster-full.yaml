@@ -272,6 +272,7 @@ spec:
         - emptyDir: {}
           name: scratch
   redirect:
+    accentColor: "#1d5fd1"
     cacheSize: 128Mi
     contactUrl: mailto:help@example.com
     countryDatabase:
@@ -282,13 +283,16 @@ spec:
     goLinkDomains:
       - default
       - go.example.com
+    hideScheduledLinks: true
     leases: false
+    logo: data:image/png;base64,AAAA
     maxAgeSeconds: 0
     maxConnections: 20000
     missesPerMinute: 60
     organization: Example Inc.
     serveWithoutQuorum: true
     status: 307
+    texts: de.continue=Los
     threads: 2
     trustedProxies:
       - 10.0.0.0/8

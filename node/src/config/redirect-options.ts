@@ -106,6 +106,36 @@ export const redirectOptions = {
         : 'not an ASCII http, https or mailto URL, such as mailto:help@example.com',
     help: 'Target of a contact link on the pages that visitors see, such as mailto:help@example.com.',
   },
+  'redirect.logo': {
+    kind: 'string',
+    default: '',
+    unit: 'data URL',
+    maxLength: 65_536,
+    check: (text) =>
+      /^(?:data:image\/(?:png|jpeg|gif|webp|svg\+xml);base64,[\sA-Za-z\d+/=]+)?$/.test(text)
+        ? undefined
+        : 'not a PNG, JPEG, GIF, WebP or SVG image as a data URL, such as data:image/png;base64,iVBOR…',
+    help: 'Logo on the pages that visitors see: `data:image/png;base64,…` or another image type, up to 65,536 characters.',
+  },
+  'redirect.accentColor': {
+    kind: 'string',
+    default: '',
+    unit: 'color',
+    check: (text) =>
+      /^(?:#?(?:[\da-f]{3}){1,2})?$/i.test(text) ? undefined : 'not a hexadecimal color such as "#1d5fd1"',
+    help: 'Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Links are darkened or lightened for contrast.',
+  },
+  'redirect.texts': {
+    kind: 'string',
+    default: '',
+    maxLength: 32_768,
+    help: 'Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. Other lines are logged and ignored.',
+  },
+  'redirect.hideScheduledLinks': {
+    kind: 'bool',
+    default: false,
+    help: 'Show a link before its start time as an unknown code, instead of "Not available yet". The status is 404 in both cases.',
+  },
   'redirect.countryFile': {
     kind: 'string',
     default: '',

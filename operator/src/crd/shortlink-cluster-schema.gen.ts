@@ -828,6 +828,24 @@ export const shortLinkClusterSchema: Schema = {
               "pattern": "^(https?://|mailto:)[!-~]+$",
               "maxLength": 2000
             },
+            "logo": {
+              "type": "string",
+              "pattern": "^data:image/(png|jpeg|gif|webp|svg\\+xml);base64,[A-Za-z0-9+/= \\r\\n]+$",
+              "maxLength": 65536
+            },
+            "accentColor": {
+              "type": "string",
+              "pattern": "^#?([0-9A-Fa-f]{3}){1,2}$",
+              "maxLength": 7
+            },
+            "texts": {
+              "type": "string",
+              "maxLength": 16384
+            },
+            "hideScheduledLinks": {
+              "type": "boolean",
+              "default": false
+            },
             "missesPerMinute": {
               "type": "integer",
               "format": "int32",

@@ -580,6 +580,23 @@ export interface RedirectSpec {
    */
   readonly contactUrl?: string;
   /**
+   * Logo on the pages that visitors see, as a data URL such as `data:image/png;base64,iVBOR`. Requires release 0.5 or
+   * later.
+   */
+  readonly logo?: string;
+  /** Color of buttons and links on the pages that visitors see, such as `"#1d5fd1"`. Requires release 0.5 or later. */
+  readonly accentColor?: string;
+  /**
+   * Replaces texts of the pages that visitors see, with one line such as `de.continue: Los` for each. Requires release
+   * 0.5 or later.
+   */
+  readonly texts?: string;
+  /**
+   * Whether a link before its start time looks like an unknown code, instead of showing "Not available yet". Requires
+   * release 0.5 or later.
+   */
+  readonly hideScheduledLinks: boolean;
+  /**
    * Maximum requests for unknown codes per minute from one /24 or /56 network, on each redirect thread. Above this
    * limit, all requests from that network get 429. Behind a proxy, also set trustedProxies. 0 disables the limit.
    * Requires release 0.3 on the nodes.

@@ -250,18 +250,21 @@ export class Connection {
     if (resolution.kind === 'conditional' && (slot.form === undefined || acceptsForm(resolution)))
       return this.#evaluate(slot, code, resolution, remainder);
     if (resolution.kind === 'gone' || resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
-    this.#notFound(slot, resolution.kind === 'notFound' && resolution.reason === 'blocked');
+    this.#notFound(slot, resolution.kind === 'notFound' && resolution.reason === 'blocked' ? 'blocked' : undefined);
   }
 
-  #notFound(slot: Slot, isBlocked = false): void {
+  #notFound(slot: Slot, reason?: 'blocked' | 'scheduled'): void {
     const { count, goLinks, misses, pages, responses } = this.#context;
     const { path, head, domain } = slot;
     misses?.countMiss(path, this.#socket, head);
     count(slot.form === undefined ? 'notFound' : 'refused');
     if (slot.form !== undefined) return this.#send(slot, responses.page(405, pages.add('notFound', slot)));
     const rootUrl = path === '' ? domain?.rootUrl : undefined;
-    const specific = isBlocked ? 'blocked' : goLinks?.has(domain) === true ? goLinks.page(slot) : undefined;
-    const page = pages.add(specific ?? 'notFound', slot);
+    const specific = reason === 'blocked' ? reason : goLinks?.has(domain) === true ? goLinks.page(slot) : undefined;
+    const page = pages.add(
+      reason === 'scheduled' && !pages.hidesScheduledLinks ? reason : (specific ?? 'notFound'),
+      slot,
+    );
     const url = rootUrl ?? (specific !== undefined && page.html !== undefined ? undefined : domain?.notFoundUrl);
     this.#send(slot, (url && responses.temporaryRedirect(url, slot)) ?? responses.page(404, page));
   }
@@ -297,6 +300,8 @@ export class Connection {
     switch (outcome.kind) {
       case 'notFound':
         return this.#notFound(slot);
+      case 'scheduled':
+        return this.#notFound(slot, 'scheduled');
       case 'gone': {
         count('gone');
         const { expiredUrl, reason = 'deleted' } = outcome;

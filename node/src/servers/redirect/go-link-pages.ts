@@ -5,7 +5,7 @@ import { defaultDomain } from '@shortlink/common/domains.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { isCodePath } from '../../services/links/link-codes.ts';
 import { escapeMarkup } from './page-template.ts';
-import type { Page } from './page-template.ts';
+import type { Page, Translate } from './page-template.ts';
 import { textOf } from './visit-queue.ts';
 import type { RequestHead } from './visit-queue.ts';
 
@@ -44,16 +44,17 @@ export class GoLinks {
     const metadata = `<link rel="search" type="application/opensearchdescription+xml" title="${name}" href="${base}/${openSearchPath}">`;
     const domainName = domain?.name ?? defaultDomain;
     if (path === '') {
-      const content = `<p>Add the name of a link to this address to open it.</p>${this.#button('Browse links', {}, 'primary')}`;
-      return { icon: 'arrow', title: 'Go links', content, metadata };
+      const content = (text: Translate): string =>
+        `<p>${text('goLinks')}</p>${this.#button(text('browse'), {}, 'primary')}`;
+      return { icon: 'arrow', title: 'goLinksTitle', content, metadata };
     }
     const shown = path.length > shownMaxLength ? `${path.slice(0, shownMaxLength).toWellFormed()}…` : path;
     const code = path.toLowerCase();
-    const content =
-      `<p>There is no link named <strong dir="auto">${escapeMarkup(shown)}</strong>.</p>` +
-      (isCodePath(code) ? this.#button('Create this link', { code, domain: domainName }, 'primary') : '') +
-      this.#button('Search for similar links', { q: code.replace(/(?<=.)\/.*/s, '').slice(0, shownMaxLength) }, '');
-    return { icon: 'search', title: 'Link not found', content, metadata };
+    const content = (text: Translate): string =>
+      `<p>${text('unknownGoLink', `<strong dir="auto">${escapeMarkup(shown)}</strong>`)}</p>` +
+      (isCodePath(code) ? this.#button(text('create'), { code, domain: domainName }, 'primary') : '') +
+      this.#button(text('search'), { q: code.replace(/(?<=.)\/.*/s, '').slice(0, shownMaxLength) }, '');
+    return { icon: 'search', title: 'notFoundTitle', content, metadata };
   }
 
   openSearch(head: string, domain: Domain | undefined): string {

@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // The template of the pages that visitors see. A page is ASCII, has no script, and makes no further request.
 import { hash } from 'node:crypto';
+import { accentVariables } from './accent-colors.ts';
+import type { Language, TextName, Texts } from './page-translations.ts';
 
 /** Empty values are omitted. */
 export interface Branding {
-  readonly organization: string;
-  readonly contactUrl: string;
+  readonly organization?: string;
+  readonly contactUrl?: string;
+  /** A data URL. */
+  readonly logo?: string;
+  readonly accentColor?: string;
 }
+
+/** Returns a text as markup. `name` is the markup that replaces `{name}`. */
+export type Translate = (text: TextName, name?: string) => string;
 
 export interface Page {
   readonly icon: keyof typeof icons;
-  /** Plain text. */
-  readonly title: string;
+  readonly title: TextName;
   /** Markup that follows the heading. */
-  readonly content: string;
+  readonly content: (text: Translate) => string;
   /** Markup for the document's head. */
   readonly metadata?: string;
 }
@@ -31,15 +38,20 @@ const icons = {
 };
 
 // The colors are the console's. They use a media query, because visitors' browsers may be too old for `light-dark()`.
-const style = [
-  ':root{color-scheme:light dark;--canvas:#f3f3ef;--surface:#fff;--line:#e6e6e0;--edge:#858c88;--text:#171c1a;',
-  '--muted:#5f6763;--accent:#0a705a;--soft:#e7f5ef;--bad:#b3261e}',
-  '@media(prefers-color-scheme:dark){:root{--canvas:#0d0f0f;--surface:#161919;--line:#2a2f2e;--edge:#69726e;',
+const light = { canvas: '#f3f3ef', surface: '#fff' };
+const dark = { canvas: '#0d0f0f', surface: '#161919' };
+const baseStyle = [
+  `:root{color-scheme:light dark;--canvas:${light.canvas};--surface:${light.surface};--line:#e6e6e0;--edge:#858c88;--text:#171c1a;`,
+  '--muted:#5f6763;--accent:#0a705a;--soft:#e7f5ef;--bad:#b3261e;--fill:var(--accent);--ink:var(--surface)}',
+  `@media(prefers-color-scheme:dark){:root{--canvas:${dark.canvas};--surface:${dark.surface};--line:#2a2f2e;--edge:#69726e;`,
   '--text:#edf0ee;--muted:#9da7a2;--accent:#5ad6b0;--soft:#142d26;--bad:#ff9d94}}',
   '*{box-sizing:border-box;margin:0}',
   'body{max-width:29rem;margin:auto;padding:14vh 1rem 2rem;background:var(--canvas);color:var(--text);',
   'font:1rem/1.5 system-ui,sans-serif;text-align:center;text-wrap:balance;overflow-wrap:anywhere}',
   'header{margin-bottom:1.25rem;font-size:1.125rem;font-weight:600}',
+  // Most logos are drawn for a light background.
+  'img{display:block;max-width:14rem;height:3.5rem;margin:0 auto .5rem;padding:.5rem;border-radius:10px;object-fit:contain}',
+  '@media(prefers-color-scheme:dark){img{background:#fff}}:lang(ja){word-break:auto-phrase}',
   'main{padding:2rem 1.5rem;border:1px solid var(--line);border-radius:14px;background:var(--surface)}',
   'svg{display:block;width:3rem;height:3rem;margin:0 auto 1rem;padding:.75rem;border-radius:50%;background:var(--soft);',
   'fill:none;stroke:var(--accent);stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
@@ -49,30 +61,46 @@ const style = [
   'input,.button{display:block;width:100%;padding:.625rem .75rem;border:1px solid var(--edge);border-radius:8px;',
   'background:none;color:var(--text);font:inherit}input{margin-top:.25rem}[aria-invalid]{border-color:var(--bad)}',
   '.button{margin-top:.75rem;font-weight:600;text-decoration:none;cursor:pointer}p+.button{margin-top:1.5rem}',
-  '.primary{border-color:var(--accent);background:var(--accent);color:var(--surface)}',
+  '.primary{border-color:var(--accent);background:var(--fill);color:var(--ink)}',
   ':focus-visible{outline:2px solid var(--accent);outline-offset:2px}',
   'input:focus-visible{outline-offset:-1px}input[aria-invalid]{outline-color:var(--bad)}',
   'footer{margin-top:1.25rem;font-size:.875rem}footer a{display:inline-block;padding:.25rem}',
 ].join('');
-
-/** It omits `form-action`, because browsers would also apply that to the redirect after a form is submitted. */
-export const pagePolicy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'; base-uri 'none'; frame-ancestors 'none'`;
 
 /** Escapes text for an element or a quoted attribute of HTML or XML. The result is ASCII. */
 export function escapeMarkup(text: string): string {
   return text.replaceAll(/[^ -~]|["&'<>]/gu, (character) => `&#${character.codePointAt(0)};`);
 }
 
-export function renderPage({ icon, title, content, metadata = '' }: Page, branding: Branding): string {
-  const [name, contactUrl] = [escapeMarkup(branding.organization.trim()), escapeMarkup(branding.contactUrl)];
-  const heading = escapeMarkup(title);
-  return (
-    '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">' +
-    `<title>${heading}${name && ` - ${name}`}</title>${metadata}<style>${style}</style>` +
-    (name && `<header dir="auto">${name}</header>`) +
-    `<main><svg viewBox="0 0 24 24" aria-hidden="true"><path d="${icons[icon]}"/></svg><h1>${heading}</h1>${content}</main>` +
-    (contactUrl &&
-      `<footer><a href="${contactUrl}" rel="noreferrer">Contact ${name ? `<bdi>${name}</bdi>` : 'us'}</a></footer>`) +
-    '</html>\n'
-  );
+export class PageTemplate {
+  /** The Content-Security-Policy of the pages. */
+  readonly policy: string;
+  readonly #style: string;
+  readonly #name: string;
+  readonly #contactUrl: string;
+  readonly #header: string;
+
+  constructor({ organization = '', contactUrl = '', logo = '', accentColor = '' }: Branding) {
+    const accent = (theme: typeof light): string => `:root{${accentVariables(accentColor, theme)}}`;
+    this.#style = baseStyle + (accentColor && `${accent(light)}@media(prefers-color-scheme:dark){${accent(dark)}}`);
+    // It omits `form-action`, because browsers would also apply that to the redirect after a form is submitted.
+    this.policy = `default-src 'none'; ${logo && 'img-src data:; '}style-src 'sha256-${hash('sha256', this.#style, 'base64')}'; base-uri 'none'; frame-ancestors 'none'`;
+    this.#name = escapeMarkup(organization.trim());
+    this.#contactUrl = escapeMarkup(contactUrl);
+    const brand = (logo && `<img src="${escapeMarkup(logo)}" alt="">`) + this.#name;
+    this.#header = brand && `<header dir="auto">${brand}</header>`;
+  }
+
+  render({ icon, title, content, metadata = '' }: Page, language: Language, texts: Texts): string {
+    const [name, contactUrl] = [this.#name, this.#contactUrl];
+    const text: Translate = (id, markup = name) => escapeMarkup(texts[id]).replaceAll('{name}', () => markup);
+    const contact = name === '' ? text('contactUs') : text('contact', `<bdi>${name}</bdi>`);
+    return (
+      `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">` +
+      `<title>${text(title)}${name && ` - ${name}`}</title>${metadata}<style>${this.#style}</style>${this.#header}` +
+      `<main><svg viewBox="0 0 24 24" aria-hidden="true"><path d="${icons[icon]}"/></svg><h1>${text(title)}</h1>${content(text)}</main>` +
+      (contactUrl && `<footer><a href="${contactUrl}" rel="noreferrer">${contact}</a></footer>`) +
+      '</html>\n'
+    );
+  }
 }

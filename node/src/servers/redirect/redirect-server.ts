@@ -18,13 +18,13 @@ import { CodeBatcher } from './code-batcher.ts';
 import { Connection } from './connection.ts';
 import type { ConnectionContext, ConnectionLimits, OnVisit, RedirectResult } from './connection.ts';
 import type { DomainTable } from './domain-table.ts';
-import type { Branding } from './page-template.ts';
 import { Responses } from './responses.ts';
 import type { RedirectStatus } from './responses.ts';
 import { VisitorPages } from './visitor-pages.ts';
+import type { PageSettings } from './visitor-pages.ts';
 
 export interface RedirectServerOptions extends Pick<ConnectionContext, 'gate' | 'misses' | 'readiness' | 'goLinks'> {
-  readonly branding?: Branding | undefined;
+  readonly branding?: PageSettings | undefined;
   readonly resolver: Resolver;
   readonly domains?: DomainTable | undefined;
   readonly clock: Clock;

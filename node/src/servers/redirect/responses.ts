@@ -5,7 +5,7 @@ import { encodeSpaces } from '../../services/links/allowed-urls.ts';
 import { readyTexts } from '../shared/ready-route.ts';
 import { formPages, formPolicy, withFormId } from './form-pages.ts';
 import type { FormName } from './form-pages.ts';
-import { pagePolicy } from './page-template.ts';
+import type { RenderedPage } from './visitor-pages.ts';
 
 export type RedirectStatus = 301 | 302 | 303 | 307 | 308;
 export type PageStatus = 400 | 404 | 405 | 408 | 410 | 413 | 414 | 429 | 431 | 503 | 505;
@@ -54,7 +54,7 @@ interface PageResponse {
   readonly close: boolean;
   readonly retryAfterMs?: number | undefined;
   /** The page for a browser, which replaces the minimal body. */
-  readonly html?: string | undefined;
+  readonly html?: RenderedPage | undefined;
 }
 
 interface RedirectRequest {
@@ -117,7 +117,7 @@ export class Responses {
   form(name: FormName, response: PageResponse, id?: string): string {
     const { status, body } = formPages[name];
     const withId = (html: string): string => (id === undefined ? html : withFormId(html, id));
-    const html = response.html && withId(response.html);
+    const html = response.html && { ...response.html, body: withId(response.html.body) };
     return this.#html(`${status}\r\n`, { body: withId(body), policy: formPolicy }, { ...response, html });
   }
 
@@ -138,8 +138,9 @@ export class Responses {
   }
 
   #html(start: string, minimal: { readonly body: string; readonly policy: string }, response: PageResponse): string {
-    const { body, policy } = response.html === undefined ? minimal : { body: response.html, policy: pagePolicy };
-    const fields = `X-Robots-Tag: noindex\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: ${policy}\r\n`;
+    const { body, policy, language } = response.html ?? { ...minimal, language: 'en' };
+    const negotiation = `Content-Language: ${language}\r\nVary: Accept, Accept-Language\r\n`;
+    const fields = `X-Robots-Tag: noindex\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: ${policy}\r\n${negotiation}`;
     return this.#uncached(`${start}Content-Type: text/html; charset=utf-8\r\n`, fields, body, response);
   }
 

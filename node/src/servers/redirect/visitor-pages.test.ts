@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { escapeMarkup } from './page-template.ts';
+import { pageTextsOf } from './page-texts.ts';
 import { browser, callOptions, startRedirects } from './testing/redirect-fixture.ts';
 
 const summaryOf = (response: string): string => `${response.slice(9, 12)} ${/<h1>(.*?)</.exec(response)?.[1]}`;
@@ -58,4 +61,64 @@ it('if "scam." is blocked, shows the blocked-link page instead of falling back t
   await links.setBlocked('scam.', true, callOptions);
   for (const path of ['/scam.', '/scam.)'])
     expect(summaryOf(await get(path, ...browser)), path).toBe('404 This link has been blocked');
+});
+
+it.each([
+  ['de-AT,en;q=0.8', 'de', 'Weiter'],
+  ['it, en;q=0.5, FR-ca;q=0.9', 'fr', 'Continuer'],
+  ['es-419', 'es', 'Contraseña'],
+  ['pt_BR', 'pt', 'Senha'],
+  ['ja', 'ja', 'パスワード'],
+  ['de;q=0, nl, *', 'en', 'Continue'],
+  ['', 'en', 'Continue'],
+])('responds to Accept-Language %j in %s', async (accepted, language, text) => {
+  const { create, get } = await startRedirects();
+  await create('a', { password: 'p', maxVisits: 1 });
+  const [head, body = ''] = (await get('/a', ...browser, `Accept-Language: ${accepted}`)).split('\r\n\r\n');
+  expect(head).toContain(`Content-Language: ${language}\r\nVary: Accept, Accept-Language\r\n`);
+  expect(head).toContain(`Content-Length: ${Buffer.byteLength(body)}\r\n`);
+  for (const part of [`<html lang="${language}">`, escapeMarkup(text), 'name="form"']) expect(body).toContain(part);
+});
+
+it('overrides texts of one language as plain text, and reports the lines that it ignores', async () => {
+  const texts = '\r\n DE.unknownGoLink = "<b>{name}</b> fehlt"\r\nde.nothing: a\nit.continue: b\nde.constructor: c';
+  const { get } = await startRedirects({ isGoLinkDomain: true, branding: { texts } });
+  expect(await get('/$&', ...browser, 'Accept-Language: de')).toMatch(
+    /<h1>Link nicht gefunden<\/h1><p>&#60;b&#62;<strong dir="auto">\$&#38;<\/strong>&#60;\/b&#62; fehlt</,
+  );
+  expect(await get('/a', ...browser)).toContain('There is no link named');
+  expect(pageTextsOf(texts).ignored).toEqual(['de.nothing: a', 'it.continue: b', 'de.constructor: c']);
+});
+
+it('embeds the logo, and its policy allows the logo and the style of the accent color', async () => {
+  const logo = 'data:image/png;base64,AAAA';
+  const page = await (await startRedirects({ branding: { logo, accentColor: '#FC0' } })).get('/a', ...browser);
+  const [, style = ''] = /<style>(.*)<\/style>/.exec(page) ?? [];
+  expect(page).toContain(`<img src="${logo}" alt="">`);
+  expect(page).toContain(`default-src 'none'; img-src data:; style-src 'sha256-${hash('sha256', style, 'base64')}'`);
+  // Black is legible on yellow, and yellow itself only in the dark theme.
+  expect(style).toMatch(/--accent:#8[\da-f]{5};[^}]*--fill:#ffcc00;--ink:#000000}@media.*--accent:#ffcc00/);
+});
+
+it('says that a scheduled link is not available yet, with status 404 and nothing about the link', async () => {
+  const { create, get, links, shards } = await startRedirects({ isGoLinkDomain: true });
+  await create('a', { validFromMs: shards.nowMs + 1 });
+  await create('b', { validFromMs: shards.nowMs + 1e9, password: 'p', title: 'Launch' });
+  await create('pending', { validFromMs: Date.UTC(10_000, 0) - 1 });
+  expect(summaryOf(await get('/a', ...browser))).toBe('404 Not available yet');
+  expect(await get('/b', ...browser)).toBe(await get('/a', ...browser));
+  expect(await get('/a')).toBe(await get('/unknown'));
+  await links.update('a', { disabled: true }, callOptions);
+  for (const path of ['/a', '/pending']) expect(summaryOf(await get(path, ...browser))).toBe('404 Link not found');
+});
+
+it.each([
+  { branding: { hideScheduledLinks: true } },
+  { branding: { hideScheduledLinks: true }, isGoLinkDomain: true },
+  { domain: { notFoundUrl: 'https://example.org/404' } },
+])('a scheduled link looks like an unknown code with %j', async (settings) => {
+  const { create, get, shards } = await startRedirects(settings);
+  const unknown = await get('/a', ...browser);
+  await create('a', { validFromMs: shards.nowMs + 1 });
+  expect(await get('/a', ...browser)).toBe(unknown);
 });

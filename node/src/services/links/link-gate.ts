@@ -5,6 +5,7 @@
 // preview never counts towards the limit.
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { optionAttributes } from '@shortlink/common/link-attributes.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { withRemainder } from '@shortlink/common/url-template.ts';
 import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
@@ -51,7 +52,7 @@ export type GateOutcome =
     }
   | FormOutcome
   | { readonly kind: 'gone'; readonly reason?: 'expired' | 'usedUp'; readonly expiredUrl?: string | undefined }
-  | { readonly kind: 'notFound' | 'unavailable' };
+  | { readonly kind: 'notFound' | 'scheduled' | 'unavailable' };
 
 export interface GateDependencies extends ServiceDependencies {
   readonly scrypt: Scrypt;
@@ -95,7 +96,9 @@ export class LinkGate {
    * That promise is rejected only if there is a bug.
    */
   decide(link: ConditionalLink, request: GateRequest): GateOutcome | Promise<GateOutcome> {
-    if (link.isEarly) return { kind: 'notFound' };
+    // The operator uses the latest possible start time for a link that it is about to disable.
+    if (link.isEarly)
+      return { kind: link.options.validFromMs === optionAttributes.validFromMs.max ? 'notFound' : 'scheduled' };
     if (!acceptsForm(link)) return redirectOf(link, request, this.#dependencies.visitors, this.#draw);
     if (this.#pending >= maxPending) return unavailable;
     this.#pending++;

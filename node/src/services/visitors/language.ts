@@ -17,17 +17,28 @@ const synonyms = [
  * to any list.
  */
 export function preferredLanguage(header: string): readonly string[] {
-  let best = { tag: '', weight: 0 };
-  for (const item of header.slice(0, languageHeaderMaxLength).toLowerCase().replaceAll('_', '-').split(',')) {
-    const [, tag, weight = '1'] = /^([a-z][a-z\d-]*)(?:\s*;\s*q=([\d.]+))?$/.exec(item.trim()) ?? [];
-    if (tag !== undefined && Number(weight) > best.weight) best = { tag, weight: Number(weight) };
-  }
-  if (best.tag === '') return [];
-  const parts = best.tag.split('-');
+  const [tag] = acceptedTags(header);
+  if (tag === undefined) return [];
+  const parts = tag.split('-');
   const [language = ''] = parts;
-  const suffixes = [...parts.map((_, i) => parts.slice(1, i + 1)), ...impliedSubtags(best.tag)];
+  const suffixes = [...parts.map((_, i) => parts.slice(1, i + 1)), ...impliedSubtags(tag)];
   const languages = synonyms.find((codes) => codes.includes(language)) ?? [language];
   return languages.flatMap((code) => suffixes.map((subtags) => [code, ...subtags].join('-').toLowerCase()));
+}
+
+/** Returns the offered language with the highest weight in an Accept-Language header, regardless of the region. */
+export function bestLanguage<T extends string>(header: string, offered: readonly T[]): T | undefined {
+  return acceptedTags(header).flatMap((tag) => offered.filter((language) => language === tag.split('-')[0]))[0];
+}
+
+/** Returns the acceptable tags in lower case, in order of preference. */
+function acceptedTags(header: string): readonly string[] {
+  const accepted: { readonly tag: string; readonly weight: number }[] = [];
+  for (const item of header.slice(0, languageHeaderMaxLength).toLowerCase().replaceAll('_', '-').split(',')) {
+    const [, tag, weight = '1'] = /^([a-z][a-z\d-]*)(?:\s*;\s*q=([\d.]+))?$/.exec(item.trim()) ?? [];
+    if (tag !== undefined && Number(weight) > 0) accepted.push({ tag, weight: Number(weight) });
+  }
+  return accepted.toSorted((a, b) => b.weight - a.weight).map(({ tag }) => tag);
 }
 
 /**

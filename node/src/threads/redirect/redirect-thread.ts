@@ -21,6 +21,7 @@ import { captureVisits } from '../../servers/redirect/capture-visits.ts';
 import { DomainTable } from '../../servers/redirect/domain-table.ts';
 import { GoLinks } from '../../servers/redirect/go-link-pages.ts';
 import { MissLimiter } from '../../servers/redirect/miss-limiter.ts';
+import { pageTextsOf } from '../../servers/redirect/page-texts.ts';
 import { RedirectServer } from '../../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { SharedReadiness } from '../../servers/shared/ready-route.ts';
@@ -92,6 +93,12 @@ function newGoLinks(): GoLinks | undefined {
     root.logger.warn({}, 'set api.publicUrl, so that the page for an unknown go link can offer to create it');
   return new GoLinks({ domains, apiUrl: config.api.publicUrl, linksUrl: config.links.publicUrl });
 }
+
+for (const line of pageTextsOf(config.redirect.texts).ignored)
+  root.logger.warn(
+    { line },
+    'ignored a line of redirect.texts that is not LANGUAGE.NAME: TEXT with a known language and name',
+  );
 
 root.run(async () => {
   const { cacheBytes } = config.redirect;
