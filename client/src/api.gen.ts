@@ -1553,6 +1553,8 @@ export type EventType = "link.created" | "link.updated" | "link.deleted" | "link
 
 export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
+  /** The URL under which the default domain's links are served, if the node knows it. */
+  readonly shortUrlBase?: string;
   readonly nextCursor?: string;
 }
 

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
+import { workbookOf } from '@shortlink/client/testing/workbooks.ts';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';
-import { expectAccessible, expectText, field, navigate, press } from './testing/steps.ts';
+import { capture, expectAccessible, expectText, field, navigate, press } from './testing/steps.ts';
 
-const site = useSite({ authentication: false });
+const site = useSite({ authentication: false, set: ['redirect.goLinkDomains=default'] });
 
-async function choose(page: Page, name: string, text: string): Promise<void> {
+async function choose(page: Page, name: string, text: string | Buffer): Promise<void> {
   await page.locator('input[type=file]').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
 }
 
@@ -21,6 +22,9 @@ test('a user imports a file by dropping it and mapping its columns, and then exp
   );
   await page.getByText('Drop a file here').dispatchEvent('drop', { dataTransfer });
   await expectText(page, 'holds the code');
+  await page.getByRole('region', { name: 'First rows of the file' }).getByText('Einkauf').waitFor();
+  expect(await field(page, 'Separator').isVisible()).toBe(false);
+  await capture(page, 'import-doubt', 'holds the code');
   await field(page, 'Code').selectOption({ label: 'Kürzel' });
   await expectText(page, 'Cannot tell what the column "Abteilung" holds');
   await press(page, 'Use these columns');
@@ -39,6 +43,56 @@ test('a user imports a file by dropping it and mapping its columns, and then exp
 
   const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'NDJSON')]);
   expect(JSON.parse(readFileSync(await download.path(), 'utf8'))).toMatchObject({ code: 'tea', title: '<b>Tea</b>' });
+});
+
+test('a campaign workbook imports as one tagged link per row, and the result offers the short URLs', async () => {
+  const page = await site.open('/transfer', { timezoneId: 'America/Los_Angeles', locale: 'en-US' });
+  await capture(page, 'import-file', 'Drop a file here');
+  const headings = [
+    'Campaign name',
+    'Landing page',
+    'Short link',
+    'UTM Source',
+    'UTM Medium',
+    'UTM Campaign',
+    'End date',
+  ];
+  const row = (source: string, code = '') => [
+    'Spring sale',
+    'https://example.com/sale',
+    code,
+    source,
+    'social',
+    'spring',
+    new Date('2037-03-31'),
+  ];
+  const sheets = {
+    Fall: [['URL'], ['https://example.com/fall']],
+    Spring: [headings, row('facebook'), row('linkedin'), row('poster', 'SpringSale')],
+  };
+  await choose(page, 'campaigns.xlsx', workbookOf(sheets));
+  await expectText(page, '3 links ready to import');
+  await field(page, 'Worksheet').selectOption({ label: 'Fall' });
+  await expectText(page, '1 link ready to import');
+  await field(page, 'Worksheet').selectOption({ label: 'Spring' });
+  await expectText(page, /Mar 31, 2037, 11:59.PM/);
+  await expectText(page, 'A code with capitals matches only in that spelling');
+  await capture(page, 'import-columns', '3 links ready to import');
+  await page.getByText('More settings', { exact: true }).click();
+  await capture(page, 'import-settings', 'If a code is in use');
+  await press(page, 'Import 3 links');
+  await capture(page, 'import-result', 'Imported 3 links');
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download short URLs')]);
+  const [, ...lines] = readFileSync(await download.path(), 'utf8')
+    .trim()
+    .split('\r\n');
+  const visits = lines.map(async (line) => site.visit(new URL(line.split(',')[0] ?? '').pathname.slice(1)));
+  expect(await Promise.all(visits)).toEqual(
+    ['facebook', 'linkedin', 'poster'].map(
+      (source) => `https://example.com/sale?utm_source=${source}&utm_medium=social&utm_campaign=spring`,
+    ),
+  );
+  expect((await site.api.getLink({ code: 'SpringSale' })).expiresAt).toBe('2037-04-01T06:59:00.000Z');
 });
 
 test('the YAML parser is loaded only for a YAML file, and the report says what is missing', async () => {

@@ -25,7 +25,8 @@ const url = 'https://example.com/a';
 type Reader = (text: string, notices: Notices) => readonly SourceRow[];
 
 function importTarget(name: string, sample: string, read: Reader): Target {
-  const parse = (text: string): unknown => read(text, new Notices()).map((row) => linksOf(row, { baseUrl: url }));
+  const parse = (text: string): unknown =>
+    read(text, new Notices()).map((row) => linksOf(row, { baseUrl: url, zoneOf: () => undefined }));
   return textTarget(`import-${name}`, [sample], parse, ['ImportError']);
 }
 

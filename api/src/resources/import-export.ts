@@ -140,7 +140,16 @@ export const importExportOperations = {
       status: 200,
       description:
         'A page of links, in code order except for a member or with a filter. A page before the last may be empty.',
-      schema: z.object({ links: z.array(exportedLink), nextCursor: z.string().optional() }).meta({ id: 'ExportPage' }),
+      schema: z
+        .object({
+          links: z.array(exportedLink),
+          shortUrlBase: z
+            .string()
+            .optional()
+            .describe("The URL under which the default domain's links are served, if the node knows it."),
+          nextCursor: z.string().optional(),
+        })
+        .meta({ id: 'ExportPage' }),
     },
     errors: ['preconditionFailed', 'searchDisabled'],
     access: 'api',

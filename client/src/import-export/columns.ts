@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Maps columns to the fields of a link by their headings, and accounts for every other column: it is reported as ignored,
 // or rejects its row if it may hold a restriction or the code.
+import { impliedUtmColumns, isChannelHeading } from './campaigns.ts';
 import { isName, isSet } from './cells.ts';
 import { fields, headingsOf, isHeadingOf, nameFields, normalizeHeading } from './headings.ts';
 import type { Field } from './headings.ts';
@@ -40,11 +41,13 @@ export function choicesIn(headings: readonly string[], { columns = {}, ignore = 
 
 /** Completes `chosen`. A column is used once, for the first field that accepts it. */
 function mapColumns(names: readonly string[], chosen: Mapping): Mapping {
-  const mapping = { ...chosen };
+  const taken = Object.values(chosen);
+  const implied = Object.entries(impliedUtmColumns(names)).filter(([, index]) => !taken.includes(index));
+  const mapping: Partial<Record<Field, number>> = { ...Object.fromEntries(implied), ...chosen };
   for (const field of fields) {
     const used = Object.values(mapping);
     const indexes = (headingsOf.get(field) ?? []).map((name) => names.indexOf(name));
-    const index = chosen[field] ?? indexes.find((one) => one >= 0 && !used.includes(one)) ?? -1;
+    const index = mapping[field] ?? indexes.find((one) => one >= 0 && !used.includes(one)) ?? -1;
     if (index >= 0) mapping[field] = index;
     else delete mapping[field];
   }
@@ -81,8 +84,11 @@ const flagFields = new Set<Field>(['password', 'deleted', 'banned', 'disabled', 
 /** A restriction must not be lost because it is in a second column, or in one with an unusual heading. */
 export function columnsOf(headings: readonly string[], { chosen, ignored }: Choices): Columns {
   const names = headings.map((heading, i) => (ignored.includes(i) ? '' : normalizeHeading(heading)));
-  const mapping = mapColumns(names, chosen);
-  const used = new Set(Object.values(mapping));
+  const isOwnExport = ownHeadings.some((list) => list.every((heading) => headings.includes(heading)));
+  // The short URLs in this product's export only repeat its codes and domains.
+  const repeated = isOwnExport ? names.indexOf('shorturl') : -1;
+  const mapping = mapColumns(names, repeated === -1 ? chosen : { shortUrl: -1, ...chosen });
+  const used = new Set([...Object.values(mapping), repeated]);
   const isDecided = nameFields.some((field) => chosen[field] !== undefined);
   const hasName = nameFields.some((field) => mapping[field] !== undefined);
   const [fallbacks, unused]: [[Field, number][], Unused[]] = [[], []];
@@ -103,10 +109,13 @@ export function columnsOf(headings: readonly string[], { chosen, ignored }: Choi
     unused.push({
       index,
       mayRestrict: isDismissed ? undefined : suspicionOf(headings[index] ?? '', name),
-      mayBeCode: !isDismissed && !isDecided && (!hasName || nameFields.some((one) => isHeadingOf(one, name))),
+      mayBeCode:
+        !isDismissed &&
+        !isDecided &&
+        !isChannelHeading(name) &&
+        (!hasName || nameFields.some((one) => isHeadingOf(one, name))),
     });
   }
-  const isOwnExport = ownHeadings.some((list) => list.every((heading) => headings.includes(heading)));
   const secrets = [mapping.password, ...fallbacks.map(([field, i]) => (field === 'password' ? i : undefined))]
     .filter((index) => index !== undefined)
     .filter((index) => !isPasswordFlag(names[index] ?? ''));

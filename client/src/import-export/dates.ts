@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Parses dates as exports and spreadsheets write them. A time without a zone is UTC.
+// Parses dates as exports and spreadsheets write them. `parseDate` reads a time without a zone as UTC.
 
 export type DateOrder = 'dmy' | 'mdy';
 
@@ -32,6 +32,16 @@ export function parseDate(text: string, order: DateOrder | undefined): number | 
   const timeMs = time === null ? 0 : timeOfDayMs(time);
   const ms = date.getTime() + (timeMs ?? Number.NaN);
   return date.getUTCMonth() === month - 1 && ms < Date.UTC(10_000, 0) ? ms : undefined;
+}
+
+/** Returns what a valid date states: only a day, a time on a clock, or an instant that is the same in every time zone. */
+export function precisionOf(text: string): 'day' | 'clock' | 'instant' {
+  if (/^\d{5}(?:[.,]0+)?$/.test(text)) return 'day';
+  if (/^\d{5}[.,]\d+$/.test(text)) return 'clock';
+  if (/^\d{9,}(?:\.\d+)?$/.test(text)) return 'instant';
+  const [time] = clock.exec(text) ?? [];
+  if (time === undefined) return 'day';
+  return /Z|UTC|GMT|[+-]\d/i.test(time) ? 'instant' : 'clock';
 }
 
 function dateParts(

@@ -24,7 +24,7 @@ export interface ExportPage {
 interface Writer {
   readonly header: string;
   /** Returns undefined to omit and report the link. */
-  line(link: ExportedLink): string | undefined;
+  line(link: ExportedLink, base: string | undefined): string | undefined;
 }
 
 /** A single tag with another separator in it needs a comma, or an import would split it. */
@@ -33,7 +33,9 @@ const tagsCell = (tags: readonly string[] = []): string =>
 
 const snakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-const csvColumns: Readonly<Record<string, (link: ExportedLink) => string | number | boolean | undefined>> = {
+const csvColumns: Readonly<
+  Record<string, (link: ExportedLink, base: string | undefined) => string | number | boolean | undefined>
+> = {
   code: ({ code }) => splitCode(code).path,
   domain: ({ domain }) => domain,
   url: ({ url, expiredUrl }) => url ?? expiredUrl,
@@ -58,6 +60,11 @@ const csvColumns: Readonly<Record<string, (link: ExportedLink) => string | numbe
   ...Object.fromEntries(booleanOptionNames.map((name) => [snakeCase(name), (link: ExportedLink) => link[name]])),
   url_template: ({ urlTemplate }) => urlTemplate,
   blocked: ({ blocked }) => blocked,
+  short_url: ({ code }, base) => {
+    const { path, domain } = splitCode(code);
+    const root = domain === undefined ? base?.replace(/\/+$/, '') : `https://${domain}`;
+    return root && `${root}/${path}`;
+  },
 };
 const csvCells = Object.values(csvColumns);
 
@@ -86,7 +93,7 @@ const writers: Readonly<Record<ExportFormat, Writer>> = {
   csv: {
     // The byte order mark makes Excel read the file as UTF-8.
     header: `\uFEFF${csvLine(Object.keys(csvColumns))}`,
-    line: (link) => csvLine(csvCells.map((cell) => cell(link))),
+    line: (link, base) => csvLine(csvCells.map((cell) => cell(link, base))),
   },
   'shlink-csv': {
     header: csvLine(['Long URL', 'Short code', 'Domain', 'Title', 'Tags']),
@@ -102,7 +109,7 @@ const writers: Readonly<Record<ExportFormat, Writer>> = {
 export async function* exportPages(
   api: Pick<Methods, 'exportLinks'>,
   filter: ExportFilter,
-): AsyncGenerator<readonly ExportedLink[]> {
+): AsyncGenerator<Awaited<ReturnType<Methods['exportLinks']>>> {
   const load = (cursor?: string): ReturnType<Methods['exportLinks']> => {
     const page = api.exportLinks({ ...filter, cursor });
     // The page is awaited later, or not at all if the caller stops.
@@ -112,22 +119,24 @@ export async function* exportPages(
   for (let next: ReturnType<typeof load> | undefined = load(); next !== undefined;) {
     const page: Awaited<ReturnType<typeof load>> = await next;
     next = page.nextCursor === undefined ? undefined : load(page.nextCursor);
-    yield page.links;
+    yield page;
   }
 }
 
+/** `fallbackBase` is the base of short URLs if the node does not know its public address. */
 export async function* exportLinks(
   api: Pick<Methods, 'exportLinks'>,
   format: ExportFormat,
   filter: ExportFilter = {},
+  fallbackBase?: string,
 ): AsyncGenerator<ExportPage> {
   const writer = writers[format];
   const rowOf = (link: ExportedLink): ExportedLink =>
     link.removalReason === 'expired' && filter.status?.includes('expired') === true ? withLastVersion(link) : link;
   let { header } = writer;
-  for await (const page of exportPages(api, filter)) {
+  for await (const { links: page, shortUrlBase = fallbackBase } of exportPages(api, filter)) {
     const links = format === 'ndjson' ? page : page.map(rowOf).filter((link) => !isDead(link));
-    const lines = links.map((link) => writer.line(link));
+    const lines = links.map((link) => writer.line(link, shortUrlBase));
     const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
     const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);
     const routed = links.filter((link, i) => lines[i] !== undefined && isRouted(link));

@@ -4,13 +4,13 @@ import { mapBooleanOptions } from '../boolean-options.gen.ts';
 
 /** Each list is in order of preference. Case, spaces and punctuation are ignored. */
 const synonyms = {
-  url: 'longurl destinationurl originalurl targeturl destination target long longlink originallink fullurl redirecturl redirectto redirect newurl actiondataurl to url link',
+  url: 'longurl destinationurl originalurl targeturl destination target long longlink originallink fullurl redirecturl redirectto redirect newurl actiondataurl to url link landingpage landingpageurl landingurl websiteurl',
   code: 'shortcode code keyword slug slashtag customslug customcode alias backhalf address short path originalpath source from redirectfrom key',
   shortUrl: 'shorturl shortlink bitlink tinyurl shortenedurl oldurl sourceurl link url',
   customLink: 'customlink custombitlink customlinks custombitlinks',
   domain: 'domain hostname host domainid domainfullname',
   title:
-    'title linktitle name description titel titre título titulo titolo tytuł название заголовок タイトル 标题 標題 제목',
+    'title linktitle name description campaignname titel titre título titulo titolo tytuł название заголовок タイトル 标题 標題 제목',
   tags: 'tags tag labels schlagwörter étiquettes etiquetas теги タグ 标签',
   notes:
     'notes note comment comments description remarks remark notizen notiz bemerkung kommentar commentaire notas заметки 備考 备注',
@@ -18,7 +18,7 @@ const synonyms = {
     'createdat datecreated created createddate creationdate createdon timestamp date erstellt erstelltam crééle creado criado создано 作成日 创建时间',
   updatedAt: 'updatedat lastedit lastmodified updated',
   expiresAt:
-    'expiresat expires expirein expiry expiration expirationdate expirydate expireson validuntil metavaliduntil',
+    'expiresat expires expirein expiry expiration expirationdate expirydate expireson validuntil metavaliduntil enddate endson endsat enddatum',
   clicks:
     'clicks clicksforalltime totalclicks clickcount engagements visits visitcount hits visitssummarytotal klicks aufrufe clics cliques visitas клики переходы クリック数 点击量',
   creatorId: 'creatorid creator owner',
@@ -34,7 +34,7 @@ const synonyms = {
   passwordHash: 'passwordhash',
   maxVisits: 'maxvisits maxclicks visitlimit clicklimit clickslimit metamaxvisits',
   usedVisits: 'usedvisits',
-  validFrom: 'validfrom validsince metavalidsince',
+  validFrom: 'validfrom validsince metavalidsince startdate startson startsat startdatum',
   expiredUrl: 'expiredurl expirationurl',
   ...mapBooleanOptions((name) => name.toLowerCase()),
   forwardQuery: 'forwardquery redirectwithquery preservequerystring preservequeryparams forwardparameters',
@@ -44,6 +44,12 @@ const synonyms = {
   iosUrl: 'iosurl iphoneurl ios apple',
   androidUrl: 'androidurl android google',
   countryUrls: 'geo',
+  utmSource: 'utmsource campaignsource',
+  utmMedium: 'utmmedium campaignmedium',
+  utmCampaign: 'utmcampaign',
+  utmTerm: 'utmterm campaignterm',
+  utmContent: 'utmcontent campaigncontent',
+  utmId: 'utmid',
   removedAt: 'removedat',
   removalReason: 'removalreason',
   history: 'history',

@@ -2,6 +2,7 @@
 // Checks what the headings say against the first rows, and finds the destination and the code by their content where
 // the headings do not name them. Such a table is understood only if every other column is explained too, because a
 // column with an unreadable heading could be a password or a limit. Any doubt stops the import.
+import { isChannelHeading, utmFields } from './campaigns.ts';
 import { isAbsoluteUrl, isAddress, isHttpStatus, isName, isOff, isOn, isPath } from './cells.ts';
 import { columnsOf, labelOf } from './columns.ts';
 import type { Choices, Columns, Mapping } from './columns.ts';
@@ -16,6 +17,8 @@ export interface InferredColumns extends Columns {
   readonly inferred: Mapping;
   /** Why the import must not start with these columns. */
   readonly doubt: string | undefined;
+  /** The first rows below the header. */
+  readonly sample: readonly (readonly string[])[];
 }
 
 const isDate = (text: string): boolean =>
@@ -157,7 +160,9 @@ class Inference {
   #findName(): string | undefined {
     if (this.#isChosen(...nameFields)) return undefined;
     const { headings, mapping } = this.columns;
-    const candidates = this.#free().filter((i) => this.looksLikeNames(i));
+    const candidates = this.#free().filter(
+      (i) => this.looksLikeNames(i) && !isChannelHeading(normalizeHeading(headings[i] ?? '')),
+    );
     const paths = candidates.filter((i) => this.#most(i, isPath));
     const [one, other] = paths.length > 0 ? paths : candidates;
     // In lists of go links, "Name" is the code.
@@ -171,7 +176,9 @@ class Inference {
     // Numbers may count rows or clicks, and a further URL may be an image.
     const isUnclear = this.#most(one, (text) => /^(?:0|[1-9][\d.]*)$/.test(text) || isAddress(text));
     const suspicion = this.columns.unused.find(({ index }) => index === one)?.mayRestrict;
-    if (isUnclear || this.values(one).some((text) => suspicion?.(text)))
+    // A campaign sheet often has no codes, but other short names.
+    const isCampaign = utmFields.some((field) => mapping[field] !== undefined);
+    if (isUnclear || isCampaign || this.values(one).some((text) => suspicion?.(text)))
       return `cannot tell whether the column ${this.#label(one)} holds the code`;
     return this.#assign({ code: one });
   }
@@ -205,7 +212,7 @@ export function inferColumns(
     mayBeCode:
       column.mayBeCode && (inference.values(column.index).length === 0 || inference.looksLikeNames(column.index)),
   }));
-  return { ...columns, unused, inferred, doubt };
+  return { ...columns, unused, inferred, doubt, sample: rows.slice(0, 5) };
 }
 
 /** Says which columns were found by their content, if any. */

@@ -3,14 +3,16 @@
 // access does.
 import type { ImportedLink } from '../api.gen.ts';
 import { mapBooleanOptions } from '../boolean-options.gen.ts';
+import { withCampaign } from './campaigns.ts';
 import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from './cells.ts';
-import { parseDate } from './dates.ts';
+import { parseDate, precisionOf } from './dates.ts';
 import { destinationOf, relativeProblem } from './destinations.ts';
 import type { DestinationContext } from './destinations.ts';
 import { namesOf } from './link-names.ts';
 import { stateOf } from './link-state.ts';
 import { excerpt, isObject } from './source.ts';
 import type { Fields, ReadOptions, SourceRow } from './source.ts';
+import type { TimeZone } from './time-zone.ts';
 
 export type LinkRow =
   | {
@@ -35,15 +37,17 @@ export interface RowContext extends Pick<ReadOptions, 'dateOrder' | 'baseUrl' | 
   /** Whether the source forwards the query of links that do not say otherwise. */
   readonly forwardsQuery?: boolean | undefined;
   readonly isOwnExport?: boolean | undefined;
+  /** Returns the time zone of start and end dates that have none. */
+  readonly zoneOf: (precision: 'day' | 'clock') => TimeZone | undefined;
 }
 
 /** Collects what is wrong with a row. `warn` and `reject` return undefined, which stands in for the value. */
-interface Reading extends DestinationContext {
-  readonly dateOrder: RowContext['dateOrder'];
-}
+interface Reading extends DestinationContext, Pick<RowContext, 'dateOrder' | 'zoneOf'> {}
 
 type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
 
+/** As in the console's form, an end date lasts until 23:59. */
+const endOfDayMs = (23 * 60 + 59) * 60_000;
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
@@ -58,10 +62,11 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const isBlocked = state.isBanned && isExact;
   if (state.isBanned && !isBlocked) warn('imported as disabled because it is banned; enabling it makes it public');
   const names = namesOf(fields, warn);
-  const { dateOrder, baseUrl } = context;
+  const { dateOrder, baseUrl, zoneOf } = context;
   const reject = (message: string): undefined => void problems.push(message);
-  const link = linkOf(fields, { name: names[0], dateOrder, baseUrl, isExact, warn, reject });
+  const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
   if (problems.length > 0) return [{ line, status: 'invalid', message: [...new Set(problems)].join('; ') }];
+  addCampaign(link, fields, warn);
   link.disabled = state.isDisabled || undefined;
   link.blocked = isBlocked || undefined;
   link.hasPassword = state.hasPassword || undefined;
@@ -82,6 +87,17 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   });
 }
 
+function addCampaign(link: LinkFields, fields: Fields, warn: Reading['warn']): void {
+  const tagged = (url: string): string => withCampaign(url, fields, warn);
+  link.url &&= tagged(link.url);
+  link.expiredUrl &&= tagged(link.expiredUrl);
+  link.urlTemplate &&= tagged(link.urlTemplate);
+  // The cluster reports a malformed rule.
+  link.rules &&= link.rules.map((rule) =>
+    isObject(rule) && typeof rule.url === 'string' ? { ...rule, url: tagged(rule.url) } : rule,
+  );
+}
+
 function forwardsQuery({ forwardQuery, dropQuery }: Fields, context: RowContext): boolean {
   const byDefault = context.forwardsQuery === true && !isSet(dropQuery);
   return context.forwardQuery ?? (forwardQuery === undefined ? byDefault : isSet(forwardQuery));
@@ -99,8 +115,8 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     reading.reject(`the visit limit ${problem}`),
   );
   const usedVisits = countIn(fields.usedVisits, (problem) => reading.reject(`the number of used visits ${problem}`));
-  const restriction = (text: string | undefined, name: string): string | undefined =>
-    timeIn(isOff(text) ? undefined : text, reading, (problem) => reading.reject(`the ${name} ${problem}`));
+  const restriction = (text: string | undefined, name: string, timeOfDayMs?: number): string | undefined =>
+    timeIn(isOff(text) ? undefined : text, reading, (problem) => reading.reject(`the ${name} ${problem}`), timeOfDayMs);
   const information = (text: string | undefined, name: string): string | undefined =>
     timeIn(text, reading, (problem) => reading.warn(`the ${name} was ignored: ${problem}`));
   return {
@@ -112,8 +128,8 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     createdAt: information(fields.createdAt, 'creation date'),
     updatedAt: information(fields.updatedAt, 'modification date'),
     clicks,
-    expiresAt: restriction(fields.expiresAt, 'expiry'),
-    validFrom: restriction(fields.validFrom, 'start date'),
+    expiresAt: restriction(fields.expiresAt, 'expiry', endOfDayMs),
+    validFrom: restriction(fields.validFrom, 'start date', 0),
     expiredUrl: furtherUrlIn(fields.expiredUrl, reading),
     // Hashes of other products cannot be verified here. Without one, the cluster disables the link.
     passwordHash: fields.passwordHash?.startsWith('scrypt$14$') === true ? fields.passwordHash : undefined,
@@ -172,11 +188,24 @@ function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Re
   return variants.length === 0 ? listed : [...(listed ?? []), ...variants];
 }
 
-function timeIn(text: string | undefined, { dateOrder }: Reading, fail: Reading['warn']): string | undefined {
+/** With `timeOfDayMs`, the text is in the user's time zone unless it has its own, and a bare date gets that time. */
+function timeIn(
+  text: string | undefined,
+  { dateOrder, zoneOf }: Reading,
+  fail: Reading['warn'],
+  timeOfDayMs?: number,
+): string | undefined {
   if (text === undefined || isNull(text)) return undefined;
-  const ms = parseDate(text.normalize('NFKC').trim(), dateOrder);
-  if (typeof ms === 'number' && ms >= 0) return new Date(ms).toISOString();
-  return fail(`${excerpt(text)} ${ms === 'ambiguous' ? dateOrderHint : 'is not a date from 1970 on'}`);
+  const date = text.normalize('NFKC').trim();
+  const ms = parseDate(date, dateOrder);
+  if (typeof ms !== 'number' || ms < 0)
+    return fail(`${excerpt(text)} ${ms === 'ambiguous' ? dateOrderHint : 'is not a date from 1970 on'}`);
+  const precision = precisionOf(date);
+  if (timeOfDayMs === undefined || precision === 'instant') return new Date(ms).toISOString();
+  const clockMs = precision === 'day' ? ms + timeOfDayMs : ms;
+  const instantMs = zoneOf(precision)?.instantOf(clockMs) ?? clockMs;
+  // Exports write 1970-01-01 and 9999-12-31 for "always" and "never", which must stay within the valid range.
+  return new Date(Math.min(Math.max(instantMs, 0), Date.UTC(10_000, 0) - 1)).toISOString();
 }
 
 function countIn(text: string | undefined, fail: Reading['warn']): number | undefined {

@@ -120,7 +120,7 @@ open\tf\t\\N\t2999-01-01 00:00:00+00\t${url}\t5\nbanned\tt\t\\N\t\\N\t${url}\t\\
       '{"code": "a", "url": "https://example.com/", "creatorId": "b", "createdAt": "2020-01-01", "updatedAt": "2020-01-01", "blocked": true}',
       { disabled: true, blocked: true },
     ],
-    ['url,Expiration time\nhttps://example.com/,2020-01-01', { expiresAt: '2020-01-01T00:00:00.000Z' }],
+    ['url,Expiration time\nhttps://example.com/,2020-01-01', { expiresAt: new Date(2020, 0, 1, 23, 59).toISOString() }],
     ['url,title,disabled\nhttps://example.com/,cut of', matching('truncated')],
     ['{"url": "https://example.com/", "password": null, "hasPassword": true}', { hasPassword: true }],
     ['{"url": "https://example.com/", "expiresAt": {"$date": "2020-01-01"}}', matching('invalid')],

@@ -11,14 +11,14 @@ import { listsOf, parseJson, parseYaml, yamlMaxBytes } from './documents.ts';
 import { checkColumns, inferenceNotice } from './infer-columns.ts';
 import type { InferredColumns } from './infer-columns.ts';
 import { entriesOfLine, jsonLayout, jsonRows } from './json-rows.ts';
-import type { LinkRow } from './link-rows.ts';
+import type { LinkRow, RowContext } from './link-rows.ts';
 import { nginxRows } from './nginx.ts';
 import { Pages, pagesAdvice } from './pages.ts';
 import { linksWithFallback } from './path-fallback.ts';
 import { productOf } from './products.ts';
 import { tableWildcards } from './rule-list.ts';
 import { isVercelList, netlifyRows, redirectLines, siteRows } from './site-redirects.ts';
-import { ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './source.ts';
+import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './source.ts';
 import type {
   Entry,
   FileFormat,
@@ -34,6 +34,7 @@ import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './tab
 import type { Layout, Reading } from './table.ts';
 import { detectEncoding, readLines, readText, readWholeText, tooLong } from './text.ts';
 import type { Line } from './text.ts';
+import { TimeZone } from './time-zone.ts';
 import { readSheets } from './workbook.ts';
 
 interface Parsed {
@@ -44,12 +45,14 @@ interface Parsed {
   readonly table?:
     | ((file: ImportFile) => AsyncIterable<readonly TableRow[]> | Iterable<readonly TableRow[]>)
     | undefined;
+  /** The names of a workbook's worksheets that are not empty, and of the one that is read. */
+  readonly sheets?: { readonly names: readonly string[]; readonly chosen: string } | undefined;
   /** Stops the import, but not a preview of its columns. */
   readonly error?: ImportError | undefined;
   readonly rows: (file: ImportFile) => AsyncIterable<readonly SourceRow[]> | Iterable<readonly SourceRow[]>;
 }
 
-export interface OpenImport extends Pick<Parsed, 'format' | 'layout' | 'table'> {
+export interface OpenImport extends Pick<Parsed, 'format' | 'layout' | 'table' | 'sheets'> {
   /** What the user should know about how the file was read. The list grows while the links are read. */
   readonly notices: () => readonly string[];
   /** `onRead` receives the number of bytes read so far. @throws ImportError */
@@ -82,15 +85,16 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
   if (options.baseUrl && !/^https?:\/\/[^/]/i.test(options.baseUrl))
     throw new ImportError('the base URL must be an address such as https://example.com');
   const notices = new Notices();
-  const { format, layout, table, error, rows } = await parse({ file, options, notices });
+  const { format, layout, table, sheets, error, rows } = await parse({ file, options, notices });
   const product = productOf(layout?.headings ?? [], options);
   for (const notice of [...product.notices, layout && inferenceNotice(layout)]) if (notice) notices.add(notice);
   for (const { index } of layout?.unused ?? []) if (layout?.headings[index]) notices.ignore(layout.headings[index]);
+  const zoneOf = zonesOf(format, options, notices);
   let scanned: Promise<DateOrder | undefined> | undefined;
   async function* links(onRead?: (bytes: number) => void): AsyncGenerator<readonly LinkRow[]> {
     if (error !== undefined) throw error;
     if (layout !== undefined) checkColumns(layout, options);
-    const context = { ...options, forwardsQuery: product.forwardsQuery, isOwnExport: layout?.isOwnExport };
+    const context = { ...options, zoneOf, forwardsQuery: product.forwardsQuery, isOwnExport: layout?.isOwnExport };
     const checkWildcards = tableWildcards();
     let count = 0;
     for await (const batch of rows(counted(file, onRead))) {
@@ -107,7 +111,18 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
     if (format === 'json' && count === product.pageSize)
       notices.add(`the file may be incomplete: it has ${count} links, which is one page of the API; ${pagesAdvice}`);
   }
-  return { format, ...(layout && { layout }), table, notices: () => notices.list(), links };
+  return { format, ...(layout && { layout }), table, sheets, notices: () => notices.list(), links };
+}
+
+/** People write local times in spreadsheets, whereas databases and APIs store UTC. @throws ImportError */
+function zonesOf(format: FileFormat, { timeZone }: ReadOptions, notices: Notices): RowContext['zoneOf'] {
+  const zone = new TimeZone(timeZone);
+  return (precision) => {
+    if (precision === 'clock' && format !== 'csv' && format !== 'xlsx' && !timeZone) return undefined;
+    if (!timeZone)
+      notices.add(`start and end dates were read in the time zone ${zone.name}; pass --time-zone to override`);
+    return zone;
+  };
 }
 
 async function parse(context: Context): Promise<Parsed> {
@@ -233,18 +248,26 @@ async function parseCsv({ options, notices, encoding, head }: TextContext): Prom
 
 async function parseWorkbook({ file, options, notices }: Context): Promise<Parsed> {
   const sheets = await readSheets(file, options.readWorkbook);
-  const all = sheets.map((table) => ({ table, layout: findLayout(table.slice(0, headRows), options) }));
-  const [best] = all.toSorted((a, b) => score(b.layout) - score(a.layout));
-  if (best === undefined) throw new ImportError('the workbook has no worksheet');
-  const { table, layout } = best;
-  if (sheets.filter(({ length }) => length > 0).length > 1)
-    notices.add(`only worksheet ${all.indexOf(best) + 1} was read; save others as separate files`);
+  if (sheets.length === 0) throw new ImportError('the workbook has no worksheet');
+  const all = sheets.map((sheet) => ({ ...sheet, layout: findLayout(sheet.table.slice(0, headRows), options) }));
+  const names = all.filter(({ table }) => table.length > 0).map(({ name }) => name);
+  const wanted = options.sheet?.trim().toLowerCase();
+  const best = wanted
+    ? (all.find(({ name }) => name.trim().toLowerCase() === wanted) ?? all[Number(wanted) - 1])
+    : all.toSorted((a, b) => score(b.layout) - score(a.layout))[0];
+  if (best === undefined)
+    throw new ImportError(
+      `there is no worksheet "${options.sheet}"; the worksheets are ${names.map(excerpt).join(', ')}`,
+    );
+  const { name: chosen, table, layout } = best;
+  if (names.length > 1 && !wanted)
+    notices.add(`only worksheet ${all.indexOf(best) + 1}, ${excerpt(chosen)}, was read; pass --sheet to read another`);
   noteSkippedLines(layout, notices);
   function* rows(): Generator<readonly SourceRow[]> {
     for (let i = 0; i < table.length; i += 1000)
       yield rowsOfTable(table.slice(i, i + 1000), layout, { ...options, separator: 'none' }, notices);
   }
-  return { format: 'xlsx', layout, table: () => [table], rows };
+  return { format: 'xlsx', layout, table: () => [table], sheets: { names, chosen }, rows };
 }
 
 function noteSkippedLines({ skipsLines, firstLine }: Layout, notices: Notices): void {

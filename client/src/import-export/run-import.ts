@@ -26,6 +26,8 @@ export interface ImportOptions {
   readonly domain?: string | undefined;
   /** Called after each batch with its rows that need attention. */
   readonly onBatch: (reports: readonly RowReport[], summary: ImportSummary) => Promise<void> | void;
+  /** Called for each link that was created, or that already existed. */
+  readonly onLink?: ((code: string, link: ImportedLink) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -48,7 +50,7 @@ const dryRunCodesMax = 200_000;
 export async function runImport(
   api: Pick<Methods, 'importLinks' | 'listDomains' | 'getLink'>,
   rows: AsyncIterable<readonly LinkRow[]>,
-  { onConflict, dryRun, domain: fallback, onBatch, signal }: ImportOptions,
+  { onConflict, dryRun, domain: fallback, onBatch, onLink, signal }: ImportOptions,
 ): Promise<ImportSummary> {
   const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
   const summary: ImportSummary = { counts, hosts: new Map(), isStopped: false };
@@ -67,6 +69,8 @@ export async function runImport(
       if (mayHold && /^the URL .*this service itself/.test(result.message ?? '') && aliases.hold(row, true)) continue;
       if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, onConflict);
       if (row.link !== undefined) aliases.record(row.link, result);
+      if (row.link !== undefined && result.code !== undefined && isImported(result.status))
+        onLink?.(result.code, row.link);
       counts[result.status]++;
       summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
       reports.push(...reportOf(row, result, summary));
@@ -196,13 +200,16 @@ function asIfWritten(
   };
 }
 
+function isImported(status: RowStatus): boolean {
+  return status === 'created' || status === 'exists' || status === 'renamed';
+}
+
 function reportOf(
   row: LinkRow,
   { status, code, message }: ImportResult,
   { hosts }: ImportSummary,
 ): readonly RowReport[] {
-  const isImported = row.link !== undefined && (status === 'created' || status === 'exists' || status === 'renamed');
-  const { host, warnings = [] } = isImported ? row : {};
+  const { host, warnings = [] } = row.link !== undefined && isImported(status) ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
   const messages = [...(message === undefined ? [] : [message]), ...(status === 'exists' ? [] : warnings)];
   return messages.length === 0

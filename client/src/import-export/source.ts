@@ -27,8 +27,10 @@ export interface ImportFile {
 
 /** The caller supplies the libraries, which keeps the client free of dependencies. */
 export interface Parsers {
-  /** Returns the cells of each worksheet. */
-  readonly readWorkbook: (bytes: Blob) => Promise<readonly { readonly data: readonly (readonly unknown[])[] }[]>;
+  /** Returns the name and the cells of each worksheet. */
+  readonly readWorkbook: (
+    bytes: Blob,
+  ) => Promise<readonly { readonly sheet: string; readonly data: readonly (readonly unknown[])[] }[]>;
   readonly parseToml: (text: string) => Readonly<Record<string, unknown>>;
   readonly loadYaml: () => Promise<
     Pick<typeof Yaml, 'parseAllDocuments' | 'LineCounter' | 'isCollection' | 'isPair' | 'isNode'>
@@ -45,6 +47,10 @@ export interface ReadOptions {
   /** The headings or numbers of columns that must not be read. */
   readonly ignore?: readonly string[] | undefined;
   readonly dateOrder?: 'dmy' | 'mdy' | undefined;
+  /** The IANA time zone of start and end dates that have none. The default is the user's own. */
+  readonly timeZone?: string | undefined;
+  /** The name of a worksheet, or its number from 1. By default, the one that looks most like links is read. */
+  readonly sheet?: string | undefined;
   /** The address of the site that served relative destinations. */
   readonly baseUrl?: string | undefined;
   /** Overrides whether links forward the query. By default, they do if their source did. */

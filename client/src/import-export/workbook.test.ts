@@ -1,35 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { crc32, deflateRawSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { read, readRows } from '../testing/read-import.ts';
+import { workbookOf, zip } from '../testing/workbooks.ts';
 
 const url = 'https://example.com/a?b=1,2';
 const matching = (text: string) => expect.stringContaining(text) as string;
 
 describe('workbooks', () => {
-  function zip(files: Record<string, string>): Buffer {
-    const [entries, directory]: [Buffer[], Buffer[]] = [[], []];
-    const numbers = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
-    for (const [name, text] of Object.entries(files)) {
-      const data = deflateRawSync(text);
-      const common = Buffer.concat([
-        Buffer.of(20, 0, 0, 0, 8, 0),
-        numbers(0, crc32(text), data.length, text.length, name.length),
-      ]);
-      directory.push(
-        numbers(0x0201_4b50),
-        Buffer.of(20, 0),
-        common,
-        Buffer.alloc(10),
-        numbers(Buffer.concat(entries).length),
-        Buffer.from(name),
-      );
-      entries.push(numbers(0x0403_4b50), common, Buffer.from(name), data);
-    }
-    const counts = Object.keys(files).length * 0x1_0001;
-    const end = numbers(0x0605_4b50, 0, counts, Buffer.concat(directory).length, Buffer.concat(entries).length);
-    return Buffer.concat([...entries, ...directory, end, Buffer.alloc(2)]);
-  }
   const text = (at: string, value: string) => `<c r="${at}" t="inlineStr"><is><t>${value}</t></is></c>`;
   const workbook = (rows: string, hyperlinks = '', targets: readonly string[] = []) =>
     zip({
@@ -44,6 +21,28 @@ describe('workbooks', () => {
   test('rows are reported with their spreadsheet row numbers', async () => {
     const rows = `<row r="2">${text('B2', 'Slug')}${text('C2', 'URL')}</row><row r="3"><c r="B3"><v>42</v></c>${text('C3', url)}</row><row r="5">${text('B5', 'x')}</row>`;
     expect(await read(workbook(rows))).toEqual([{ code: '42', url }, matching('5 invalid')]);
+  });
+
+  test('reads the worksheet that has links, or the chosen one', async () => {
+    const file = workbookOf({
+      Notes: [['Read me']],
+      Spring: [
+        ['URL', 'Code'],
+        [url, 'a'],
+      ],
+      Fall: [['URL'], [url]],
+    });
+    expect(await readRows(file)).toMatchObject({ rows: [{ link: { code: 'a' } }], notices: matching('2, "Spring"') });
+    for (const sheet of ['fall ', '3']) expect(await read(file, { sheet })).toEqual([{ url }]);
+    await expect(read(file, { sheet: 'Winter' })).rejects.toThrow('the worksheets are "Notes", "Spring", "Fall"');
+  });
+
+  test('date cells are local times, and an end date lasts until 23:59', async () => {
+    const rows = ['2027-03-31', '2027-03-31T18:00Z'].map((date) => [url, new Date(date)]);
+    expect(await read(workbookOf({ Links: [['URL', 'End date'], ...rows] }), { timeZone: 'Europe/Berlin' })).toEqual([
+      { url, expiresAt: '2027-03-31T21:59:00.000Z' },
+      { url, expiresAt: '2027-03-31T16:00:00.000Z' },
+    ]);
   });
 
   const row = (line: number, code: string, cell: string) => `<row r="${line}">${text(`A${line}`, code)}${cell}</row>`;

@@ -15,16 +15,17 @@ const textMaxLength = 512 * 1024;
 export async function readSheets(
   file: ImportFile,
   read: Parsers['readWorkbook'],
-): Promise<readonly (readonly TableRow[])[]> {
+): Promise<readonly { readonly name: string; readonly table: readonly TableRow[] }[]> {
   if (file.size > fileMaxBytes) throw tooLarge('is larger than 10 MiB');
   const parts: Uint8Array<ArrayBuffer>[] = [];
   for await (const part of file.read()) parts.push(new Uint8Array(part));
   const blob = new Blob(parts);
   try {
     const hyperlinks = hyperlinksOf(await unpack(blob));
-    return (await read(blob)).map(({ data }, sheet) =>
-      data.map((row, i) => ({ line: i + 1, cells: row.map(textOf), hyperlinks: hyperlinks[sheet]?.get(i + 1) })),
-    );
+    return (await read(blob)).map(({ sheet: name, data }, sheet) => ({
+      name,
+      table: data.map((row, i) => ({ line: i + 1, cells: row.map(textOf), hyperlinks: hyperlinks[sheet]?.get(i + 1) })),
+    }));
   } catch (error) {
     if (error instanceof ImportError) throw error;
     throw new ImportError('the file is a ZIP archive, but not a readable XLSX workbook; save it as XLSX or CSV');
@@ -32,7 +33,9 @@ export async function readSheets(
 }
 
 function textOf(value: unknown): string {
-  if (value instanceof Date) return new Date(Math.round(value.getTime() / 1000) * 1000).toISOString();
+  // A cell has no time zone, and stores a date without a time as midnight.
+  if (value instanceof Date)
+    return new Date(Math.round(value.getTime() / 1000) * 1000).toISOString().replace(/(?:T00:00:00)?\.000Z$/, '');
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
 }
 

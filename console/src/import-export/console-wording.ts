@@ -12,6 +12,7 @@ export function forConsole(message: string): string {
       (_, field) => `select it as the ${field === 'code' ? 'code' : 'short URL'}`,
     )
     .replace('; pass --columns forwardPath= to prevent that', '')
+    .replace('pass --sheet to read another', 'select another one above')
     .replace('pass --no-forward-query', 'set "Forward the query" to Never')
     .replaceAll(/pass --ignore ("[^"]*"|\d+)/g, 'add $1 to the ignored columns under More settings');
   return capitalize(text.replaceAll(/(?:pass|check) --(date-order|encoding|base-url|separator)[^;]*/g, setting));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the client's import and export to the browser's files.
+import { csvLine } from '@shortlink/client/import-export/csv.ts';
 import { exportLinks } from '@shortlink/client/import-export/export-links.ts';
 import type { ExportFilter, ExportFormat } from '@shortlink/client/import-export/export-links.ts';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
@@ -8,6 +9,7 @@ import { rejectedRowsCsv } from '@shortlink/client/import-export/rejected-rows.t
 import type { RowReport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-export/source.ts';
 import { parse as parseToml } from 'smol-toml';
+import { shortUrl } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
 import { saveFile } from '../state/save-file.ts';
 import { plural } from '../text/format.ts';
@@ -34,8 +36,23 @@ export async function openFile(file: File, settings: ReadOptions): Promise<OpenI
   return openImport(sourceOf(file), { ...settings, ...parsers });
 }
 
+const stemOf = ({ name }: File): string => name.replace(/\.\w+$/, '');
+
+export interface ShortLink {
+  readonly code: string;
+  readonly url: string;
+  readonly title: string | undefined;
+}
+
+export function downloadShortUrls(file: File, links: readonly ShortLink[]): void {
+  const lines = links.map(({ code, url, title }) => csvLine([shortUrl(code), url, title]));
+  saveFile(`${stemOf(file)}-short-urls.csv`, [
+    `\uFEFF${csvLine(['Short URL', 'Destination', 'Title'])}${lines.join('')}`,
+  ]);
+}
+
 export async function downloadRejected(file: File, opened: OpenImport, reports: readonly RowReport[]): Promise<void> {
-  saveFile(`${file.name.replace(/\.\w+$/, '')}-rejected.csv`, [await rejectedRowsCsv(sourceOf(file), opened, reports)]);
+  saveFile(`${stemOf(file)}-rejected.csv`, [await rejectedRowsCsv(sourceOf(file), opened, reports)]);
 }
 
 /** Returns a summary of the export. */
@@ -46,7 +63,7 @@ export async function downloadLinks(
 ): Promise<string> {
   const parts: Blob[] = [];
   let [links, omitted, withoutHash, simplified] = [0, 0, 0, 0];
-  for await (const page of exportLinks(api, format, filter)) {
+  for await (const page of exportLinks(api, format, filter, shortUrl(''))) {
     parts.push(new Blob([page.text]));
     omitted += page.omitted.length;
     links += page.links;

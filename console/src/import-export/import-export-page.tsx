@@ -15,7 +15,10 @@ import { chooseFile, importSession, isImporting } from './import-session.ts';
 export function ImportExportPage(): VNode {
   return (
     <>
-      <PageHeader title="Import and export" subtitle="Bring links from another shortener, or download yours." />
+      <PageHeader
+        title="Import and export"
+        subtitle="Bring links from a spreadsheet or another shortener, or download yours."
+      />
       {canEdit() && <ImportCard />}
       <ExportCard />
     </>
@@ -27,6 +30,7 @@ function ImportCard(): VNode {
   const choose = (files: FileList | null | undefined): void => files?.[0] && chooseFile(files[0]);
   return (
     <Card title="Import">
+      <Steps current={session === undefined ? 0 : session.run.isDryRun ? 1 : 2} />
       <label
         class={session ? 'drop-zone chosen' : 'drop-zone'}
         onDragOver={(event) => event.preventDefault()}
@@ -54,6 +58,19 @@ function ImportCard(): VNode {
       </label>
       {session && <ImportForm session={session} />}
     </Card>
+  );
+}
+
+function Steps({ current }: { readonly current: number }): VNode {
+  return (
+    <ol class="import-steps" aria-label="Steps">
+      {['File', 'Columns', 'Result'].map((name, i) => (
+        <li key={name} aria-current={i === current ? 'step' : undefined}>
+          <span aria-hidden="true">{i < current ? <Icon name="check" /> : i + 1}</span>
+          {name}
+        </li>
+      ))}
+    </ol>
   );
 }
 

@@ -8,20 +8,12 @@ import { Button } from '../ui/button.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { forConsole } from './console-wording.ts';
-import { downloadRejected } from './files.ts';
+import { downloadRejected, downloadShortUrls } from './files.ts';
 import { ImportPreview } from './import-preview.tsx';
-import {
-  added,
-  changeImport,
-  isImporting,
-  processed,
-  rejected,
-  rejectedMax,
-  startImport,
-  stopImport,
-} from './import-session.ts';
+import { added, changeImport, keptMax, processed, rejected, startImport, stopImport } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
-import { ImportSettings, withConfirmedColumns } from './import-settings.tsx';
+import { ImportSettings, SheetSelect, withConfirmedColumns } from './import-settings.tsx';
+import { ImportedLinks } from './imported-links.tsx';
 
 interface Props {
   readonly session: ImportSession;
@@ -31,27 +23,38 @@ const shownReports = 100;
 
 export function ImportForm({ session }: Props): VNode {
   const { run } = session;
-  const readError = run.error instanceof ImportError ? run.error : undefined;
+  // The preview already shows start and end dates in local time.
+  const notices = new Set(run.notices.filter((notice) => !notice.includes('--time-zone')));
+  const setting = run.error instanceof ImportError ? run.error.option : undefined;
   return (
     <>
-      <fieldset class="import-fields stack" disabled={isImporting(run)}>
-        <ImportPreview session={session} />
-        <ImportSettings session={session} isNeeded={readError !== undefined} />
-      </fieldset>
-      {run.notices.length > 0 && (
+      {run.isDryRun && (
+        <div class="import-fields stack">
+          <SheetSelect session={session} />
+          <ImportPreview session={session} />
+          <ImportSettings session={session} />
+        </div>
+      )}
+      {notices.size > 0 && (
         <Notice tone="warn">
-          {Array.from(new Set(run.notices), (notice) => (
+          {Array.from(notices, (notice) => (
             <p key={notice}>{forConsole(notice)}</p>
           ))}
         </Notice>
       )}
       <ErrorNotice error={run.error} />
+      {setting && (
+        <p class="muted">
+          {setting === 'columns' ? 'Choose the column of each field above.' : `Set the ${setting} under More settings.`}
+        </p>
+      )}
       <div class="import-outcome">
         <div class="grow" role="status" aria-busy={run.state === 'running'}>
           <Outcome session={session} />
         </div>
         <Actions session={session} />
       </div>
+      {run.state !== 'running' && run.links.length > 0 && <ImportedLinks links={run.links} />}
       {run.reports.length > 0 && <Report reports={run.reports} />}
     </>
   );
@@ -74,7 +77,8 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
   const [problems, remaining] = [rejected(counts), Math.max(0, rows - processed(counts))];
   const details = [
     problems > 0 && `${plural(problems, 'row')} ${problems === 1 ? 'needs' : 'need'} attention.`,
-    problems > rejectedMax && `The download has the first ${plural(rejectedMax, 'row')}.`,
+    Math.max(problems, isDryRun ? 0 : added(counts) + counts.exists) > keptMax &&
+      `A download has only the first ${plural(keptMax, 'row')}.`,
     counts.exists > 0 && `Already present: ${plural(counts.exists, 'link')}.`,
     counts.renamed > 0 && `With a new suffix: ${plural(counts.renamed, 'code')}.`,
     state === 'conflict' && 'The import stops at the first code that is in use.',
@@ -89,18 +93,36 @@ function Outcome({ session: { run, rows = 0 } }: Props): VNode {
   );
 }
 
-function Actions({ session: { file, opened, settings, run } }: Props): VNode | null {
-  const { state, isDryRun, counts, reports, error } = run;
-  if (state === 'running') return isDryRun ? null : <Button onClick={stopImport}>Stop</Button>;
-  const layout = opened?.layout;
-  const mayConfirm = error instanceof ImportError && error.option === 'columns' && layout?.mapping.url !== undefined;
+function Downloads({ session: { file, opened, run } }: Props): VNode {
+  const { counts, reports, links } = run;
   const worded = (): RowReport[] => reports.map((report) => ({ ...report, message: forConsole(report.message) }));
   return (
-    <div class="actions">
+    <>
       {opened && rejected(counts) > 0 && (
         <Button icon="download" onClick={async () => downloadRejected(file, opened, worded())}>
           Download rejected rows
         </Button>
+      )}
+      {links.length > 0 && (
+        <Button icon="download" onClick={() => downloadShortUrls(file, links)}>
+          Download short URLs
+        </Button>
+      )}
+    </>
+  );
+}
+
+function Actions({ session }: Props): VNode | null {
+  const { opened, settings, run } = session;
+  const { state, isDryRun, counts, error } = run;
+  if (state === 'running') return isDryRun ? null : <Button onClick={stopImport}>Stop</Button>;
+  const layout = opened?.layout;
+  const mayConfirm = error instanceof ImportError && error.option === 'columns' && layout?.mapping.url !== undefined;
+  return (
+    <div class="actions">
+      <Downloads session={session} />
+      {!isDryRun && (state !== 'done' || rejected(counts) > 0 || (opened?.sheets?.names.length ?? 0) > 1) && (
+        <Button onClick={() => changeImport({})}>Back to columns</Button>
       )}
       {mayConfirm && (
         <Button variant="primary" onClick={() => changeImport({ settings: withConfirmedColumns(settings, layout) })}>

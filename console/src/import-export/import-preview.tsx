@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first links of a file. Above each field, the user chooses the column that it is read from.
 import type { Api } from '@shortlink/client';
+import { utmFields, utmParameters } from '@shortlink/client/import-export/campaigns.ts';
 import type { Field } from '@shortlink/client/import-export/headings.ts';
 import type { LinkRow } from '@shortlink/client/import-export/link-rows.ts';
+import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';
+import { formatTime } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { forConsole } from './console-wording.ts';
 import type { ImportSession } from './import-session.ts';
@@ -12,13 +15,29 @@ import { ColumnSelect, fieldLabels, previewFields } from './import-settings.tsx'
 
 const relativeHint = 'set the base URL under More settings, unless the destination is another link in the file';
 
-const cells: Readonly<Partial<Record<Field, (link: Api.ImportedLink) => ComponentChildren>>> = {
-  url: ({ url }) => (url === undefined ? <span class="muted">Removed</span> : readableUrl(url)),
-  code: ({ code }) => code ?? <span class="muted">Generated</span>,
+type Cell = (link: Api.ImportedLink, fields: readonly Field[]) => ComponentChildren;
+
+const codeCell: Cell = ({ code }) => code ?? <span class="muted">Generated</span>;
+
+/** Omits the parameters that have their own column. */
+function baseOf(url: string, fields: readonly Field[]): string {
+  let base = url;
+  for (const field of utmFields) if (fields.includes(field)) base = withParameter(base, utmParameters[field], '');
+  return base;
+}
+
+const cells: Readonly<Partial<Record<Field, Cell>>> = {
+  url: ({ url }, fields) => (url === undefined ? <span class="muted">Removed</span> : readableUrl(baseOf(url, fields))),
+  code: codeCell,
+  shortUrl: codeCell,
+  ...Object.fromEntries(
+    utmFields.map((field): [Field, Cell] => [field, ({ url = '' }) => parameterOf(url, utmParameters[field])]),
+  ),
   title: ({ title }) => title,
   tags: ({ tags }) => tags?.join(', '),
   creatorId: ({ creatorId }) => creatorId && <OwnerName id={creatorId} />,
-  expiresAt: ({ expiresAt }) => expiresAt?.slice(0, 10),
+  validFrom: ({ validFrom }) => validFrom && <time>{formatTime(validFrom)}</time>,
+  expiresAt: ({ expiresAt }) => expiresAt && <time>{formatTime(expiresAt)}</time>,
   createdAt: ({ createdAt }) => createdAt?.slice(0, 10),
   clicks: ({ clicks }) => clicks?.toLocaleString('en'),
 };
@@ -26,22 +45,64 @@ const cells: Readonly<Partial<Record<Field, (link: Api.ImportedLink) => Componen
 export function ImportPreview({ session }: { readonly session: ImportSession }): VNode | null {
   const { opened, preview = [] } = session;
   if (opened === undefined) return null;
-  const fields = previewFields(opened.layout);
+  const fields = previewFields(session);
+  const { headings = [], sample = [] } = opened.layout ?? {};
   return (
-    <section class="import-preview" aria-label="Preview" tabIndex={0}>
+    <>
+      <section class="import-preview" aria-label="Preview" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              {fields.map((field) => (
+                <th key={field} scope="col">
+                  {opened.layout ? <ColumnSelect field={field} session={session} /> : fieldLabels[field]}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          {preview.map((row, i) => (
+            <PreviewRow key={i} row={row} fields={fields} />
+          ))}
+        </table>
+      </section>
+      {preview.length === 0 && session.run.state !== 'running' && sample.length > 0 && (
+        <Sample headings={headings} rows={sample} />
+      )}
+    </>
+  );
+}
+
+/** The cells as they are in the file, for when no links can be previewed. */
+function Sample({
+  headings,
+  rows,
+}: {
+  readonly headings: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}): VNode {
+  return (
+    <section class="import-preview" aria-label="First rows of the file" tabIndex={0}>
       <table>
         <thead>
           <tr>
-            {fields.map((field) => (
-              <th key={field} scope="col">
-                {opened.layout ? <ColumnSelect field={field} session={session} /> : fieldLabels[field]}
+            {headings.map((heading, i) => (
+              <th key={i} scope="col">
+                {heading || `Column ${i + 1}`}
               </th>
             ))}
           </tr>
         </thead>
-        {preview.map((row, i) => (
-          <PreviewRow key={i} row={row} fields={fields} />
-        ))}
+        <tbody>
+          {rows.map((row, line) => (
+            <tr key={line}>
+              {headings.map((_, i) => (
+                <td key={i}>
+                  <bdi class="truncate">{row[i]}</bdi>
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
       </table>
     </section>
   );
@@ -57,7 +118,7 @@ function PreviewRow({ row, fields }: { readonly row: LinkRow; readonly fields: r
         <tr>
           {fields.map((field) => (
             <td key={field}>
-              <bdi class="truncate">{cells[field]?.(link)}</bdi>
+              <bdi class="truncate">{cells[field]?.(link, fields)}</bdi>
             </td>
           ))}
         </tr>

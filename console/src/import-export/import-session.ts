@@ -16,6 +16,7 @@ import { team } from '../state/team.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
 import { openFile } from './files.ts';
+import type { ShortLink } from './files.ts';
 
 export interface ImportChoices {
   readonly file: File;
@@ -35,6 +36,8 @@ export interface ImportRun {
   readonly progress: number;
   readonly reports: readonly RowReport[];
   readonly notices: readonly string[];
+  /** The first `keptMax` imported links, including those that were already present. */
+  readonly links: readonly ShortLink[];
   readonly error?: unknown;
 }
 
@@ -50,11 +53,12 @@ export const importSession = new Store<ImportSession | undefined>(undefined);
 
 const previewRows = 5;
 const debounceMs = 300;
-export const rejectedMax = 100_000;
+/** Bounds the rejected rows and the imported links that are kept for download. */
+export const keptMax = 100_000;
 const warningsMax = 200;
 const jobId = Symbol('import');
 const counts = { created: 0, exists: 0, renamed: 0, conflict: 0, skipped: 0, invalid: 0 };
-const started = { state: 'running', counts, progress: 0, reports: [], notices: [] } as const;
+const started = { state: 'running', counts, progress: 0, reports: [], notices: [], links: [] } as const;
 
 /** Aborted when a later run replaces this one. */
 let current = new AbortController();
@@ -123,21 +127,31 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   if (dryRun) update({}, { preview: await previewOf(opened) });
   let [bytes, warnings] = [0, 0];
   const reports: RowReport[] = [];
+  const imported: ShortLink[] = [];
+  const onLink: ImportOptions['onLink'] = (code, { url, title }) => {
+    if (!dryRun && url !== undefined && imported.length < keptMax) imported.push({ code, url, title });
+  };
   const onBatch: ImportOptions['onBatch'] = (more, summary) => {
-    for (const report of more)
-      if (isRejected(report) ? reports.length - warnings < rejectedMax : warnings < warningsMax && ++warnings > 0)
+    for (const report of more.flatMap(withoutGeneratedCode))
+      if (isRejected(report) ? reports.length - warnings < keptMax : warnings < warningsMax && ++warnings > 0)
         reports.push(report);
     summary.isStopped ||= isStopRequested;
     const progress = dryRun || rows === undefined ? bytes / file.size : processed(summary.counts) / rows;
     const notices = [...opened.notices(), ...hostNotices(summary, domain)];
-    update({ counts: { ...summary.counts }, progress, reports, notices });
+    update({ counts: { ...summary.counts }, progress, reports, notices, links: imported });
   };
   const links = opened.links((read) => (bytes = read));
-  const summary = await runImport(api, links, { onConflict, dryRun, domain, onBatch, signal });
+  const summary = await runImport(api, links, { onConflict, dryRun, domain, onBatch, onLink, signal });
   const isComplete = !summary.isStopped || (isStopRequested && processed(summary.counts) === rows);
   const state = isComplete ? 'done' : isStopRequested ? 'stopped' : 'conflict';
   const notices = [...opened.notices(), ...hostNotices(summary, domain)];
   update({ state, notices }, dryRun ? { rows: processed(summary.counts) } : {});
+}
+
+/** A generated code is no cause for a warning here, because the result lists the short URLs. */
+function withoutGeneratedCode(report: RowReport): readonly RowReport[] {
+  const message = report.message.replace(/^the code for \S+ was generated(?:; |$)/, '');
+  return message === '' ? [] : [{ ...report, message }];
 }
 
 async function previewOf(opened: OpenImport): Promise<readonly LinkRow[]> {

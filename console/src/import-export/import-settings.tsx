@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The controls that decide how a file is read.
+import { utmFields } from '@shortlink/client/import-export/campaigns.ts';
 import type { Columns } from '@shortlink/client/import-export/columns.ts';
 import type { Field } from '@shortlink/client/import-export/headings.ts';
 import { separators } from '@shortlink/client/import-export/source.ts';
 import type { ReadOptions, Separator } from '@shortlink/client/import-export/source.ts';
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import { DomainSelect } from '../domains/domain-select.tsx';
 import { useDomains } from '../state/domains.ts';
 import { capitalize } from '../text/format.ts';
@@ -20,9 +20,16 @@ export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
   shortUrl: 'Short URL',
   domain: 'Domain',
   title: 'Title',
+  utmSource: 'UTM source',
+  utmMedium: 'UTM medium',
+  utmCampaign: 'UTM campaign',
+  utmTerm: 'UTM term',
+  utmContent: 'UTM content',
+  utmId: 'UTM ID',
   tags: 'Tags',
   notes: 'Notes',
   createdAt: 'Created',
+  validFrom: 'Starts',
   expiresAt: 'Expires',
   clicks: 'Clicks',
   creatorId: 'Owner',
@@ -32,6 +39,7 @@ export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
   status: 'Status',
   enabled: 'Active',
 };
+const timeZones = [...new Set(['UTC', ...Intl.supportedValuesOf('timeZone')])];
 const encodings = [
   'utf-8',
   'windows-1252',
@@ -45,9 +53,12 @@ const encodings = [
 ];
 
 /** Returns the fields that the preview shows. The columns of the others are chosen under "More settings". */
-export function previewFields(layout: Columns | undefined): readonly Field[] {
-  const found = (['createdAt', 'clicks'] as const).filter((field) => (layout?.mapping[field] ?? -1) >= 0);
-  return ['url', 'code', 'title', 'tags', 'creatorId', 'expiresAt', ...found];
+export function previewFields({ opened, settings }: ImportSession): readonly Field[] {
+  // A field stays after the user has set it to None, so that its control keeps the focus.
+  const isUsed = (field: Field): boolean => (opened?.layout?.mapping[field] ?? settings.columns?.[field]) !== undefined;
+  const optional = [...utmFields, 'tags', 'validFrom', 'expiresAt', 'creatorId', 'createdAt', 'clicks'] as const;
+  const hasOnlyShortUrl = opened?.layout?.mapping.shortUrl !== undefined && opened.layout.mapping.code === undefined;
+  return ['url', hasOnlyShortUrl ? 'shortUrl' : 'code', 'title', ...optional.filter(isUsed)];
 }
 
 const columnOf = (index = -1): string => (index < 0 ? '' : String(index + 1));
@@ -67,28 +78,36 @@ export function ColumnSelect({ field, session }: { readonly field: Field; readon
       label={fieldLabels[field] ?? field}
       value={chosen === undefined ? (mapping?.[field] ?? -1) : Number(chosen) - 1}
       options={[[-1, 'None'], ...headings.map((heading, i) => [i, heading || `Column ${i + 1}`] as const)]}
-      onChange={(i) =>
-        changeImport({ settings: { ...settings, columns: { ...settings.columns, [field]: columnOf(i) } } })
-      }
+      onChange={(i) => {
+        // The choice of a column must not change which worksheet is detected.
+        const sheet = opened?.sheets?.chosen;
+        changeImport({ settings: { ...settings, sheet, columns: { ...settings.columns, [field]: columnOf(i) } } });
+      }}
     />
   );
 }
 
-/** `isNeeded` opens the settings, because the file cannot be read without one of them. */
-export function ImportSettings({
-  session,
-  isNeeded,
-}: {
-  readonly session: ImportSession;
-  readonly isNeeded: boolean;
-}): VNode {
+export function SheetSelect({ session: { opened, settings } }: { readonly session: ImportSession }): VNode | null {
+  const { names = [], chosen = '' } = opened?.sheets ?? {};
+  if (names.length < 2) return null;
+  return (
+    <Select
+      label="Worksheet"
+      value={settings.sheet ?? chosen}
+      options={names.map((name) => [name, name] as const)}
+      // The chosen columns belong to the previous worksheet.
+      onChange={(sheet) => changeImport({ settings: { ...settings, sheet, columns: undefined, ignore: undefined } })}
+    />
+  );
+}
+
+export function ImportSettings({ session }: { readonly session: ImportSession }): VNode {
   const { opened, settings, onConflict, domain } = session;
   const domains = useDomains();
-  const [isOpen, setOpen] = useState(false);
-  const shown = previewFields(opened?.layout);
+  const shown = previewFields(session);
   const others = (Object.keys(fieldLabels) as Field[]).filter((field) => !shown.includes(field));
   return (
-    <details class="import-settings" open={isOpen || isNeeded} onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details class="import-settings">
       <summary>More settings</summary>
       <div>
         <Select<ImportChoices['onConflict']>
@@ -143,6 +162,12 @@ function ReadSettings({ settings }: { readonly settings: ReadOptions }): VNode {
           ['mdy', 'Month first'],
         ]}
         onChange={(dateOrder) => onChange({ ...settings, dateOrder })}
+      />
+      <Select<string | undefined>
+        label="Time zone"
+        value={settings.timeZone}
+        options={[[undefined, 'Local time'], ...timeZones.map((name) => [name, name] as const)]}
+        onChange={(timeZone) => onChange({ ...settings, timeZone })}
       />
       <Select<string | undefined>
         label="Encoding"

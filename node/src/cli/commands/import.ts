@@ -61,6 +61,12 @@ export const importCommand = command({
       default: 'auto',
       help: 'How to read dates such as 03/04/2024.',
     },
+    'time-zone': {
+      kind: 'string',
+      unit: 'ZONE',
+      help: 'Time zone of start and end dates that have none, such as Europe/Berlin. The default is the local one.',
+    },
+    sheet: { kind: 'string', unit: 'NAME', help: 'Name or number of the worksheet to read. Detected by default.' },
     'base-url': {
       kind: 'string',
       unit: 'URL',
@@ -96,6 +102,8 @@ export const importCommand = command({
       forwardQuery: forwards || drops ? forwards : undefined,
       domain: flags.domain,
       encoding: flags.encoding,
+      timeZone: flags['time-zone'],
+      sheet: flags.sheet,
       baseUrl: flags['base-url'],
       onConflict: flags['on-conflict'],
       dryRun: flags['dry-run'],

@@ -87,7 +87,7 @@ export class StaticExport {
     const progress = longProgress(io);
     const percentAt = codeProgress();
     let [omitted, simplified, elsewhere] = [0, 0, 0];
-    for await (const links of exportPages(this.#api, this.#filter)) {
+    for await (const { links } of exportPages(this.#api, this.#filter)) {
       clearProgress(io);
       for (const link of links) {
         if ((link.domain ?? defaultDomain) !== this.#domain.name) {

@@ -117,7 +117,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...linkControlHandlers(services.links, services.teams),
     ...teamHandlers(services),
     ...eventHandlers(services.events),
-    ...importExportHandlers(services.importExport, services.clicks, services.search),
+    ...importExportHandlers(services.importExport, services.clicks, services.search, services.shortUrlBase),
     ...titleHandlers(services.titles),
     ...domainHandlers(services.domains),
     ...banHandlers(services.bans),

@@ -20,6 +20,7 @@ export function importExportHandlers(
   importExport: ImportExportService,
   clicks: ClickService,
   search: SearchService,
+  shortUrlBase = '',
 ): Handlers<typeof importExportOperations> {
   return {
     importLinks: async ({ body: { links: rows, ...settings } }, { options, principal }) => {
@@ -55,7 +56,11 @@ export function importExportHandlers(
         links.map(({ code }, i) => [code, { clicks: totals[i], usedVisits: used[i] || undefined }]),
       );
       const withHashes = principal?.scope === 'admin';
-      return { links: entries.map((entry) => entryJson(entry, counts.get(entry.code), withHashes)), nextCursor: next };
+      return {
+        links: entries.map((entry) => entryJson(entry, counts.get(entry.code), withHashes)),
+        shortUrlBase: shortUrlBase.startsWith('http') ? shortUrlBase : undefined,
+        nextCursor: next,
+      };
     },
   };
 }
