@@ -176,7 +176,7 @@ function fieldsOf(
       conflict ??= `the columns ${first} and ${second} differ; pass --ignore ${first}, or pass --ignore ${second}`;
     }
   };
-  for (const field of fields) merge(field, mapping[field]);
+  for (const field of fields) if (mapping[field] !== undefined) merge(field, mapping[field]);
   for (const [field, index] of fallbacks) merge(field, index);
   return { values, conflict };
 }

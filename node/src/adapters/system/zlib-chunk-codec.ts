@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compresses and decompresses chunk contents, and computes their checksums.
-import { createHash, hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { ZstdOptions } from 'node:zlib';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ChunkCodec, CompressOptions, Sha256 } from '../../core/chunk/format/chunk-codec.ts';
+import { sha256 as sha256Of } from './sha256.ts';
 
 /**
  * Limits the zstd window to 8 MiB, because no chunk block is larger. Frames with a larger window are rejected before
@@ -61,5 +62,5 @@ export const zlibChunkCodec: ChunkCodec = {
   decompress,
   crc32: (bytes) => crc32(bytes),
   sha256,
-  sha256Of: (bytes) => plain(hash('sha256', bytes, 'buffer')),
+  sha256Of,
 };
