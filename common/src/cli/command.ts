@@ -27,6 +27,8 @@ type Arguments<A extends readonly ArgumentSpec[]> = {
 
 export interface Invocation<F extends OptionTable, A extends readonly ArgumentSpec[]> {
   readonly flags: RawValues<F>;
+  /** The names of the flags on the command line. */
+  readonly given: ReadonlySet<string>;
   readonly args: Arguments<A>;
   readonly io: Io;
 }
@@ -90,7 +92,8 @@ export function command<const F extends OptionTable, const A extends readonly Ar
       );
       const warning = spec.warning?.(resolved.values);
       if (warning !== undefined) io.err(warning);
-      return spec.run({ flags: resolved.values, args: args as Arguments<A>, io });
+      const given = new Set(parsed.layer.raw.keys());
+      return spec.run({ flags: resolved.values, given, args: args as Arguments<A>, io });
     },
   };
 }

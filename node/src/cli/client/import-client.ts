@@ -1,10 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `shortlink import`. The report is printed incrementally, so that memory use does not grow with the file.
-import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdtemp, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { openImport } from '@shortlink/client/import-export/open-import.ts';
 import { hostNotices, runImport } from '@shortlink/client/import-export/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/client/import-export/run-import.ts';
@@ -15,13 +10,26 @@ import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { parse as parseToml } from 'smol-toml';
-import { clientOf } from './api-client.ts';
-import type { Api } from './api-client.ts';
-import { keepHeapSmall } from './small-heap.ts';
+import { withInputFile } from './input-file.ts';
 
-interface ImportRequest extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
+export interface ImportRequest extends ReadOptions, Pick<ImportOptions, 'onConflict' | 'dryRun' | 'domain'> {
   readonly path: string;
   readonly isJson: boolean;
+}
+
+/** A cluster, or a bulk load. */
+export interface Destination {
+  readonly api: Parameters<typeof runImport>[0];
+  /** Set if no link is stored until this is called after the last row. */
+  readonly commit?: () => Promise<Committed>;
+  readonly onProgress?: (what: string, done: number, total: number) => void;
+  readonly signal?: AbortSignal;
+}
+
+interface Committed {
+  readonly notices: readonly string[];
+  /** The result as a line of text and as JSON fields. Undefined if nothing was stored. */
+  readonly written?: { readonly text: string; readonly fields: object };
 }
 
 const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
@@ -31,12 +39,14 @@ const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
 };
 
 /** @throws CliError */
-export async function importFile(io: Io, api: Api, importing: ImportRequest): Promise<void> {
+export async function importFile(io: Io, destination: Destination, importing: ImportRequest): Promise<void> {
   const { path } = importing;
-  keepHeapSmall();
   try {
-    const summary = await withFile(path, async (file) => run(io, api, file, importing));
-    if (summary.isStopped) throw new CliError('conflict', 'stopped at the first conflict; earlier rows were processed');
+    const summary = await withInputFile(importing, destination.signal, async (file) =>
+      run(io, destination, file, importing),
+    );
+    const earlierRows = destination.commit === undefined ? 'earlier rows were processed' : 'nothing was written';
+    if (summary.isStopped) throw new CliError('conflict', `stopped at the first conflict; ${earlierRows}`);
     if (summary.counts.invalid > 0)
       throw new CliError('usage', `${summary.counts.invalid} invalid rows were not imported`);
   } catch (error) {
@@ -51,30 +61,19 @@ export async function importFile(io: Io, api: Api, importing: ImportRequest): Pr
   }
 }
 
-/** A pipe can be read only once, so it is copied to a temporary file. */
-async function withFile<T>(path: string, use: (file: ImportFile) => Promise<T>): Promise<T> {
-  const fileAt = async (at: string): Promise<ImportFile> => ({
-    name: basename(path),
-    size: (await stat(at)).size,
-    read: () => createReadStream(at),
-  });
-  if (path !== '-' && (await stat(path)).isFile()) return use(await fileAt(path));
-  const directory = await mkdtemp(join(tmpdir(), 'shortlink-import-'));
-  try {
-    await pipeline(path === '-' ? process.stdin : createReadStream(path), createWriteStream(join(directory, 'input')));
-    return await use(await fileAt(join(directory, 'input')));
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
-}
-
 const readWorkbook: Parsers['readWorkbook'] = async (blob) =>
   (await import('read-excel-file/universal')).default(blob, { parseNumber: (text) => text });
 
 const loadYaml: Parsers['loadYaml'] = async () => import('yaml');
 
-async function run(io: Io, api: Api, file: ImportFile, importing: ImportRequest): Promise<ImportSummary> {
+async function run(
+  io: Io,
+  destination: Destination,
+  file: ImportFile,
+  importing: ImportRequest,
+): Promise<ImportSummary> {
   const { onConflict, dryRun, domain, isJson } = importing;
+  const { api, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
   const { format, notices, links } = await openImport(file, { ...importing, readWorkbook, parseToml, loadYaml });
   let [bytesRead, reported] = [0, 0];
   const print = (report: RowReport): void => {
@@ -87,30 +86,27 @@ async function run(io: Io, api: Api, file: ImportFile, importing: ImportRequest)
     for (const report of reports) print(report);
     await io.outDrained?.();
     const rows = Object.values(counts).reduce((sum, count) => sum + count);
-    showProgress(
-      io,
-      `${rows} rows, KiB`,
-      Math.ceil(bytesRead / 1024),
-      format === 'xlsx' ? 0 : Math.ceil(file.size / 1024),
-    );
+    onProgress(`${rows} rows, KiB`, Math.ceil(bytesRead / 1024), format === 'xlsx' ? 0 : Math.ceil(file.size / 1024));
   };
   const summary = await runImport(
-    clientOf(api),
+    api,
     links((bytes) => (bytesRead = bytes)),
-    { onConflict, dryRun, domain, onBatch },
+    { onConflict, dryRun, domain, onBatch, signal },
   );
+  const { notices: more = [], written } = (summary.isStopped ? undefined : await commit?.()) ?? {};
   clearProgress(io);
-  const all = [...notices(), ...hostNotices(summary, domain)];
+  const all = [...notices(), ...hostNotices(summary, domain), ...more];
   if (isJson)
     io.out(
-      `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...summary.counts, notices: all }).slice(1)}`,
+      `${reported === 0 ? '{"rows": [' : ''}], ${jsonLine({ format, dryRun, ...summary.counts, ...written?.fields, notices: all }).slice(1)}`,
     );
   else {
     for (const notice of all) io.out(visibleText(`note: ${notice}`));
     const counts = Object.entries(summary.counts).filter(([status, count]) => count > 0 || status === 'created');
-    io.out(
-      `${dryRun ? 'dry run, nothing was changed: ' : ''}${counts.map(([status, count]) => `${count} ${status}`).join(', ')}`,
-    );
+    const unwritten = commit !== undefined && written === undefined ? 'nothing was written: ' : '';
+    const prefix = dryRun ? 'dry run, nothing was changed: ' : unwritten;
+    io.out(`${prefix}${counts.map(([status, count]) => `${count} ${status}`).join(', ')}`);
+    if (written !== undefined) io.out(written.text);
   }
   return summary;
 }

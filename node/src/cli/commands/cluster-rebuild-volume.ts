@@ -102,7 +102,7 @@ async function rebuildVolume(argv: readonly string[], io: Io): Promise<void> {
   warnOfRollback(choice, io);
   warnOfMissingProtections(config, isPod(io) ? 'in the ShortLinkCluster’s spec' : 'on all nodes', io);
   io.out(`${outcomeText(report, flags.copy)} on the volume of ${config.node.name}\n\n${shardTable(report)}`);
-  io.out(`\n${linkRollbackWarning}`);
+  if (report.imported !== true) io.out(`\n${linkRollbackWarning}`);
 }
 
 /** @throws CliError */

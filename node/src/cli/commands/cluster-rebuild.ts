@@ -143,11 +143,14 @@ function reportText(report: RebuildReport, nodes: number, { data, at, backup, co
     copy || at !== undefined || backup !== undefined
       ? 'The new cluster has no changes from after these times.'
       : 'Changes after these times are lost: they were only on the old nodes.';
+  const losses = [
+    `${later}${hasAll ? '' : ' Shards without a checkpoint have lost all rows that were not yet in a chunk.'}`,
+    linkRollbackWarning,
+  ];
   return [
     `${outcomeText(report, copy)} of ${nodes} nodes in ${data}`,
     shardTable(report),
-    `${later}${hasAll ? '' : ' Shards without a checkpoint have lost all rows that were not yet in a chunk.'}`,
-    linkRollbackWarning,
+    ...(report.imported === true && hasAll ? [] : losses),
     `Start it: shortlink dev --data ${data}`,
   ].join('\n\n');
 }

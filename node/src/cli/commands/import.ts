@@ -5,7 +5,14 @@ import { importFormats, separators } from '@shortlink/client/import-export/sourc
 import type { Separator } from '@shortlink/client/import-export/source.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { domainLimits } from '@shortlink/common/domains.ts';
+import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { clientOf } from '../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
+import { settingsFlag } from '../dev/settings-flag.ts';
+
+const clusterOnlyFlags = ['api', 'token', 'team', 'ack', 'timeout'];
+const intoOnlyFlags = ['add-domain', 'set'];
 
 export const importCommand = command({
   path: ['import'],
@@ -13,6 +20,7 @@ export const importCommand = command({
   details: [
     'Keeps codes, titles, tags, creation dates and click totals. Existing links are never changed, so the command is safe to run again.',
     'Rows that need attention are reported with their line numbers. The exit code is 2 if a row was invalid, and 4 if --on-conflict fail stopped the import.',
+    'With --into, no cluster is needed: the links are written to an empty object store, from which shortlink cluster rebuild creates one. They are sorted in TMPDIR, and get no history or events.',
   ],
   args: [{ name: 'file', verbatim: true, help: 'the file, or - for standard input' }],
   flags: {
@@ -79,6 +87,22 @@ export const importCommand = command({
       help: "Make all links forward the visitor's query. By default, each link keeps its setting from the source.",
     },
     'no-forward-query': { kind: 'bool', default: false, help: 'Turn off query forwarding for all links.' },
+    into: {
+      kind: 'string',
+      unit: 'URL',
+      check: checkObjectStoreUrl,
+      help: 'Write to this empty object store instead of a cluster: file:///FOLDER or s3://BUCKET/PREFIX.',
+    },
+    'add-domain': {
+      kind: 'list',
+      default: [],
+      maxItems: domainLimits.count,
+      unit: 'HOST',
+      help: 'With --into, the domains of the new cluster, in addition to the one in --domain.',
+    },
+    set: settingsFlag(
+      'With --into, a node option that applies to the import, such as objectStore.endpoint, links.publicUrl or shards.initial. Can be repeated.',
+    ),
     ...ackFlags,
     ...teamFlags,
     ...clientFlags,
@@ -88,11 +112,17 @@ export const importCommand = command({
       help: 'Timeout for each batch, including retries.',
     },
   },
-  run: async ({ flags, args, io }) => {
+  run: async ({ flags, given, args, io }) => {
     const { 'forward-query': forwards, 'no-forward-query': drops } = flags;
     if (forwards && drops) throw new CliError('usage', '--forward-query cannot be combined with --no-forward-query');
-    const { importFile } = await import('../client/import-client.ts');
-    await importFile(io, apiOf(flags), {
+    const { into } = flags;
+    const misplaced = (into === undefined ? intoOnlyFlags : clusterOnlyFlags).find((name) => given.has(name));
+    if (misplaced !== undefined) {
+      const problem =
+        into === undefined ? 'requires --into' : 'needs a running cluster, and cannot be combined with --into';
+      throw new CliError('usage', `--${misplaced} ${problem}`);
+    }
+    const importing = {
       path: args.file,
       format: flags.format === 'auto' ? undefined : flags.format,
       dateOrder: flags['date-order'] === 'auto' ? undefined : flags['date-order'],
@@ -108,7 +138,14 @@ export const importCommand = command({
       onConflict: flags['on-conflict'],
       dryRun: flags['dry-run'],
       isJson: flags.output === 'json',
-    });
+    };
+    if (into === undefined) {
+      const { importFile } = await import('../client/import-client.ts');
+      (await import('../client/small-heap.ts')).keepHeapSmall();
+      return importFile(io, { api: clientOf(apiOf(flags)) }, importing);
+    }
+    const { loadFile } = await import('../object-store/load-file.ts');
+    return loadFile(io, { into, domains: flags['add-domain'], settings: flags.set }, importing);
   },
 });
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the import and export of links.
-import type { Json } from '@shortlink/api/operation.ts';
-import type { importedVersion, importExportOperations } from '@shortlink/api/resources/import-export.ts';
+import type { InputOf, Json } from '@shortlink/api/operation.ts';
+import { importExportOperations } from '@shortlink/api/resources/import-export.ts';
+import type { importedVersion } from '@shortlink/api/resources/import-export.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { validate } from '@shortlink/api/validate.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
@@ -10,7 +13,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { ClickService } from '../../services/clicks/clicks.ts';
 import type { ExportEntry } from '../../services/import-export/export-links.ts';
 import type { ImportExportService } from '../../services/import-export/import-export.ts';
-import type { ImportedVersion } from '../../services/import-export/imported-link.ts';
+import type { ImportedLink, ImportedVersion } from '../../services/import-export/imported-link.ts';
 import type { SearchService } from '../../services/search/search.ts';
 import type { Handlers } from './handler.ts';
 import { optionsJson } from './options-json.ts';
@@ -23,19 +26,9 @@ export function importExportHandlers(
   shortUrlBase = '',
 ): Handlers<typeof importExportOperations> {
   return {
-    importLinks: async ({ body: { links: rows, ...settings } }, { options, principal }) => {
-      const imported = rows.map((row) => ({
-        ...row,
-        createdAtMs: row.createdAt,
-        updatedAtMs: row.updatedAt,
-        expiresAtMs: row.expiresAt,
-        validFromMs: row.validFrom,
-        removedAtMs: row.removedAt,
-        importedVisits: row.usedVisits,
-        history: row.history?.map(versionOf),
-      }));
+    importLinks: async ({ body: { links, ...settings } }, { options, principal }) => {
       const isAdmin = principal?.scope === 'admin';
-      return { results: await importExport.import(imported, { ...options, ...settings, isAdmin }) };
+      return { results: await importExport.import(links.map(importedLinkOf), { ...options, ...settings, isAdmin }) };
     },
     exportLinks: async ({ cursor = '', ...given }, { options, principal }) => {
       const filter = filterOf(given);
@@ -62,6 +55,29 @@ export function importExportHandlers(
         nextCursor: next,
       };
     },
+  };
+}
+
+type ImportBody = InputOf<typeof importExportOperations.importLinks>['body'];
+
+/** Validates the body of an import request that did not arrive over HTTP. @throws ServiceError invalid */
+export function parseImportRequest(
+  body: unknown,
+): Pick<ImportBody, 'onConflict'> & { readonly links: readonly ImportedLink[] } {
+  const { links, onConflict } = validate(defined(importExportOperations.importLinks.body, 'schema'), body);
+  return { links: links.map(importedLinkOf), onConflict };
+}
+
+function importedLinkOf(row: ImportBody['links'][number]): ImportedLink {
+  return {
+    ...row,
+    createdAtMs: row.createdAt,
+    updatedAtMs: row.updatedAt,
+    expiresAtMs: row.expiresAt,
+    validFromMs: row.validFrom,
+    removedAtMs: row.removedAt,
+    importedVisits: row.usedVisits,
+    history: row.history?.map(versionOf),
   };
 }
 

@@ -154,7 +154,8 @@ export function newLinksService(
   };
 }
 
-async function getLink(
+/** @throws ServiceError notFound or gone */
+export async function getLink(
   dependencies: ServiceDependencies,
   code: string,
   options: QueryOptions & OwnerRestriction,

@@ -153,6 +153,10 @@ export class FakeShards implements Shards {
     return defined(this.#shards.get(shard), `shard ${shard}`).log;
   }
 
+  rowsOf(shard: ShardId): ReturnType<MemoryState['rows']> {
+    return defined(this.#shards.get(shard), `shard ${shard}`).rows.rows();
+  }
+
   /** The total size of all rows. */
   get storedBytes(): number {
     const rows = [...this.#shards.values()].flatMap((shard) => shard.rows.rows());

@@ -2,7 +2,6 @@
 // Creates the services behind the APIs, and connects them to the other threads.
 import { createHash } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
-import { hostsOf } from '@shortlink/common/domains.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
@@ -47,10 +46,7 @@ import { newImportExportService } from '../../services/import-export/import-expo
 import type { ImportExportService } from '../../services/import-export/import-export.ts';
 import { newKvService } from '../../services/kv/kv.ts';
 import type { KvService } from '../../services/kv/kv.ts';
-import { ownHostSet, publicHosts } from '../../services/links/allowed-urls.ts';
-import { withBannedHosts } from '../../services/links/brand-rules.ts';
 import { ExpiryJanitor } from '../../services/links/expiry-janitor.ts';
-import { goLinkDomainSet } from '../../services/links/link-domains.ts';
 import type { LinkPolicy } from '../../services/links/link-fields.ts';
 import { retentionOf } from '../../services/links/link-retention.ts';
 import { newLinksService } from '../../services/links/links.ts';
@@ -88,6 +84,7 @@ import { connectShards } from '../shared/connect-shards.ts';
 import type { ShardPorts } from '../shared/connect-shards.ts';
 import type { EngineShares } from '../shared/messages.ts';
 import { atIterationEnd } from '../shared/port-channel.ts';
+import { linkPolicy } from './link-policy.ts';
 import { singleSignOnOf } from './single-sign-on.ts';
 import { newWebhookServices } from './webhook-services.ts';
 import type { WebhookServices } from './webhook-services.ts';
@@ -157,30 +154,6 @@ function searchService(
   return newSearchService({ ...dependencies, ...retentionOf(config.links) }, router, bases);
 }
 
-function linkPolicy(config: Config, { engine, shards }: ReturnType<typeof connectShards>): LinkPolicy {
-  const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
-  const domainHosts = new Set<string>();
-  // Links must not point to a node of this cluster, because such redirects could form a loop.
-  engine.onMap((map) => {
-    for (const host of ownHostSet(map.nodes.flatMap((node) => [node.addresses.redirect, node.addresses.api])))
-      ownHosts.add(host);
-    domainHosts.clear();
-    for (const host of map.domains?.flatMap(hostsOf) ?? []) domainHosts.add(host);
-  });
-  const { allowedDestinations: allowed, blockedDestinations: blocked } = config.links;
-  const schemes = new Set(config.links.schemes);
-  const destinations = withBannedHosts(shards, { schemes, ownHosts, domainHosts }, { allowed, blocked });
-  return {
-    destinations,
-    lacksCountryDatabase: config.redirect.countryFile === '',
-    codeLength: config.links.codeLength,
-    goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
-    ...retentionOf(config.links),
-    eraseWithinMs: config.objectStore.url === '' ? undefined : config.streams.eraseWithinMs,
-    backupKeepMs: config.backup.url === '' ? undefined : config.backup.keepMs,
-  };
-}
-
 function titlesOf({ fetchTitles, titleNetworks }: Config['links'], { destinations }: LinkPolicy): Titles | undefined {
   if (!fetchTitles) return undefined;
   const sender = new GuardedHttpSender({ allowedNetworks: titleNetworks, setting: 'links.titleNetworks' });
@@ -214,7 +187,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newSha256: () => createHash('sha256'),
     maxMessageBytes: config.streams.maxMessageBytes,
   };
-  const policy = linkPolicy(config, { engine, shards });
+  const policy = linkPolicy(config, shards, (listener) => engine.onMap(listener));
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = newCountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);

@@ -32,16 +32,23 @@ export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   read: (reader) => ({ type: 'link', code: reader.text() }),
   revealedLink: ({ code }) => ({ code }),
   routingKey: ({ code }) => linkSuffix(code),
-  execute({ code }, tiers, { state }) {
-    const value = getRow(tiers, namespaces.link, linkSuffix(code));
-    if (value === undefined) return { kind: 'notFound' };
-    const row = decodeLinkRow(code, value);
-    if (row.kind === 'dead') return gone(row.dead.reason, row.dead.expiredUrl);
-    const { link } = row;
-    if (isExpired(link, state.timeMs)) return gone('expired', expiredUrlOf(link));
-    return (link.validFromMs ?? 0) > state.timeMs ? { kind: 'link', link, isEarly: true } : { kind: 'link', link };
-  },
+  execute: ({ code }, tiers, { state }) =>
+    linkResultOf(code, getRow(tiers, namespaces.link, linkSuffix(code)), state.timeMs),
 };
+
+/** Returns the result of reading a link whose row has this value, at this shard time. */
+export function linkResultOf(
+  code: string,
+  value: Uint8Array | undefined,
+  timeMs: number,
+): ReadResultOf<'link' | 'gone' | 'notFound'> {
+  if (value === undefined) return { kind: 'notFound' };
+  const row = decodeLinkRow(code, value);
+  if (row.kind === 'dead') return gone(row.dead.reason, row.dead.expiredUrl);
+  const { link } = row;
+  if (isExpired(link, timeMs)) return gone('expired', expiredUrlOf(link));
+  return (link.validFromMs ?? 0) > timeMs ? { kind: 'link', link, isEarly: true } : { kind: 'link', link };
+}
 
 function gone(reason: DeadReason, expiredUrl: string | undefined): ReadResultOf<'gone'> {
   return expiredUrl === undefined ? { kind: 'gone', reason } : { kind: 'gone', reason, expiredUrl };

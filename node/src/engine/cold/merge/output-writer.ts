@@ -12,6 +12,10 @@ import type { ChunkContext } from '../base/chunk-context.ts';
 import { objectOf } from '../object-store/chunk-object.ts';
 import { ObjectSink } from '../object-store/object-sink.ts';
 
+interface OutputContext extends Pick<ChunkContext, 'objects' | 'codec' | 'random' | 'pace'> {
+  readonly supersession: Pick<ChunkContext['supersession'], 'assertNot'>;
+}
+
 export interface OutputOptions {
   readonly names: ChunkNameParts;
   /**
@@ -42,14 +46,14 @@ interface OpenOutput {
  * early if its index fills up.
  */
 export class OutputWriter {
-  readonly #context: ChunkContext;
+  readonly #context: OutputContext;
   readonly #options: OutputOptions;
   readonly outputs: ChunkObject[] = [];
   #open: OpenOutput | undefined;
   #emittedBytes = 0;
   #pacedBytes = 0;
 
-  constructor(context: ChunkContext, options: OutputOptions) {
+  constructor(context: OutputContext, options: OutputOptions) {
     this.#context = context;
     this.#options = options;
   }

@@ -60,6 +60,8 @@ export interface RebuildReport {
   readonly from: ClusterId;
   readonly clusterId: ClusterId;
   readonly adopted: boolean;
+  /** Set if the source was written by a bulk load, so that no later changes exist. */
+  readonly imported?: true | undefined;
   /** The name of the restored backup, or undefined if the source was the old cluster's object store. */
   readonly backup?: string | undefined;
   readonly shards: readonly ShardReport[];
@@ -128,6 +130,7 @@ export async function rebuildCluster(context: RebuildContext, options: RebuildOp
     from,
     clusterId,
     adopted: options.adopt,
+    imported: backup.map.nodes.length === 0 || undefined,
     backup: backupName,
     shards,
     damaged: [...damaged].map(([name, problem]) => ({ name, problem })),

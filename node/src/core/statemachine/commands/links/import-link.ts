@@ -3,6 +3,7 @@
 // never used, so it is idempotent without an idempotency key.
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
 import { expiredLinkLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
@@ -101,7 +102,7 @@ function linkProblem(link: Link, actor?: string): string | undefined {
 }
 
 function apply(context: ApplyContext, command: ImportLink): CommandResult {
-  const { code, link, removal } = command;
+  const { code, link } = command;
   const found = findLink(context, code, command.cold);
   if (found.kind === 'lookAgain') return found;
   if (found.kind !== 'absent') return { kind: 'taken', dead: found.kind === 'dead' };
@@ -110,11 +111,7 @@ function apply(context: ApplyContext, command: ImportLink): CommandResult {
   for (let i = 1; i < command.versions.length; i++) nextRevision(context);
   const { revision } = context.state;
   const stored = { code, createdAtMs: timeMs, updatedAtMs: timeMs, createRevision };
-  const row: LinkRow =
-    removal === undefined
-      ? rowOf(context, { ...defined(link, 'link'), ...stored, revision })
-      : { kind: 'dead', dead: { ...removal, revision } };
-  putLinkRow(context, code, row);
+  putLinkRow(context, code, importedRow(context.state, command, createRevision, revision));
   const versions = command.versions.map((version, i) => ({
     ...version,
     timeMs: Math.min(version.timeMs, timeMs),
@@ -127,8 +124,15 @@ function apply(context: ApplyContext, command: ImportLink): CommandResult {
   return { kind: 'nothing' };
 }
 
-/** A link that expired before its import needs no collection, which would record a `link.expired` event. */
-function rowOf({ state }: ApplyContext, link: Link): LinkRow {
-  const isKept = state.level >= expiredLinkLevel && isExpired(link, state.timeMs);
-  return isKept ? keptRow(link, link.revision) : { kind: 'live', link };
+/** Returns the row that the command creates at this shard time and feature level. */
+export function importedRow(
+  { timeMs, level }: Pick<ApplyContext['state'], 'timeMs' | 'level'>,
+  { code, link: given, removal }: ImportLink,
+  createRevision: Revision,
+  revision: Revision,
+): LinkRow {
+  if (removal !== undefined) return { kind: 'dead', dead: { ...removal, revision } };
+  const link = { ...defined(given, 'link'), code, createdAtMs: timeMs, updatedAtMs: timeMs, createRevision, revision };
+  // A link that expired before its import needs no collection, which would record a `link.expired` event.
+  return level >= expiredLinkLevel && isExpired(link, timeMs) ? keptRow(link, revision) : { kind: 'live', link };
 }

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Opens the input of an import. The importer reads its input several times, which a pipe does not support.
+import { createReadStream, createWriteStream } from 'node:fs';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import type { ImportFile, ReadOptions } from '@shortlink/client/import-export/source.ts';
+import { assert } from '@shortlink/common/assert.ts';
+
+/** More than the importer reads to find the columns, in any encoding. */
+const headMaxBytes = 16 * 1024 * 1024;
+
+/** A pipe is copied to a temporary file, unless the options make all passes but one unnecessary. */
+export async function withInputFile<T>(
+  { path, format, encoding, dateOrder }: ReadOptions & { readonly path: string },
+  signal: AbortSignal | undefined,
+  use: (file: ImportFile) => Promise<T>,
+): Promise<T> {
+  const name = basename(path);
+  const fileAt = async (at: string): Promise<ImportFile> => ({
+    name,
+    size: (await stat(at)).size,
+    read: () => createReadStream(at, { signal }),
+  });
+  if (path !== '-' && (await stat(path)).isFile()) return use(await fileAt(path));
+  const pipe = path === '-' ? process.stdin : createReadStream(path);
+  if (signal !== undefined) addAbortSignal(signal, pipe);
+  if ((format === 'csv' || format === 'ndjson') && encoding !== undefined && dateOrder !== undefined) {
+    try {
+      return await use({ name, size: 0, read: withRepeatableHead(pipe) });
+    } finally {
+      pipe.destroy();
+    }
+  }
+  const directory = await mkdtemp(join(tmpdir(), 'shortlink-import-'));
+  try {
+    await pipeline(pipe, createWriteStream(join(directory, 'input')));
+    return await use(await fileAt(join(directory, 'input')));
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** Each call of the result reads from the start. Only the last one may read beyond the head. */
+function withRepeatableHead(pipe: AsyncIterable<Uint8Array>): ImportFile['read'] {
+  const parts = pipe[Symbol.asyncIterator]();
+  const head: Uint8Array[] = [];
+  let bytes = 0;
+  return async function* read() {
+    assert(bytes <= headMaxBytes, 'a pipe was read twice');
+    yield* head;
+    for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
+      bytes += next.value.length;
+      if (bytes <= headMaxBytes) head.push(next.value);
+      else head.length = 0;
+      yield next.value;
+    }
+  };
+}

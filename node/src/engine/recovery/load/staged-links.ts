@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Holds the links of a bulk load in a temporary key-value store, which sorts them. To the import service it is a cluster
+// with one shard, so duplicates, generated codes and links to other links are resolved as in an ordinary import
+// (docs/adr/0071-a-bulk-load-runs-the-importer-against-a-temporary-store.md).
+import { assert, defined } from '@shortlink/common/assert.ts';
+import { concatBytes, copyBytes } from '@shortlink/common/bytes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { importedRow, importLink } from '../../../core/statemachine/commands/links/import-link.ts';
+import type { Command } from '../../../core/statemachine/commands/table.ts';
+import { linkResultOf } from '../../../core/statemachine/reads/link-reads.ts';
+import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
+import { resolutionOf } from '../../../core/statemachine/reads/resolution.ts';
+import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
+import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
+import { linkSuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
+import { encodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
+import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { KvEngine } from '../../../ports/kv-engine.ts';
+import type { Random } from '../../../ports/random.ts';
+import type { Shards } from '../../../ports/shards.ts';
+
+export interface StagedTotals {
+  /** The number of links and tombstones. Each has its own revision. */
+  readonly revision: Revision;
+  readonly timeMs: number;
+  /** The size of their rows. */
+  readonly bytes: number;
+  /** Codes in no particular order, each of which stands for about the same number of bytes. */
+  readonly sample: readonly Uint8Array[];
+  /** The number of links whose history was dropped. */
+  readonly histories: number;
+}
+
+/** Even 1,024 shards get at least 32 codes each. */
+const sampleMax = 65_536;
+const linkPrefix = Uint8Array.of(namespaces.link);
+
+/** Returns the key of a link's row, both in the temporary store and in a chunk. */
+export function stagedKey(code: Uint8Array): Uint8Array {
+  return concatBytes(linkPrefix, code);
+}
+
+/** Supports only one import request at a time: `write` relies on the caller's lookup of each code. */
+export class StagedLinks implements Shards {
+  readonly #store: KvEngine;
+  readonly #map: ClusterMap;
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #totals = { revision: 0, timeMs: 0, bytes: 0, sample: [] as Uint8Array[], histories: 0 };
+  #sampleEveryBytes = 64;
+  #nextSampleBytes = 0;
+
+  constructor(store: KvEngine, map: ClusterMap, { clock, random }: { readonly clock: Clock; readonly random: Random }) {
+    this.#store = store;
+    this.#map = map;
+    this.#clock = clock;
+    this.#random = random;
+  }
+
+  get totals(): StagedTotals {
+    return this.#totals;
+  }
+
+  map(): ClusterMap {
+    return this.#map;
+  }
+
+  async write(_shard: ShardId, commands: readonly Command[]): Promise<readonly CommandResult[]> {
+    const totals = this.#totals;
+    const state = { level: levelOf(this.#map), timeMs: this.#advanceTime() };
+    const batch = this.#store.batch();
+    for (const command of commands) {
+      assert(command.type === 'importLink', 'a bulk load only imports links');
+      const problem = importLink.problem(command);
+      if (problem !== undefined) throw new ServiceError('invalid', problem);
+      const revision = ++totals.revision;
+      const key = stagedKey(linkSuffix(command.code));
+      const value = encodeLinkRow(importedRow(state, command, revision, revision));
+      batch.put('state', key, value);
+      if (command.versions.length > 1 || (command.versions.length > 0 && command.link === undefined))
+        totals.histories++;
+      totals.bytes += key.length + value.length;
+      if (totals.bytes >= this.#nextSampleBytes) this.#sample(key.subarray(1));
+    }
+    this.#store.write(batch, { sync: false });
+    return commands.map(() => ({ kind: 'nothing' }));
+  }
+
+  async read(_shard: ShardId, operations: readonly ReadOp[]): Promise<readonly ReadResult[]> {
+    const codes = operations.map((operation) => {
+      assert(operation.type === 'link', 'a bulk load only reads links');
+      return operation.code;
+    });
+    const keys = codes.map((code) => stagedKey(linkSuffix(code)));
+    const timeMs = this.#advanceTime();
+    return this.#store.getMany('state', keys).map((value, i) => linkResultOf(defined(codes[i], 'code'), value, timeMs));
+  }
+
+  async resolve(shard: ShardId, codes: readonly string[]): Promise<readonly LinkResolution[]> {
+    const operations = codes.map((code) => ({ type: 'link', code }) as const);
+    return (await this.read(shard, operations)).map(resolutionOf);
+  }
+
+  localChanges(): undefined {
+    return undefined;
+  }
+
+  async admin({ type }: AdminRequest): Promise<AdminResponse> {
+    assert(type === 'readMap', 'a bulk load only reads the map');
+    return { type: 'map', map: this.#map };
+  }
+
+  /** Listings require that creation times increase with revisions, even if the clock is set back. */
+  #advanceTime(): number {
+    return (this.#totals.timeMs = Math.max(this.#totals.timeMs, Math.floor(this.#clock.nowMs())));
+  }
+
+  /** The gaps are random, so that a periodic pattern in the file cannot bias the sample. */
+  #sample(code: Uint8Array): void {
+    const totals = this.#totals;
+    if (totals.sample.push(copyBytes(code)) === sampleMax) {
+      totals.sample = totals.sample.filter((_, i) => i % 2 === 0);
+      this.#sampleEveryBytes *= 2;
+    }
+    this.#nextSampleBytes += this.#random.int(2 * this.#sampleEveryBytes);
+  }
+}

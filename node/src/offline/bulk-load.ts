@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+// Imports links into an empty object store instead of a cluster. The import service writes them to a temporary RocksDB,
+// from which they are copied to chunks in key order. The result looks like the objects of a lost cluster, so a rebuild
+// starts a cluster from it.
+import { addAbortListener } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
+import type { RocksHandle } from '../adapters/rocksdb/rocks-kv-engine.ts';
+import { SystemRandom } from '../adapters/system/system-random.ts';
+import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
+import type { ClusterMap } from '../core/cluster/cluster-map.ts';
+import type { ChunkObject } from '../core/lifecycle/types.ts';
+import { mintClusterId } from '../engine/cluster/cluster-ids.ts';
+import type { BackupStore } from '../engine/recovery/backup/documents.ts';
+import { claimTarget, discardLoad, publishLoad, releaseTarget } from '../engine/recovery/load/load-target.ts';
+import { loadedMap, loadedShards } from '../engine/recovery/load/loaded-map.ts';
+import { writeLinkChunks } from '../engine/recovery/load/write-chunks.ts';
+import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
+import { startStagingThread } from './staging-worker.ts';
+import { newStaging } from './staging.ts';
+import type { Staging, StagingSettings } from './staging.ts';
+
+interface LoadRequest extends Pick<StagingSettings, 'config' | 'cacheBytes'> {
+  /** Normalized host names. */
+  readonly domains: readonly string[];
+  /** A dry run does not open the target. */
+  readonly isDryRun: boolean;
+  /** Whether the input is large enough to make up for starting a second thread. */
+  readonly isLarge: boolean;
+  readonly signal: AbortSignal;
+  readonly onProgress: (what: string, done: number, total: number) => void;
+  /** Called if the target could not be cleaned up. */
+  readonly onLeftover: (error: unknown) => void;
+}
+
+interface LoadReport {
+  readonly clusterId: ClusterId;
+  readonly shards: number;
+  readonly chunkBytes: number;
+}
+
+/** Calls must not overlap. */
+export interface BulkLoad extends Pick<Staging, 'importLinks' | 'getLink' | 'totals'> {
+  /** Writes the links to the target. Returns undefined in a dry run, or if there are none. */
+  commit(): Promise<LoadReport | undefined>;
+}
+
+interface Load extends LoadRequest {
+  readonly map: ClusterMap;
+  readonly staging: Staging;
+  readonly handle: RocksHandle;
+  readonly target: BackupStore;
+}
+
+const random = new SystemRandom();
+
+/** Runs a load. Unless `use` commits it, the target is left empty. @throws errors that `loadFailure` describes */
+export async function withBulkLoad<T>(request: LoadRequest, use: (load: BulkLoad) => Promise<T>): Promise<T> {
+  const { config, domains, cacheBytes } = request;
+  const clusterId = mintClusterId(random);
+  let report: LoadReport | undefined;
+  await using resources = new AsyncDisposableStack();
+  const objects = request.isDryRun ? undefined : await openRetryingStore(config.objectStore);
+  const target = objects && { objects: resources.adopt(objects, async () => objects.close()), codec: zlibChunkCodec };
+  if (target !== undefined) {
+    await claimTarget(target, clusterId);
+    const release = async (): Promise<void> => {
+      if (report === undefined) await discardLoad(target, clusterId);
+      await releaseTarget(target);
+    };
+    resources.defer(async () => release().catch(request.onLeftover));
+  }
+  const directory = await mkdtemp(join(tmpdir(), 'shortlink-load-'));
+  resources.defer(async () => rm(directory, { recursive: true, force: true }));
+  const staging = resources.adopt(request.isLarge ? startStagingThread() : newStaging(), async (one) => one.close());
+  const policy = { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes };
+  const map = loadedMap(clusterId, policy, domains);
+  const handle = await staging.open({ config, map, directory, cacheBytes });
+  return await use({
+    ...staging,
+    commit: async () => (report = target && (await commit({ ...request, map, staging, handle, target }))),
+  });
+}
+
+async function commit(load: Load): Promise<LoadReport | undefined> {
+  const { config, map, staging, target, onProgress } = load;
+  const { clusterId } = map;
+  const totals = await staging.totals();
+  if (totals.revision === 0) return undefined;
+  const shards = loadedShards(totals, { ...config.shards, splitSizeBytes: config.balancing.splitSizeBytes });
+  const failed = new AbortController();
+  const signal = AbortSignal.any([load.signal, failed.signal]);
+  let written = 0;
+  const yieldThread = async (): Promise<void> => {
+    onProgress('links written', written, totals.revision);
+    await nextTurn();
+    signal.throwIfAborted();
+  };
+  const targetBytes = config.chunks.mergeTargetBytes;
+  const context = { ...target, clusterId, staged: attachReader(load.handle), random, targetBytes, yieldThread };
+  const chunks = new Map<ShardId, readonly ChunkObject[]>();
+  using _ = addAbortListener(signal, () => void staging.cancel());
+  for (const shard of shards) {
+    const jobs = [writeLinkChunks(context, shard, (count) => (written += count)), staging.writeIndexes(shard)];
+    // Both jobs must have stopped before a failed load is discarded.
+    const lists = await Promise.all(jobs.map(async (job) => job.catch((error: unknown) => failed.abort(error))));
+    signal.throwIfAborted();
+    chunks.set(
+      shard.id,
+      lists.flatMap((list) => list ?? []),
+    );
+  }
+  await publishLoad(target, { ...map, shards }, chunks, totals);
+  const chunkBytes = [...chunks.values()].flat().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return { clusterId, shards: shards.length, chunkBytes };
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Worker } from 'node:worker_threads';
+import { Caller } from '../engine/client/calls.ts';
+import type { Reply } from '../engine/client/calls.ts';
+import type { Staging } from './staging.ts';
+
+/** Runs the staging of a bulk load on a new thread. If that thread fails, so does the process. */
+export function startStagingThread(): Staging {
+  const worker = new Worker(new URL('./staging-thread.ts', import.meta.url), {
+    name: 'staging',
+    resourceLimits: { maxYoungGenerationSizeMb: 48 },
+  });
+  const caller = new Caller<Staging>((call) => worker.postMessage(call), { name: 'staging', maxPending: 4 });
+  worker.on('message', (reply: Reply) => caller.onReply(reply));
+  return {
+    open: async (settings) => caller.call('open', settings),
+    importLinks: async (links, onConflict) => caller.call('importLinks', links, onConflict),
+    getLink: async (code) => caller.call('getLink', code),
+    totals: async () => caller.call('totals'),
+    writeIndexes: async (shard) => caller.call('writeIndexes', shard),
+    cancel: async () => caller.call('cancel'),
+    close: async () => {
+      await caller.call('close');
+      await worker.terminate();
+    },
+  };
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Derives the rules for new links from a node's options and the cluster map.
+import { hostsOf } from '@shortlink/common/domains.ts';
+import type { Config } from '../../config/options.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import type { Shards } from '../../ports/shards.ts';
+import { ownHostSet, publicHosts } from '../../services/links/allowed-urls.ts';
+import { withBannedHosts } from '../../services/links/brand-rules.ts';
+import { goLinkDomainSet } from '../../services/links/link-domains.ts';
+import type { LinkPolicy } from '../../services/links/link-fields.ts';
+import { retentionOf } from '../../services/links/link-retention.ts';
+
+/** `onMap` must call its listener with the current map and with every update. */
+export function linkPolicy(
+  config: Config,
+  shards: Pick<Shards, 'map'>,
+  onMap: (listener: (map: ClusterMap) => void) => void,
+): LinkPolicy {
+  const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
+  const domainHosts = new Set<string>();
+  // Links must not point to a node of this cluster, because such redirects could form a loop.
+  onMap((map) => {
+    for (const host of ownHostSet(map.nodes.flatMap((node) => [node.addresses.redirect, node.addresses.api])))
+      ownHosts.add(host);
+    domainHosts.clear();
+    for (const host of map.domains?.flatMap(hostsOf) ?? []) domainHosts.add(host);
+  });
+  const { allowedDestinations: allowed, blockedDestinations: blocked } = config.links;
+  const schemes = new Set(config.links.schemes);
+  const destinations = withBannedHosts(shards, { schemes, ownHosts, domainHosts }, { allowed, blocked });
+  return {
+    destinations,
+    lacksCountryDatabase: config.redirect.countryFile === '',
+    codeLength: config.links.codeLength,
+    goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
+    ...retentionOf(config.links),
+    eraseWithinMs: config.objectStore.url === '' ? undefined : config.streams.eraseWithinMs,
+    backupKeepMs: config.backup.url === '' ? undefined : config.backup.keepMs,
+  };
+}
