@@ -61,7 +61,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text (workloads: writes, release).',
+    help: 'Measure only the report rows whose name contains this text (workloads: writes, release, import).',
   },
   rounds: { kind: 'int', default: 3, min: 1, max: 100, help: 'Rounds per system; results are medians.' },
   clients: {

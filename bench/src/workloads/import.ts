@@ -7,44 +7,64 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { pathToFileURL } from 'node:url';
 import { assert } from '@shortlink/common/assert.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
+import { bulkLoad } from '../shortlink/bulk-load.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import type { SplitPlan } from './split.ts';
 
 /** Code that makes the command report its own peak resident size in KiB, and its CPU time in microseconds. */
 const peakProbe = `process.on('exit',()=>{const u=process.resourceUsage();console.error('peak',u.maxRSS,u.userCPUTime+u.systemCPUTime)})`;
+const probedEnv = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(peakProbe)}` };
 
 const head = ['command', 'rows/s', 'peak MB', 'seconds', 'client CPU s', 'node CPU s', 'load'];
 
 export async function benchImport(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
+  const rows = [
+    ...(plan.isSelected('import --into') ? [await measureInto(plan)] : []),
+    ...(plan.isSelected('import and export') ? await measureCluster(plan, processes) : []),
+  ];
+  return { text: `${plan.links} rows, ${plan.nodes} nodes\n${renderTable(head, rows)}` };
+}
+
+async function measureInto({ directory, settings, links, note }: SplitPlan): Promise<string[]> {
+  const into = pathToFileURL(join(directory, 'objects')).href;
+  const { created, chunkBytes, seconds, log } = await bulkLoad({ into, csv: csvOf(links), settings, env: probedEnv });
+  assert(created === links, `only ${created} of ${links} links were created`);
+  note(`import --into wrote ${(chunkBytes / links).toFixed(1)} bytes per link`);
+  return ['import --into', ...cellsOf(links, seconds, log, 0)];
+}
+
+async function measureCluster(plan: SplitPlan, processes: Processes): Promise<string[][]> {
   const { directory, basePort, settings, nodes, links } = plan;
   const cluster = await startCluster(processes, { directory: join(directory, 'shortlink'), nodes, basePort, settings });
   const input = join(directory, 'links.csv');
   await pipeline(csvOf(links), createWriteStream(input));
   const nodeCpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
-    const probe = `--import=data:text/javascript,${encodeURIComponent(peakProbe)}`;
-    const env = { ...process.env, SHORTLINK_API: cluster.node(0).api, NODE_OPTIONS: probe };
+    const env = { ...probedEnv, SHORTLINK_API: cluster.node(0).api };
     const [startMs, startCpu] = [performance.now(), nodeCpu()];
     const child = spawn(cluster.node(0).program, args, { env });
     const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     const seconds = (performance.now() - startMs) / 1000;
     assert(`${out}${err}`.includes(expected), `${args[0]} did not report "${expected}": ${out.slice(-500)}${err}`);
-    const peakMb = Math.max(...Array.from(err.matchAll(/peak (\d+)/g), ([, kib]) => (Number(kib) * 1024) / 1e6));
-    const cpu = Math.max(...Array.from(err.matchAll(/peak \d+ (\d+)/g), ([, micros]) => Number(micros) / 1e6));
-    const decimals = [seconds, cpu, nodeCpu() - startCpu, loadavg()[0] ?? 0].map((value) => value.toFixed(1));
-    return [(links / seconds).toFixed(0), peakMb.toFixed(0), ...decimals];
+    return cellsOf(links, seconds, err, nodeCpu() - startCpu);
   };
-  const rows = [
+  return [
     ['import', ...(await measure(`${links} created`, 'import', input))],
     ['export', ...(await measure(`exported ${links} links`, 'export', '--out', join(directory, 'links.ndjson')))],
   ];
-  return {
-    text: `${links} rows, ${nodes} nodes\n${renderTable(head, rows)}`,
-  };
+}
+
+/** `log` contains the output of `peakProbe`. */
+function cellsOf(links: number, seconds: number, log: string, nodeCpu: number): string[] {
+  const peakMb = Math.max(...Array.from(log.matchAll(/peak (\d+)/g), ([, kib]) => (Number(kib) * 1024) / 1e6));
+  const cpu = Math.max(...Array.from(log.matchAll(/peak \d+ (\d+)/g), ([, micros]) => Number(micros) / 1e6));
+  const decimals = [seconds, cpu, nodeCpu, loadavg()[0] ?? 0].map((value) => value.toFixed(1));
+  return [(links / seconds).toFixed(0), peakMb.toFixed(0), ...decimals];
 }
 
 function* csvOf(links: number): Generator<string> {
