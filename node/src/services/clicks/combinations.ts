@@ -2,8 +2,8 @@
 // Defines what is stored about a visit, and limits the number of combinations per quarter hour. Visitors choose their
 // headers, so beyond that limit the rarest combinations lose details until they coincide. No visit is ever lost.
 import { addAmount } from '../../core/statemachine/rows/add-sums.ts';
-import { joinTerms, termsOf } from '../../core/statemachine/rows/click-cells.ts';
-import type { Cells } from '../../core/statemachine/rows/click-cells.ts';
+import { headerOf, joinTerms, scanCells, termsOf } from '../../core/statemachine/rows/click-cells.ts';
+import type { CellBlock, Cells } from '../../core/statemachine/rows/click-cells.ts';
 import { hashOfText } from '../../core/statemachine/rows/click-records.ts';
 import type { Visitor } from '../visitors/visitors.ts';
 
@@ -13,12 +13,16 @@ export const quartersPerDay = 96;
 /** Stands for a detail that was dropped. An unknown or absent detail is the empty string. */
 export const omitted = '*';
 
-/** The details that can be dropped, in that order. An app is dropped together with the browser. */
-export const details = ['referrer', 'browser', 'os', 'rule', 'country'] as const;
+/**
+ * The details that can be dropped, in that order. An app is dropped together with the browser. The rule is the last
+ * resort: the series of a creator or of the cluster can have any number of rules, whereas the remaining details have
+ * only a fixed number of values.
+ */
+export const details = ['referrer', 'browser', 'os', 'rule'] as const;
 export type Detail = (typeof details)[number];
 
 /** How many combinations of a quarter hour are kept before each detail is dropped. */
-const keptBefore: Readonly<Record<Detail, number>> = { referrer: 1000, browser: 400, os: 200, rule: 200, country: 200 };
+const keptBefore: Readonly<Record<Detail, number>> = { referrer: 1000, browser: 400, os: 200, rule: 1000 };
 
 /** The details that have few values, and are therefore stored as one term. */
 export interface Profile {
@@ -66,7 +70,19 @@ export function countOfCells(cells: Cells): number {
   return count;
 }
 
-/** Returns the cells with about 2,000 combinations per quarter hour at most. */
+/** Returns whether a quarter hour of the block has too many combinations to keep all their details. */
+export function needsBound(block: CellBlock): boolean {
+  if (headerOf(block).cells <= keptBefore.referrer) return false;
+  let [current, cells, most] = [0, 0, 0];
+  scanCells(block, ({ quarter }) => {
+    cells = quarter === current ? cells + 1 : 1;
+    current = quarter;
+    most = Math.max(most, cells);
+  });
+  return most > keptBefore.referrer;
+}
+
+/** Returns the cells with at most 2,600 combinations per quarter hour, plus one per kind, device, scan and country. */
 export function bounded(cells: Cells): Cells {
   return new Map([...cells.entries()].map(([quarter, counts]) => [quarter, boundedCounts(counts)]));
 }
@@ -100,7 +116,6 @@ function lacks(combination: string, detail: Detail): boolean {
 function without(combination: string, detail: Detail): string {
   const [profile, country, referrer] = termsOf(combination);
   if (detail === 'referrer') return joinTerms([profile, country, omitted]);
-  if (detail === 'country') return joinTerms([profile, omitted, referrer]);
   const dropped = detail === 'browser' ? { browser: omitted, app: omitted } : { [detail]: omitted };
   return joinTerms([profileTerm({ ...profileOf(profile), ...dropped }), country, referrer]);
 }

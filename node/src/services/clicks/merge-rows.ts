@@ -3,13 +3,20 @@
 // that row is full, further visits go to a row per hour, so that a fold never rewrites much more than it adds.
 import { defined } from '@shortlink/common/assert.ts';
 import type { FoldedRow, SeriesFold } from '../../core/statemachine/commands/clicks/fold-clicks.ts';
-import { addBlock, decodeClickRow, encodeClickRow, headerOf } from '../../core/statemachine/rows/click-cells.ts';
-import type { CellBlock, Cells } from '../../core/statemachine/rows/click-cells.ts';
+import {
+  addBlock,
+  decodeClickRow,
+  encodeBlockAsRow,
+  encodeClickRow,
+  headerOf,
+  mergeBlocks,
+} from '../../core/statemachine/rows/click-cells.ts';
+import type { CellBlock } from '../../core/statemachine/rows/click-cells.ts';
 import { clickRowKey } from '../../core/statemachine/rows/click-records.ts';
 import type { StoredEntry } from '../../core/statemachine/rows/click-records.ts';
 import type { StoredClicks } from '../series/stored-clicks.ts';
 import { dayMs } from './click-series.ts';
-import { bounded, countOfCells, quartersPerDay } from './combinations.ts';
+import { bounded, needsBound, quartersPerDay } from './combinations.ts';
 import { withVisits } from './segment-entries.ts';
 
 export interface PendingFold {
@@ -31,7 +38,8 @@ interface Target {
   readonly series: string;
   readonly day: number;
   readonly hourOfDay: number | undefined;
-  readonly cells: Cells;
+  /** The new visits, with one block per hour. */
+  readonly blocks: readonly CellBlock[];
   /** The list to which the merged row is added. */
   readonly rows: FoldedRow[];
 }
@@ -48,28 +56,39 @@ export async function mergeRows(
     const rows: FoldedRow[] = [];
     for (const [day, blocks] of Map.groupBy(entries, (one) => Math.floor(headerOf(one).quarter / quartersPerDay)))
       if (day >= firstDay)
-        days.push({ series, day, hourOfDay: undefined, cells: blocks.reduce<Cells>(addBlock, new Map()), rows });
+        days.push({
+          series,
+          day,
+          hourOfDay: undefined,
+          blocks: [...Map.groupBy(blocks, hourOf).values()].map(mergeBlocks),
+          rows,
+        });
     const to = defined(entries.at(-1), 'an entry to fold').position;
     return { series, from, to, totals: withVisits(new Map(), entries), rows };
   });
-  const merge = ({ day, hourOfDay, cells, rows }: Target, block: CellBlock | undefined): void => {
-    const value = encodeClickRow(bounded(block === undefined ? cells : addBlock(cells, block)));
+  const merge = ({ day, hourOfDay, blocks, rows }: Target, row: readonly CellBlock[]): void => {
+    const block = mergeBlocks([...row, ...blocks]);
+    const value = needsBound(block) ? encodeClickRow(bounded(addBlock(new Map(), block))) : encodeBlockAsRow(block);
     rows.push({ day, hourOfDay, value, expiresAtMs: keepDays === 0 ? undefined : (day + 1 + keepDays) * dayMs });
   };
   const hours: Target[] = [];
-  for (const [target, block] of await withRows(stored, days))
-    if (countOfCells(target.cells) + (block === undefined ? 0 : headerOf(block).cells) <= dayRowMaxCells)
-      merge(target, block);
-    else
-      for (const [hour, quarters] of Map.groupBy(target.cells, ([quarter]) => Math.floor(quarter / 4)))
-        hours.push({ ...target, hourOfDay: hour % 24, cells: new Map(quarters) });
-  for (const [target, block] of await withRows(stored, hours)) merge(target, block);
+  for (const [target, row] of await withRows(stored, days))
+    if ([...row, ...target.blocks].reduce((sum, block) => sum + headerOf(block).cells, 0) <= dayRowMaxCells)
+      merge(target, row);
+    else for (const block of target.blocks) hours.push({ ...target, hourOfDay: hourOf(block) % 24, blocks: [block] });
+  for (const [target, row] of await withRows(stored, hours)) merge(target, row);
   return folds;
+}
+
+function hourOf(block: CellBlock): number {
+  return Math.floor(headerOf(block).quarter / 4);
 }
 
 async function withRows(stored: StoredClicks, targets: readonly Target[]) {
   const records = await stored.records(
     targets.map(({ series, day, hourOfDay }) => clickRowKey(series, day, hourOfDay)),
   );
-  return targets.map((target, i) => [target, records[i] && decodeClickRow(records[i].value)] as const);
+  return targets.map(
+    (target, i) => [target, records[i] === undefined ? [] : [decodeClickRow(records[i].value)]] as const,
+  );
 }

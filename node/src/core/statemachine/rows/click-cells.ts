@@ -56,33 +56,91 @@ export function writeDictionary(
   for (const cells of all)
     for (const counts of cells.values())
       for (const one of counts.keys()) if (!combinations.has(one)) combinations.set(one, termsOf(one));
-  const lists = new ByteWriter();
+  const dictionary: [string[], string[], string[]] = [[], [], []];
   const numbers = new Map<string, number>();
   let size = 1;
   for (const axis of [2, 1, 0] as const) {
     const sorted = [...new Set([...combinations.values()].map((terms) => terms[axis]))].sort();
-    lists.text(sorted.join(separator));
+    dictionary[axis] = sorted;
     const positions = new Map(sorted.map((term, i) => [term, i]));
     for (const [one, terms] of combinations)
       numbers.set(one, (numbers.get(one) ?? 0) + size * (positions.get(terms[axis]) ?? 0));
     size *= sorted.length;
   }
-  writer.uint8(formatVersion).bytes(lists.finish());
+  writeLists(writer, dictionary);
   return (block, cells) => {
     const first = Math.min(...cells.keys());
     const byNumber = new Map<number, number>();
     for (const [quarter, counts] of cells)
       for (const [one, count] of counts)
         byNumber.set((quarter - first) * size + defined(numbers.get(one), 'a listed combination'), count);
-    block.varint(first).varint(byNumber.size);
-    let previous = 0;
-    for (const number of [...byNumber.keys()].sort((a, b) => a - b)) {
-      const count = byNumber.get(number) ?? 0;
-      block.varint(2 * (number - previous) + (count === 1 ? 0 : 1));
-      if (count !== 1) block.varint(count);
-      previous = number;
-    }
-    return block;
+    return writeBlock(block, first, byNumber);
+  };
+}
+
+function writeLists(writer: ByteWriter, [profiles, countries, referrers]: Dictionary): ByteWriter {
+  const lists = new ByteWriter();
+  for (const terms of [referrers, countries, profiles]) lists.text(terms.join(separator));
+  return writer.uint8(formatVersion).bytes(lists.view());
+}
+
+function writeBlock(writer: ByteWriter, first: number, counts: ReadonlyMap<number, number>): ByteWriter {
+  writer.varint(first).varint(counts.size);
+  let previous = 0;
+  for (const number of [...counts.keys()].sort((a, b) => a - b)) {
+    const count = counts.get(number) ?? 0;
+    writer.varint(2 * (number - previous) + (count === 1 ? 0 : 1));
+    if (count !== 1) writer.varint(count);
+    previous = number;
+  }
+  return writer;
+}
+
+/** Returns the sorted terms, and the position in that order of each given term. */
+function sortedTerms(numbers: ReadonlyMap<string, number>): { terms: string[]; positions: number[] } {
+  const terms = [...numbers.keys()].sort();
+  const positions = terms.map(() => 0);
+  for (const [position, term] of terms.entries()) positions[numbers.get(term) ?? 0] = position;
+  return { terms, positions };
+}
+
+/**
+ * Adds up blocks, of which one must have a cell. Folds rewrite the same cells many times, so this renumbers them
+ * without building their combinations. @throws DecodeError
+ */
+export function mergeBlocks(blocks: readonly CellBlock[]): CellBlock {
+  const axes = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()] as const;
+  const numberOf = (axis: Map<string, number>, term = ''): number => {
+    let number = axis.get(term);
+    if (number === undefined) axis.set(term, (number = axis.size));
+    return number;
+  };
+  const cells: Cell[] = [];
+  let first = Infinity;
+  for (const block of blocks) {
+    const [profiles, countries, referrers] = block.dictionary;
+    scanCells(block, ({ quarter, profile, country, referrer, count }) => {
+      first = Math.min(first, quarter);
+      cells.push({
+        quarter,
+        profile: numberOf(axes[0], profiles[profile]),
+        country: numberOf(axes[1], countries[country]),
+        referrer: numberOf(axes[2], referrers[referrer]),
+        count,
+      });
+    });
+  }
+  const [profiles, countries, referrers] = [sortedTerms(axes[0]), sortedTerms(axes[1]), sortedTerms(axes[2])];
+  const counts = new Map<number, number>();
+  for (const { quarter, profile, country, referrer, count } of cells) {
+    const byProfile = (quarter - first) * profiles.terms.length + (profiles.positions[profile] ?? 0);
+    const byCountry = byProfile * countries.terms.length + (countries.positions[country] ?? 0);
+    const number = byCountry * referrers.terms.length + (referrers.positions[referrer] ?? 0);
+    counts.set(number, Math.min(Number.MAX_SAFE_INTEGER, (counts.get(number) ?? 0) + count));
+  }
+  return {
+    dictionary: [profiles.terms, countries.terms, referrers.terms],
+    bytes: writeBlock(new ByteWriter(), first, counts).finish(),
   };
 }
 
@@ -142,6 +200,10 @@ export function addBlock(cells: Cells, block: CellBlock): Cells {
 export function encodeClickRow(cells: Cells): Uint8Array {
   const writer = new ByteWriter();
   return writeDictionary(writer, [cells])(writer, cells).finish();
+}
+
+export function encodeBlockAsRow({ dictionary, bytes }: CellBlock): Uint8Array {
+  return writeLists(new ByteWriter(), dictionary).raw(bytes).finish();
 }
 
 /** @throws DecodeError */
