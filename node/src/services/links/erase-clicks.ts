@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Erases the click statistics of every link that has used a code. Nodes may still have buffered clicks that would
 // recreate a series, so each series head is first replaced by a marker that makes the shard ignore additions. The
-// marker expires once all such buffered clicks have expired.
+// marker never expires, because a backup of any age may hold segments with the link's clicks.
 import { assert } from '@shortlink/common/assert.ts';
 import { keyAfter } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { clickLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { dropCommands } from '../../core/statemachine/commands/clicks/drop-clicks.ts';
-import { writerTtlMs } from '../../core/statemachine/commands/series/add-counts.ts';
 import { partitionOf, scanSegment } from '../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
@@ -38,13 +37,12 @@ export async function eraseClicks(
   createRevision: Revision | undefined,
   left: () => CallOptions,
 ): Promise<void> {
-  const { shards, clock } = dependencies;
+  const { shards } = dependencies;
   const write = async (keys: readonly Uint8Array[], value?: Uint8Array): Promise<void> => {
-    const expiresAtMs = value && clock.nowMs() + writerTtlMs;
     for (let at = 0; at < keys.length; at += recordsPerProposal) {
       const commands = keys.slice(at, at + recordsPerProposal).map((key) => {
         const dedup = requestDedup(dependencies, undefined, key);
-        return { type: 'writeRecord', dedup, key, value, expiresAtMs, ifRevision: undefined } as const;
+        return { type: 'writeRecord', dedup, key, value, expiresAtMs: undefined, ifRevision: undefined } as const;
       });
       for (const result of await shards.write(shardOfCode(currentMap(shards), code), commands, left()))
         if (result.kind !== 'kv') throw failureOf(result);
