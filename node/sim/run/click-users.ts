@@ -12,6 +12,7 @@ import { foldPartition } from '../../src/services/clicks/fold-partition.ts';
 import { currentMap, shardOfKey } from '../../src/services/shared/find-shard.ts';
 import { linkSeries } from '../../src/services/shared/link-series.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
+import { noMetrics } from '../../src/telemetry/sink.ts';
 import { ClickLedger } from '../checkers/click-ledger.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
@@ -113,19 +114,17 @@ export class ClickUsers {
     const { violations } = this.#options;
     let process = this.#processes.find((one) => one.gateway === gateway);
     if (process === undefined) {
-      const tools = { ...gateway.tools, ...times };
+      const tools = { ...gateway.tools, ...times, metrics: noMetrics };
       const onError = (error: unknown): void => violations.add('responses', `a fold failed: ${String(error)}`);
-      const [recorder, folder] = [
-        new ClickRecorder({ ...tools, metrics: { add() {}, set() {} } }),
-        new ClickFolder({ ...tools, onError }),
-      ];
+      const [recorder, folder] = [new ClickRecorder(tools), new ClickFolder({ ...tools, onError })];
       this.#processes.push((process = { gateway, recorder, folder }));
     }
     const number = this.#processes.indexOf(process);
     const group = Math.floor(number / processesPerSeries);
     const link = { code: `${random.pick(prefixes)}v${group}`, createRevision: 1, creatorId: `owner${group}` };
     const visitor = { kind: 'person', hasReferrer: true, referrerHost: `p${number}.example` } as const;
-    const { recorder } = process;
+    const { recorder, folder } = process;
+    folder.foldSources();
     recorder.add(link, visitor, fromMs + random.int(spanMs));
     recorder.drain();
     for (const series of [linkSeries(link), overviewSeries(link.creatorId)]) {

@@ -12,4 +12,9 @@ export const clickMetrics = {
     type: 'counter',
     help: 'Redirects that were served but not counted, because clicks.queueBytes was exhausted.',
   },
+  shortlink_node_click_fold_lag_seconds: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Age of the oldest clicks that are committed but not yet folded, in the shards that this node leads. If it stays well above clicks.foldMs, folds are falling behind and statistics slow down.',
+  },
 } as const satisfies MetricTable;

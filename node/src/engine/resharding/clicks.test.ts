@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
 import { partitionOf } from '../../core/statemachine/rows/click-records.ts';
+import { ClickFolder } from '../../services/clicks/click-folder.ts';
 import { periodOf } from '../../services/clicks/click-period.ts';
 import { newClickReader } from '../../services/clicks/click-reader.ts';
 import { ClickRecorder } from '../../services/clicks/click-recorder.ts';
 import { foldOptions, foldPartition } from '../../services/clicks/fold-partition.ts';
 import { recentTotals } from '../../services/clicks/read-series.ts';
+import { eraseClicks } from '../../services/links/erase-clicks.ts';
 import { StoredClicks } from '../../services/series/stored-clicks.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
+import { checkpointed, retire } from '../recovery/backup/testing/checkpoints.ts';
+import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
 import { ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
 
 const partition = 7;
@@ -19,19 +23,22 @@ const links = ['a', 'z'].flatMap((prefix) =>
     .slice(0, 1),
 );
 const series = links.map(linkSeries);
+const visitMs = Date.parse('2020-01-01T12:00Z');
 
-test('segments in both tiers are divided by a split, reunited by a merge, and folded once', async () => {
-  const cluster = await ReshardingCluster.start({ sealAfterBytes: 1 });
+function clicksOn(cluster: ReshardingCluster) {
   const { chunks } = cluster;
   const tools = { ...cluster.dependencies, timers: cluster.node.context.timers, keepDays: 0, pace: async () => {} };
+  const period = periodOf(
+    { interval: 'day', from: { ms: visitMs, isDate: false }, to: { ms: visitMs, isDate: false } },
+    0,
+  );
   const visit = async (): Promise<void> => {
     const recorder = new ClickRecorder({ ...tools, metrics: noMetrics, flushMs: 10, maxFlushMs: 0, maxBytes: 2 ** 20 });
-    for (const link of links) recorder.add(link, { kind: 'person', hasReferrer: false }, tools.clock.nowMs());
+    for (const link of links) recorder.add(link, { kind: 'person', hasReferrer: false }, visitMs);
     expect(await chunks.atRest(recorder.close(timeout.timeoutMs))).toBe(0);
   };
   const fold = async (shard = 0) => chunks.atRest(foldPartition(tools, shard, partition));
   const clicks = async () => {
-    const period = periodOf({ interval: 'day' }, tools.clock.nowMs());
     const query = { series, period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
     const { bySeries } = await chunks.atRest(newClickReader(tools).sum(query, timeout));
     return series.map((one) => [bySeries.get(one)?.clicks, bySeries.get(one)?.allTime.clicks]).flat();
@@ -42,7 +49,54 @@ test('segments in both tiers are divided by a split, reunited by a merge, and fo
       found.push(...series.filter((one) => totals.has(one)));
     return found;
   };
+  return { tools, visit, fold, clicks, inSegments };
+}
 
+test('a split or merge folds the segments of its sources before it copies them', async () => {
+  const cluster = await ReshardingCluster.start();
+  const { tools, visit, clicks, inSegments } = clicksOn(cluster);
+  const onError = (error: unknown): void => expect.fail(String(error));
+  const folder = new ClickFolder({ ...tools, metrics: noMetrics, foldMs: 3_600_000, onError });
+  for (const plan of [splitAt(1, 'm'), { kind: 'merge', shards: [2, 3] } as const]) {
+    await visit();
+    await cluster.begin(plan);
+    await cluster.chunks.atRest(new Promise<void>((resolve) => void tools.timers.after(5000, resolve)));
+    expect(cluster.map.succession).toBeDefined();
+    folder.foldSources();
+    await cluster.untilEnded();
+    expect((await cluster.chunks.atRest(Promise.all(cluster.ids.map(inSegments)))).flat()).toEqual([]);
+  }
+  folder.stop();
+  expect([cluster.ids, await clicks()]).toEqual([[4], [2, 2, 2, 2]]);
+});
+
+test('a restore keeps folded and unfolded clicks, and does not revive purged ones however old its backup is', async () => {
+  const source = await ReshardingCluster.start({ sealAfterBytes: 1e9, checkpointEveryMs: 60_000 });
+  const { chunks } = source;
+  const before = clicksOn(source);
+  await before.visit();
+  await before.fold(1);
+  await before.visit();
+  await retire(chunks);
+  await before.visit();
+  await chunks.atRest(eraseClicks(before.tools, links[0]?.code ?? '', 1, () => timeout));
+  chunks.cluster.nowMs += 60_000;
+  await checkpointed(chunks);
+
+  const { platters } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  const restored = await ReshardingCluster.start({ bucket: chunks.bucket, platters });
+  restored.chunks.cluster.nowMs = chunks.cluster.nowMs + 40 * 86_400_000;
+  const { visit, fold, clicks, inSegments } = clicksOn(restored);
+  await visit();
+  expect(await clicks()).toEqual([0, 0, 4, 4]);
+  await fold(1);
+  expect([await clicks(), await restored.chunks.atRest(inSegments(1))]).toEqual([[0, 0, 4, 4], []]);
+});
+
+test('without a fold, segments in both tiers are divided by a split, reunited by a merge, and folded once', async () => {
+  const cluster = await ReshardingCluster.start({ sealAfterBytes: 1 });
+  const { chunks } = cluster;
+  const { visit, fold, clicks, inSegments } = clicksOn(cluster);
   await visit();
   await fold(1);
   await visit();

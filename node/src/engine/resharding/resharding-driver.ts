@@ -7,6 +7,8 @@
 // See docs/spec/splits.md.
 import type { Clock } from '@shortlink/common/clock.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { clickLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, Resharding } from '../../core/cluster/cluster-map.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import { describeResharding, validateSourcePlacement } from '../../core/cluster/resharding-steps.ts';
@@ -15,6 +17,7 @@ import type { EngineObserver } from '../contract/engine-observer.ts';
 import { cutObjection } from './cut-check.ts';
 import { Filler } from './filler.ts';
 import type { Round } from './filler.ts';
+import { FoldWait } from './fold-wait.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { allAfterSettled, StepError } from './shard-calls.ts';
 
@@ -55,6 +58,7 @@ const defaultRetiredKeepMs = 2 * 60_000;
 /** This node's observations of one resharding. Times are monotonic. */
 interface Run {
   readonly resharding: Resharding;
+  readonly foldWait: FoldWait;
   advancedAtMs: number;
   scannedAtMs?: number | undefined;
   closedAtMs?: number | undefined;
@@ -73,11 +77,16 @@ export class ReshardingDriver {
 
   /** Drives the current resharding until it finishes or a step fails. Rejects only on a bug. */
   async attempt(): Promise<void> {
-    const { map, isLeader, clock } = this.#options;
+    const { calls, map, isLeader, clock } = this.#options;
     if (this.#isBusy) return;
     const resharding = isLeader() ? map()?.succession : undefined;
     if (this.#run?.resharding.id !== resharding?.id)
-      this.#run = resharding && { resharding, advancedAtMs: clock.monotonicMs(), throttleMs: 0 };
+      this.#run = resharding && {
+        resharding,
+        foldWait: new FoldWait(calls, clock),
+        advancedAtMs: clock.monotonicMs(),
+        throttleMs: 0,
+      };
     if (!isLeader()) return;
     this.#isBusy = true;
     try {
@@ -98,6 +107,8 @@ export class ReshardingDriver {
     try {
       this.#checkViable(run);
       await allAfterSettled(from.map(async (shard) => this.#noteIfClosed(run, shard)));
+      const mayHaveSegments = levelOf(this.#options.map()) >= clickLevel && run.closedAtMs === undefined;
+      if (mayHaveSegments && !(await run.foldWait.isOver(run.resharding))) return await onProgress();
       const pairs = from.flatMap((source) => into.map((target) => ({ calls, onProgress, from: source, into: target })));
       const fillers = await allAfterSettled(pairs.map(async (pair) => Filler.open(pair)));
       while (this.#options.isLeader() && this.#options.map()?.succession?.id === id) {

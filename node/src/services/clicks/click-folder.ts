@@ -2,15 +2,17 @@
 // Schedules the folds of the shards that this node leads. A round pauses for a fixed time per series. With few visited
 // links, rounds are therefore frequent and queries have few segments to read. With many, rounds are rare and many visits
 // share each rewritten row. The pauses shrink if a round would otherwise exceed `clicks.foldMs`.
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { clickLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
-import { clickPartitions } from '../../core/statemachine/rows/click-records.ts';
+import { oldestSegments } from '../../core/statemachine/reads/oldest-segments.ts';
+import { clickPartitions, slotOf } from '../../core/statemachine/rows/click-records.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { CancelTimer, Timers } from '../../ports/clock.ts';
 import type { Shards } from '../../ports/shards.ts';
-import { StoredClicks } from '../series/stored-clicks.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
 import { recordsOf } from '../series/stored-series.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { dayMs } from './click-series.ts';
@@ -20,6 +22,7 @@ import { sweepOldClicks } from './sweep-old-clicks.ts';
 
 interface FolderTools extends Omit<FoldTools, 'pace'> {
   readonly timers: Timers;
+  readonly metrics: Pick<MetricsSink, 'set'>;
   readonly foldMs: number;
   /** Called with unexpected errors. */
   readonly onError: (error: unknown) => void;
@@ -37,12 +40,29 @@ export class ClickFolder {
   readonly #timers = new Set<CancelTimer>();
   /** When each shard is next searched for days past the retention. */
   readonly #sweepsMs = new Map<ShardId, number>();
+  #reshardingId: ShardId | undefined;
   #isStopped = false;
 
   constructor(tools: FolderTools) {
     this.#tools = tools;
     void this.#repeat(async (shards) => this.#foldRound(shards));
+    void this.#repeat(async (shards) => this.#reportLag(shards));
     if (tools.keepDays > 0) void this.#repeat(async (shards) => this.#sweepRound(shards));
+  }
+
+  /**
+   * Call this whenever the cluster map changes. A new split or merge waits for the segments of its sources, so they are
+   * folded at once, without pauses, and regardless of a round in progress.
+   */
+  foldSources(): void {
+    const { shards } = this.#tools;
+    const resharding = shards.map()?.succession;
+    if (resharding === undefined || resharding.id === this.#reshardingId || this.#isStopped) return;
+    this.#reshardingId = resharding.id;
+    void this.#try(async () => {
+      for (const shard of await ledShards(shards))
+        if (resharding.from.includes(shard)) await this.#foldShard(shard, async () => this.#pause(0));
+    });
   }
 
   /** A round in progress ends at its next pause. */
@@ -62,7 +82,7 @@ export class ClickFolder {
   }
 
   async #foldRound(led: readonly ShardId[]): Promise<void> {
-    const { shards, clock, foldMs } = this.#tools;
+    const { clock, foldMs } = this.#tools;
     const partitionMs = foldMs / clickPartitions / led.length;
     let batchStartMs = clock.monotonicMs();
     const pace: FoldTools['pace'] = async (series, ofSeries) => {
@@ -71,12 +91,23 @@ export class ClickFolder {
       );
       batchStartMs = clock.monotonicMs();
     };
+    for (const shard of led) await this.#foldShard(shard, pace);
+  }
+
+  async #foldShard(shard: ShardId, pace: FoldTools['pace']): Promise<void> {
+    await this.#try(async () => {
+      for (const partition of (await oldestSegmentsOf(this.#tools.shards, shard)).keys())
+        for (let folds = 0; folds < foldsPerPartitionMax; folds++)
+          if (await foldPartition({ ...this.#tools, pace }, shard, partition)) break;
+    });
+  }
+
+  async #reportLag(led: readonly ShardId[]): Promise<void> {
+    const { shards, clock, metrics } = this.#tools;
+    let oldestMs = Infinity;
     for (const shard of led)
-      await this.#try(async () => {
-        for (const partition of await partitionsWithSegments(shards, shard))
-          for (let folds = 0; folds < foldsPerPartitionMax; folds++)
-            if (await foldPartition({ ...this.#tools, pace }, shard, partition)) break;
-      });
+      for (const { id } of (await oldestSegmentsOf(shards, shard)).values()) oldestMs = Math.min(oldestMs, slotOf(id));
+    metrics.set('shortlink_node_click_fold_lag_seconds', Math.max(0, clock.nowMs() - oldestMs) / 1000);
   }
 
   async #sweepRound(led: readonly ShardId[]): Promise<void> {
@@ -132,10 +163,8 @@ async function ledShards(shards: Shards): Promise<ShardId[]> {
   );
 }
 
-async function partitionsWithSegments(shards: Shards, shard: ShardId): Promise<number[]> {
-  const stored = new StoredClicks(shards, shard, () => localOptions);
-  const all = Array.from({ length: clickPartitions }, (_, partition) => partition);
-  const found = new Set<number>();
-  await stored.scanSegments(await stored.floor(), all, ({ id }) => found.add(Number(id.slice(0, 2))));
-  return all.filter((partition) => found.has(partition));
+async function oldestSegmentsOf(shards: Shards, shard: ShardId) {
+  return oldestSegments(async (operation) =>
+    recordsOf(defined((await shards.read(shard, [operation], localOptions))[0], 'a result')),
+  );
 }

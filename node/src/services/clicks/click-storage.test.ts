@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
+import { oldestSegments } from '../../core/statemachine/reads/oldest-segments.ts';
 import { addBlock, decodeClickRow } from '../../core/statemachine/rows/click-cells.ts';
 import { partitionOf } from '../../core/statemachine/rows/click-records.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { eraseClicks } from '../links/erase-clicks.ts';
 import { newCountBuffer } from '../series/count-buffer.ts';
 import { StoredClicks } from '../series/stored-clicks.ts';
+import { recordsOf } from '../series/stored-series.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import type { FakeShards } from '../testing/fake-shards.ts';
 import type { Visitor } from '../visitors/visitors.ts';
@@ -132,7 +135,7 @@ test('keeps 1,000 combinations per quarter hour, then drops the referrer and the
     expect(stats).toMatchObject({
       clicks: 5002,
       omitted: [{ name: 'referrer' }, { name: 'browser' }],
-      caveats: ['detailOmitted'],
+      caveats: [],
     });
     expect(stats.referrers.reduce((all, { clicks }) => all + clicks, 0)).toBe(5002);
   }
@@ -143,6 +146,25 @@ test('keeps 1,000 combinations per quarter hour, then drops the referrer and the
   for (const { value } of await records('clickRow'))
     for (const counts of addBlock(new Map(), decodeClickRow(value)).values())
       expect(counts.size).toBeLessThanOrEqual(1401);
+});
+
+test('drops the rule only if 1,000 further combinations remain without the other details, and never the country', async () => {
+  const { record, fold, sum } = clickCluster();
+  const countries = Array.from({ length: 676 }, (_, i) => String.fromCodePoint(65 + (i % 26), 65 + Math.floor(i / 26)));
+  const visits = (ruleIds: readonly number[]) =>
+    ruleIds.flatMap((ruleId) =>
+      countries.map((country) => ({ link, ruleId, atMs: nowMs, visitor: { ...person, country } })),
+    );
+  const dropped = async () => {
+    await fold();
+    const { stats } = await sum([overviewSeries(undefined)]);
+    expect(stats.countries).toEqual(countries.toSorted().map((name) => ({ name, clicks: stats.clicks / 676 })));
+    return stats.omitted.map(({ name }) => name);
+  };
+  await record(visits([1, 2, 3]));
+  expect(await dropped()).toEqual(['referrer', 'browser', 'os']);
+  await record(visits([4, 5, 6]));
+  expect(await dropped()).toEqual(['referrer', 'browser', 'os', 'rule']);
 });
 
 test('folds and reads a series that needs several commands and pages', { tags: ['slow'] }, async () => {
@@ -207,6 +229,16 @@ test("a purge hides a link's segments at once, and the next fold deletes them an
   expect((await sum([overviewSeries('ann')])).stats.clicks).toBe(6);
 });
 
+test('purged clicks stay erased if their fold is delayed for months', async () => {
+  const { shards, tools, click, fold, clicks } = clickCluster();
+  await click(3);
+  await eraseClicks(tools, link.code, link.createRevision, () => options);
+  shards.nowMs += 400 * dayMs;
+  await click();
+  await fold();
+  expect(await clicks()).toBe(0);
+});
+
 test('a fold renews the marker of a purge that completes just before the segments are deleted', async () => {
   const { shards, tools, click, records } = clickCluster();
   await click();
@@ -249,23 +281,45 @@ test('a retention deletes older rows and daily sums, but keeps totals and the se
   expect(await reader.totals([linkSeries(link)], options)).toEqual([6]);
 });
 
-test('the leader of a shard with segments folds them in the background', async () => {
+test('the leader of a shard with segments folds them in the background, and reports their age until then', async () => {
   const { shards, timers, tools, click, records } = clickCluster();
   expect(await needsFolder(shards, 0)).toBe(false);
   await click();
   expect(await needsFolder(shards, 0)).toBe(true);
-  const folder = new ClickFolder({
-    ...tools,
-    clock: timers,
-    foldMs: hourMs,
-    onError: (error) => expect.fail(String(error)),
-  });
-  await vi.waitFor(
-    async () => {
-      await timers.advance(20_000);
-      expect(await records('clickSegment')).toEqual([]);
-    },
-    { interval: 1 },
-  );
+  shards.nowMs += 90_000;
+  const write = vi.spyOn(shards, 'write').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
+  const metrics = { set: vi.fn<() => void>() };
+  const onError = (error: unknown): void => expect.fail(String(error));
+  const clock = { nowMs: () => shards.nowMs, monotonicMs: () => timers.monotonicMs() };
+  const folder = new ClickFolder({ ...tools, metrics, clock, foldMs: hourMs, onError });
+  const reports = async (seconds: number) =>
+    vi.waitFor(
+      async () => {
+        await timers.advance(20_000);
+        expect(metrics.set).toHaveBeenLastCalledWith('shortlink_node_click_fold_lag_seconds', seconds);
+      },
+      { interval: 1, timeout: 10_000 },
+    );
+  await reports(90);
+  write.mockRestore();
+  await reports(0);
+  expect(await records('clickSegment')).toEqual([]);
   folder.stop();
+});
+
+test('finds the oldest segment of every partition, also behind many deleted ones', async () => {
+  const { shards, record, fold, records } = clickCluster();
+  const codes = Array.from({ length: 30 }, (_, i) => `a${i}`);
+  const visit = async (count: number) => {
+    shards.nowMs++;
+    await record(codes.slice(0, count).map((code) => ({ link: { ...link, code }, visitor: person, atMs: nowMs })));
+  };
+  for (let i = 0; i < 20; i++) await visit(30);
+  await fold();
+  for (let i = 0; i < 20; i++) await visit(i === 19 ? 15 : 5);
+  const oldest = await oldestSegments(async (one) =>
+    recordsOf(defined((await shards.read(1, [one], foldOptions))[0], 'a result')),
+  );
+  const byPartition = Map.groupBy(await records('clickSegment'), ({ id }) => Number(id.slice(0, 2)));
+  expect(oldest).toEqual(new Map([...byPartition].map(([partition, [first]]) => [partition, first])));
 });

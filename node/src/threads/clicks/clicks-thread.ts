@@ -87,8 +87,9 @@ root.run(async () => {
   serveCalls(withinMemory(newClickReader(tools)), portChannel(root.data.queries), soon, onError);
   // The clicks of a purged link stay in segments until their fold, which must leave enough time to erase them.
   const foldMs = Math.min(config.clicks.foldMs, config.streams.eraseWithinMs / 20);
-  const folder = new ClickFolder({ ...tools, keepDays: config.clicks.keepDays, foldMs, onError });
+  const folder = new ClickFolder({ ...tools, metrics, keepDays: config.clicks.keepDays, foldMs, onError });
   parts.defer(() => folder.stop());
+  engine.onMap(() => folder.foldSources());
   let isShuttingDown = false;
   parts.defer(async () => {
     const unconfirmed = await recorder.close(closeTimeoutMs);

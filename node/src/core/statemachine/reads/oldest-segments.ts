@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the click partitions of a shard that have segments to fold, without reading all segments.
+import { keyAfter } from '@shortlink/common/bytes.ts';
+import { clickPartitions, decodeFloor, floorKey, segmentKey } from '../rows/click-records.ts';
+import { recordSuffix } from '../rows/record-row.ts';
+import type { ReadOpOf, ReadResultOf, RecordEntry } from './reads.ts';
+
+/** Tombstones count towards this limit. */
+const rowsPerRead = 16;
+
+/** Returns the segment with the earliest slot in each partition that has one. */
+export async function oldestSegments(
+  read: (operation: ReadOpOf<'records'>) => Promise<ReadResultOf<'records'>>,
+): Promise<ReadonlyMap<number, RecordEntry>> {
+  const { startsMs } = decodeFloor((await read({ type: 'records', gte: floorKey, limit: 1 })).records[0]?.value);
+  const startOf = (partition: number): Uint8Array => segmentKey(partition, startsMs[partition] ?? 0);
+  const oldest = new Map<number, RecordEntry>();
+  for (let [partition, gte] = [0, startOf(0)]; partition < clickPartitions;) {
+    const { records, next } = await read({ type: 'records', gte, limit: rowsPerRead });
+    for (const record of records) if (!oldest.has(partitionAt(record.id))) oldest.set(partitionAt(record.id), record);
+    if (next === undefined) break;
+    const reached = partitionAt(next);
+    if (oldest.has(reached)) [partition, gte] = [reached + 1, startOf(reached + 1)];
+    else
+      [partition, gte] = [
+        reached,
+        reached > partition ? startOf(reached) : keyAfter(recordSuffix('clickSegment', next)),
+      ];
+  }
+  return oldest;
+}
+
+function partitionAt(segmentId: string): number {
+  return Number(segmentId.slice(0, 2));
+}
