@@ -1011,10 +1011,19 @@ spec:
                     enabled:
                       type: boolean
                       description: Whether nodes count clicks. If unset, counting is on in clusters created by release 0.3 or later, and off in upgraded clusters.
+                    foldInterval:
+                      type: string
+                      description: Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves writes, but slows down statistics. Requires release 0.5.
+                      default: 1h
+                      maxLength: 20
+                      pattern: ^([0-9]+(ms|s|m|h))+$
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('1s') && duration(self) <= duration('24h')
+                          message: must be between 1s and 24h
                     keepDays:
                       type: integer
                       format: int32
-                      description: Number of days for which hourly counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4.
+                      description: Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4.
                       default: 0
                       minimum: 0
                       maximum: 36500

@@ -137,6 +137,7 @@ spec:
     uploadTimeZone: Europe/Berlin
   clicks:
     enabled: true
+    foldInterval: 30m
     keepDays: 730
     maxFlushInterval: 10s
     queueSize: 16Mi

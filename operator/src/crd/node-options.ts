@@ -78,6 +78,7 @@ export const nodeOptions = {
   'spec.search.nodes': 'search.nodes',
   'spec.events.keepDays': 'events.keepDays',
   'spec.clicks.enabled': 'clicks.enabled',
+  'spec.clicks.foldInterval': 'clicks.foldMs',
   'spec.clicks.keepDays': 'clicks.keepDays',
   'spec.clicks.maxFlushInterval': 'clicks.maxFlushMs',
   'spec.clicks.queueSize': 'clicks.queueBytes',
@@ -123,6 +124,7 @@ export const nodeOptions = {
 export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'api.publicUrl': '0.4',
   'clicks.enabled': '0.3',
+  'clicks.foldMs': '0.5',
   'clicks.keepDays': '0.4',
   'clicks.maxFlushMs': '0.4',
   'clicks.queueBytes': '0.3',

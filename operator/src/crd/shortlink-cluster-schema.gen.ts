@@ -738,6 +738,12 @@ export const shortLinkClusterSchema: Schema = {
             "enabled": {
               "type": "boolean"
             },
+            "foldInterval": {
+              "type": "string",
+              "default": "1h",
+              "pattern": "^([0-9]+(ms|s|m|h))+$",
+              "maxLength": 20
+            },
             "keepDays": {
               "type": "integer",
               "format": "int32",

@@ -535,8 +535,11 @@ export interface ClicksSpec {
    */
   readonly enabled?: boolean;
   /**
-   * Number of days for which hourly counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4.
+   * Longest interval between folds, which move committed clicks into the rows of their links. A longer one saves
+   * writes, but slows down statistics. Requires release 0.5.
    */
+  readonly foldInterval: string;
+  /** Number of days for which click counts and breakdowns are kept. 0 keeps them indefinitely. Requires release 0.4. */
   readonly keepDays: number;
   /**
    * Longest interval between commits of click counts under heavy traffic, and so the most that a crash loses. Requires
