@@ -83,6 +83,9 @@ function operationObject(operationId: string, operation: Operation, components: 
             ...(response.csv !== undefined && {
               'text/csv': { schema: { type: 'string', description: response.csv } },
             }),
+            ...(response.ndjson !== undefined && {
+              'application/x-ndjson': { schema: { type: 'string', description: response.ndjson } },
+            }),
           },
         }),
       },

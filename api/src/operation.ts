@@ -53,6 +53,8 @@ export interface Operation<
     readonly schema?: Output;
     /** Describes the CSV form of the response, if it has one. */
     readonly csv?: string;
+    /** Likewise, for newline-delimited JSON. */
+    readonly ndjson?: string;
     /** Descriptions by header name. The server derives `ETag` from the `revision` of the response. */
     readonly headers?: Readonly<Record<string, string>>;
   };

@@ -203,15 +203,15 @@ export interface Methods {
     /** Maximum number of tags. */
     readonly limit?: number | undefined;
   }, options?: CallOptions) => Promise<TagList>;
-  /** Get click statistics. Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. The period consists of whole days in timeZone. */
+  /** Get click statistics. Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. A selection by tag, domain, UTM parameter or currentLinks sums up to 2,000 links. The period consists of whole days in timeZone. */
   readonly getClicks: (input?: {
     /** The code of a link. */
     readonly code?: string | undefined;
     /** Only links of this creator, such as team:NAME. */
     readonly creatorId?: string | undefined;
-    /** Only links that have this tag now, up to 2,000. */
+    /** Only links that have this tag now. */
     readonly tag?: string | undefined;
-    /** Only links on this domain, up to 2,000. default names the default domain. */
+    /** Only links on this domain. default names the default domain. */
     readonly domain?: string | undefined;
     /** An IANA time zone, such as Europe/Berlin. */
     readonly timeZone?: string | undefined;
@@ -223,6 +223,8 @@ export interface Methods {
     readonly codes?: ReadonlyArray<string> | undefined;
     /** Only links that have one of these tags now. May be repeated. */
     readonly tags?: ReadonlyArray<string> | undefined;
+    /** Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links. */
+    readonly currentLinks?: boolean | undefined;
     /** Only links whose destination has this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
     /** Only links whose destination has this utm_medium, in any case, or none. */
@@ -243,8 +245,6 @@ export interface Methods {
     readonly rule?: ReadonlyArray<string> | undefined;
     /** Only visits that came, or did not come, from a QR code. */
     readonly scan?: boolean | undefined;
-    /** Sum the links that the creator or the cluster has now, up to 2,000. Otherwise, they keep the clicks of deleted and transferred links. */
-    readonly currentLinks?: boolean | undefined;
     /** The period may have up to 1,100 days, or 92 by hour. */
     readonly interval?: "hour" | "day" | undefined;
     /** Also return the clicks of the previous period. */
@@ -254,15 +254,15 @@ export interface Methods {
     /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
     readonly format?: "json" | "csv" | undefined;
   }, options?: CallOptions) => Promise<ClickStats>;
-  /** Export click statistics. Returns the statistics of every selected link that exists now or has expired, without a limit on their number. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page. */
+  /** Export click statistics. Returns the statistics of every selected link, without a limit on their number. Without currentLinks, the export of a creator includes its links in the trash, and that of the cluster includes all deleted links that were not purged. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page. */
   readonly exportClicks: (input?: {
     /** The code of a link. */
     readonly code?: string | undefined;
     /** Only links of this creator, such as team:NAME. */
     readonly creatorId?: string | undefined;
-    /** Only links that have this tag now, up to 2,000. */
+    /** Only links that have this tag now. */
     readonly tag?: string | undefined;
-    /** Only links on this domain, up to 2,000. default names the default domain. */
+    /** Only links on this domain. default names the default domain. */
     readonly domain?: string | undefined;
     /** An IANA time zone, such as Europe/Berlin. */
     readonly timeZone?: string | undefined;
@@ -274,6 +274,8 @@ export interface Methods {
     readonly codes?: ReadonlyArray<string> | undefined;
     /** Only links that have one of these tags now. May be repeated. */
     readonly tags?: ReadonlyArray<string> | undefined;
+    /** Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links. */
+    readonly currentLinks?: boolean | undefined;
     /** Only links whose destination has this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
     /** Only links whose destination has this utm_medium, in any case, or none. */
@@ -296,6 +298,8 @@ export interface Methods {
     readonly scan?: boolean | undefined;
     /** One row per link, or one per link, quarter hour and combination. */
     readonly rows?: "links" | "combinations" | undefined;
+    /** csv and ndjson return all rows in one response, without caveats. If links would be missing, the request fails, or its response is cut short by closing the connection. The typed client supports only json. */
+    readonly format?: "json" | "csv" | "ndjson" | undefined;
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<ClickExportPage>;
@@ -1249,8 +1253,11 @@ export interface ChunkPage {
 
 export interface ClickCombination {
   readonly code: string;
-  /** The start of the quarter hour. */
+  /** The link was deleted, or has expired and is no longer kept. */
+  readonly deleted: boolean;
   readonly start: string;
+  /** The length of the interval: 15, or before feature level 6, 60 for clicks and 1440 for other visits. */
+  readonly minutes: number;
   readonly kind: "click" | "bot" | "preview";
   readonly country?: string;
   readonly device?: string;
@@ -1258,18 +1265,31 @@ export interface ClickCombination {
   readonly browser?: string;
   readonly app?: string;
   readonly referrer?: string;
-  readonly scan: boolean;
+  readonly scan?: boolean;
   readonly rule?: string;
-  /** The details that were not stored. Visits from before feature level 6 have only a kind, and an hour if they are clicks. */
+  /** The details that were not stored. Visits from before feature level 6 have none. */
   readonly omitted: ReadonlyArray<string>;
   readonly count: number;
+}
+
+export interface ClickCoverage {
+  /** With links, every figure is the sum of the selected links. With history, the figures count the clicks that links received while they belonged to the creator or the cluster, but topLinks lists current links. */
+  readonly basis: "links" | "history";
+  /** The number of links that were summed or ranked. */
+  readonly links?: number;
+  /** Their clicks in the period. With history, deletions and transfers make this differ from period.clicks. */
+  readonly linkClicks?: number;
+  /** Matching links in the trash, which are not included. */
+  readonly deleted?: ExcludedLinks;
+  /** Matching links that are not included because of the limits of a query. */
+  readonly overLimit?: ExcludedLinks;
 }
 
 export interface ClickExportPage {
   readonly links?: ReadonlyArray<LinkClicks>;
   readonly combinations?: ReadonlyArray<ClickCombination>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. detailOmitted: a quarter hour had more than 1,000 combinations, so some clicks lack their referrer or further details. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "detailOmitted" | "filterIncomplete" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   readonly nextCursor?: string;
 }
 
@@ -1332,20 +1352,22 @@ export interface ClickStats {
   readonly apps?: ReadonlyArray<ClickShare>;
   /** Like referrers, but the hosts and apps of a known service, such as Facebook, form one entry. */
   readonly sources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the destination of the matched rule, none or other. A rule that no listed link has now appears as an ID. */
-  readonly rules?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by the matched rule, or other. none counts those that matched no rule. */
+  readonly rules?: ReadonlyArray<RuleShare>;
   /** Clicks in the period by the utm_source of the link's destination, or none. Only for a code or a selection of current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the utm_medium of the link's destination, or none. Only for a code or a selection of current links. */
   readonly utmMediums?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the utm_campaign of the link's destination, or none. Only for a code or a selection of current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period whose referrer, browser, os, rule or country was not stored. Breakdowns count them as other or unknown. */
+  /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
-  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. detailOmitted: a quarter hour had more than 1,000 combinations, so some clicks lack their referrer or further details. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "detailOmitted" | "filterIncomplete" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Which clicks the statistics describe. */
+  readonly coverage?: ClickCoverage;
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "retention" | "linksOmitted" | "topLinksIncomplete">;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
   /** True if a node is unreachable, so that recent clicks may be missing. */
@@ -1550,6 +1572,16 @@ export interface EventPage {
 }
 
 export type EventType = "link.created" | "link.updated" | "link.deleted" | "link.expired" | "link.restored" | "link.imported" | "link.purged" | "link.transferred" | "link.blocked" | "link.unblocked" | "session.created" | "admin.request" | "session.failed" | "user.changed";
+
+export interface ExcludedLinks {
+  readonly links: number;
+  /** Their all-time clicks. */
+  readonly total: number;
+  /** Their clicks in the period. Only for deleted links. */
+  readonly clicks?: number;
+  /** If false, not all links could be examined, and the numbers are lower bounds. */
+  readonly complete: boolean;
+}
 
 export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
@@ -2002,15 +2034,23 @@ export interface LinkChanges {
 
 export interface LinkClicks {
   readonly code: string;
-  readonly url: string;
+  /** Absent if the node does not know its public URL; see links.publicUrl. */
+  readonly shortUrl?: string;
   readonly title?: string;
-  readonly tags: ReadonlyArray<string>;
-  readonly creatorId: string;
+  /** Absent, like the other fields of the link, if it is no longer kept. */
+  readonly url?: string;
+  readonly tags?: ReadonlyArray<string>;
+  readonly creatorId?: string;
+  readonly utmSource?: string;
+  readonly utmMedium?: string;
+  readonly utmCampaign?: string;
+  /** The link was deleted, or has expired and is no longer kept. */
+  readonly deleted: boolean;
   readonly clicks: number;
   readonly scans: number;
   readonly bots: number;
   readonly previews: number;
-  /** All-time clicks. */
+  /** All-time clicks, regardless of filters. */
   readonly total: number;
 }
 
@@ -2474,6 +2514,14 @@ export interface RingNode {
   readonly chunkProblem: string | null;
   /** Why its uploads to the object store fail. */
   readonly storeProblem: string | null;
+}
+
+export interface RuleShare {
+  /** The rule's destination. It is an ID such as rule-0a1b2c3d if no examined link or its history has the rule. */
+  readonly name: string;
+  readonly clicks: number;
+  /** True if none of the examined links has this rule now. */
+  readonly former?: boolean;
 }
 
 export interface ScrubFinding {

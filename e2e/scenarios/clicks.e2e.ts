@@ -113,7 +113,9 @@ test('clicks are filtered by the rule that matched, and exported with it', async
     rules: [{ name: rule, clicks: 2 }],
   });
   const { out } = await cli(cluster, 'link', 'export-clicks', 'app', '--rows', 'combinations', '--os', 'ios');
-  expect(out).toMatch(/^code,start,.*\napp,\S+Z,click,,mobile,ios,Safari,,,false,https:\/\/apps\.example\/ios,,[12]$/m);
+  expect(out).toMatch(
+    /^code,deleted,start,.*\napp,false,\S+Z,15,click,,mobile,ios,Safari,,,false,https:\/\/apps\.example\/ios,,[12]$/m,
+  );
   await apiOf(0).deleteLink({ code: 'app' });
 });
 
@@ -122,6 +124,27 @@ test('the click count of a reused code starts at zero', async () => {
   await create('team/wiki');
   await visit(cluster.node(1), 'team/wiki');
   await expectTotal('team/wiki', 1);
+});
+
+test('an export of the cluster includes deleted links and earlier links with the same code', async () => {
+  const file = join(cluster.node(0).folder, 'clicks.ndjson');
+  expect(await cli(cluster, 'link', 'export-clicks', '--format', 'ndjson', '--out', file)).toMatchObject({
+    exitCode: 0,
+    err: '',
+  });
+  const text = readFileSync(file, 'utf8');
+  expect(
+    text
+      .trimEnd()
+      .split('\n')
+      .map((line): unknown => JSON.parse(line)),
+  ).toMatchObject([
+    { code: 'team/wiki', deleted: false, clicks: 1 },
+    { code: 'app', deleted: true, clicks: 3 },
+    { code: 'team/wiki', deleted: true, clicks: 4 },
+  ]);
+  expect((await apiOf(0).getClicks({})).period.clicks).toBe(8);
+  expect(await (await fetch(`${cluster.node(0).api}/api/v1/clicks:export?format=ndjson`)).text()).toBe(text);
 });
 
 test('a graceful shutdown commits buffered visits, and a crash loses no committed visits', async () => {
@@ -181,4 +204,16 @@ test('search sorts links by click count after the counts have moved to the objec
   await expect.poll(ranking, { timeout: 30_000 }).toEqual(['restart 21', 'outage 4', 'team/wiki 1']);
   await visit(cluster.node(0), 'restart');
   await expectTotal('restart', 22);
+});
+
+test('clicks stay exact when their shard is split', async () => {
+  await Promise.all(cluster.nodes.map(async (node) => visit(node, 'restart')));
+  await expectTotal('restart', 25);
+  const before = await apiOf(0).exportClicks({ rows: 'combinations', codes: ['outage', 'restart'] });
+  expect(await cli(cluster, 'shard', 'split', '2', '--at', 'p', '--force', '--wait')).toMatchObject({
+    exitCode: 0,
+    err: '',
+  });
+  const after = await apiOf(1).exportClicks({ rows: 'combinations', codes: ['outage', 'restart'] });
+  expect(new Set(after.combinations)).toEqual(new Set(before.combinations));
 });

@@ -37,6 +37,47 @@ const utmShares = (name: string) =>
       `Clicks in the period by the ${name} of the link's destination, or none. Only for a code or a selection of current links.`,
     );
 
+const ruleShare = z
+  .object({
+    name: z
+      .string()
+      .describe(
+        "The rule's destination. It is an ID such as rule-0a1b2c3d if no examined link or its history has the rule.",
+      ),
+    clicks: positive,
+    former: z.boolean().optional().describe('True if none of the examined links has this rule now.'),
+  })
+  .meta({ id: 'RuleShare' });
+
+const excludedLinks = z
+  .object({
+    links: natural,
+    total: natural.describe('Their all-time clicks.'),
+    clicks: natural.optional().describe('Their clicks in the period. Only for deleted links.'),
+    complete: z.boolean().describe('If false, not all links could be examined, and the numbers are lower bounds.'),
+  })
+  .meta({ id: 'ExcludedLinks' });
+
+const coverage = z
+  .object({
+    basis: z
+      .enum(['links', 'history'])
+      .describe(
+        'With links, every figure is the sum of the selected links. With history, the figures count the clicks that links received while they belonged to the creator or the cluster, but topLinks lists current links.',
+      ),
+    links: natural.optional().describe('The number of links that were summed or ranked.'),
+    linkClicks: natural
+      .optional()
+      .describe(
+        'Their clicks in the period. With history, deletions and transfers make this differ from period.clicks.',
+      ),
+    deleted: excludedLinks.optional().describe('Matching links in the trash, which are not included.'),
+    overLimit: excludedLinks
+      .optional()
+      .describe('Matching links that are not included because of the limits of a query.'),
+  })
+  .meta({ id: 'ClickCoverage' });
+
 const clickStats = z
   .object({
     total: natural.describe(
@@ -77,23 +118,23 @@ const clickStats = z
     sources: shares
       .optional()
       .describe('Like referrers, but the hosts and apps of a known service, such as Facebook, form one entry.'),
-    rules: shares
+    rules: z
+      .array(ruleShare)
       .optional()
-      .describe(
-        'Clicks in the period by the destination of the matched rule, none or other. A rule that no listed link has now appears as an ID.',
-      ),
+      .describe('Clicks in the period by the matched rule, or other. none counts those that matched no rule.'),
     utmSources: utmShares('utm_source'),
     utmMediums: utmShares('utm_medium'),
     utmCampaigns: utmShares('utm_campaign'),
     omitted: shares
       .optional()
       .describe(
-        'Clicks in the period whose referrer, browser, os, rule or country was not stored. Breakdowns count them as other or unknown.',
+        'Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown.',
       ),
     topLinks: z
       .array(z.object({ code: z.string(), title: z.string().optional(), clicks: positive }).meta({ id: 'TopLink' }))
       .optional()
       .describe('The most clicked links of the period, if requested.'),
+    coverage: coverage.optional().describe('Which clicks the statistics describe.'),
     caveats,
     counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
     partial: z.boolean().describe('True if a node is unreachable, so that recent clicks may be missing.'),
@@ -127,7 +168,7 @@ const oneOf = (names: readonly string[]) =>
 const selection = {
   code: z.string().optional().describe('The code of a link.'),
   creatorId: z.string().optional().describe('Only links of this creator, such as team:NAME.'),
-  tag: z.string().trim().min(1).max(256).optional().describe('Only links that have this tag now, up to 2,000.'),
+  tag: z.string().trim().min(1).max(256).optional().describe('Only links that have this tag now.'),
   domain: z
     .string()
     .trim()
@@ -135,12 +176,18 @@ const selection = {
     .min(1)
     .max(256)
     .optional()
-    .describe('Only links on this domain, up to 2,000. default names the default domain.'),
+    .describe('Only links on this domain. default names the default domain.'),
   timeZone: z.string().trim().max(64).default('UTC').describe('An IANA time zone, such as Europe/Berlin.'),
   from: dayOrTime.optional().describe('First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour.'),
   to: dayOrTime.optional().describe('Last day, inclusive. Defaults to today.'),
   codes: boundedArray(z.string(), 100).optional().describe('Only the links with these codes. May be repeated.'),
   tags: boundedArray(name, 20).optional().describe('Only links that have one of these tags now. May be repeated.'),
+  currentLinks: z
+    .boolean()
+    .optional()
+    .describe(
+      'Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links.',
+    ),
   utmSource: utm('utm_source'),
   utmMedium: utm('utm_medium'),
   utmCampaign: utm('utm_campaign'),
@@ -177,18 +224,24 @@ function permissionsOf({ code, codes = [], creatorId }: Selection, listsLinks: b
   ];
 }
 
+const deleted = z.boolean().describe('The link was deleted, or has expired and is no longer kept.');
 const linkClicks = z
   .object({
     code: z.string(),
-    url: z.string(),
+    shortUrl: z.string().optional().describe('Absent if the node does not know its public URL; see links.publicUrl.'),
     title: z.string().optional(),
-    tags: z.array(z.string()),
-    creatorId: z.string(),
+    url: z.string().optional().describe('Absent, like the other fields of the link, if it is no longer kept.'),
+    tags: z.array(z.string()).optional(),
+    creatorId: z.string().optional(),
+    utmSource: z.string().optional(),
+    utmMedium: z.string().optional(),
+    utmCampaign: z.string().optional(),
+    deleted,
     clicks: natural,
     scans: natural,
     bots: natural,
     previews: natural,
-    total: natural.describe('All-time clicks.'),
+    total: natural.describe('All-time clicks, regardless of filters.'),
   })
   .meta({ id: 'LinkClicks' });
 
@@ -196,7 +249,11 @@ const detail = z.string().optional();
 const clickCombination = z
   .object({
     code: z.string(),
-    start: timestamp.describe('The start of the quarter hour.'),
+    deleted,
+    start: timestamp,
+    minutes: positive.describe(
+      'The length of the interval: 15, or before feature level 6, 60 for clicks and 1440 for other visits.',
+    ),
     kind: z.enum(['click', 'bot', 'preview']),
     country: detail,
     device: detail,
@@ -204,13 +261,11 @@ const clickCombination = z
     browser: detail,
     app: detail,
     referrer: detail,
-    scan: z.boolean(),
+    scan: z.boolean().optional(),
     rule: detail,
     omitted: z
       .array(z.string())
-      .describe(
-        'The details that were not stored. Visits from before feature level 6 have only a kind, and an hour if they are clicks.',
-      ),
+      .describe('The details that were not stored. Visits from before feature level 6 have none.'),
     count: positive,
   })
   .meta({ id: 'ClickCombination' });
@@ -222,15 +277,9 @@ export const clickOperations = {
     tag: 'links',
     summary: 'Get click statistics',
     description:
-      'Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. The period consists of whole days in timeZone.',
+      'Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. A selection by tag, domain, UTM parameter or currentLinks sums up to 2,000 links. The period consists of whole days in timeZone.',
     parameters: {
       ...selection,
-      currentLinks: z
-        .boolean()
-        .optional()
-        .describe(
-          'Sum the links that the creator or the cluster has now, up to 2,000. Otherwise, they keep the clicks of deleted and transferred links.',
-        ),
       interval: interval.default('day').describe('The period may have up to 1,100 days, or 92 by hour.'),
       includePrevious: z.boolean().default(false).describe('Also return the clicks of the previous period.'),
       top: positive.max(100).optional().describe('Also return this many of the most clicked links of the period.'),
@@ -259,13 +308,19 @@ export const clickOperations = {
     tag: 'links',
     summary: 'Export click statistics',
     description:
-      'Returns the statistics of every selected link that exists now or has expired, without a limit on their number. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page.',
+      'Returns the statistics of every selected link, without a limit on their number. Without currentLinks, the export of a creator includes its links in the trash, and that of the cluster includes all deleted links that were not purged. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page.',
     parameters: {
       ...selection,
       rows: z
         .enum(['links', 'combinations'])
         .default('links')
         .describe('One row per link, or one per link, quarter hour and combination.'),
+      format: z
+        .enum(['json', 'csv', 'ndjson'])
+        .default('json')
+        .describe(
+          'csv and ndjson return all rows in one response, without caveats. If links would be missing, the request fails, or its response is cut short by closing the connection. The typed client supports only json.',
+        ),
       cursor,
     },
     response: {
@@ -279,6 +334,8 @@ export const clickOperations = {
           nextCursor: z.string().optional(),
         })
         .meta({ id: 'ClickExportPage' }),
+      csv: 'All rows, with their field names in the first line.',
+      ndjson: 'All rows, as one object per line.',
     },
     errors: ['notFound', 'gone', 'preconditionFailed', 'searchDisabled'],
     access: 'api',

@@ -27,7 +27,10 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
       ...dependencies,
       reader: newClickReader(dependencies),
       links: { get: async () => link, history: async () => [] },
-      search: { links: async () => ({ links: [], nextCursor: undefined, complete: true }) },
+      search: {
+        links: async () => ({ links: [], nextCursor: undefined, complete: true }),
+        byCodes: async () => new Map(),
+      },
     },
     { enabled: 'true', keepDays: 0 },
   );

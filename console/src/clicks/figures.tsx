@@ -12,7 +12,6 @@ const footnotes: Readonly<Partial<Record<Caveat, string>>> = {
   utcBreakdowns:
     'Older QR scans, bots, previews and breakdowns cover whole UTC days, so they include some hours outside the period.',
   roundedOffset: 'Older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight.',
-  detailOmitted: 'Some rare combinations of visitors are counted as Other or Unknown.',
   retention: 'The oldest days of this period are no longer kept.',
 };
 
@@ -59,11 +58,17 @@ export function Figures({
   );
 }
 
-export function Footnotes({ stats: { period, caveats = [] } }: { readonly stats: Api.ClickStats }): VNode {
+export function Footnotes({
+  stats: { period, caveats = [], omitted = [] },
+}: {
+  readonly stats: Api.ClickStats;
+}): VNode {
   return (
     <small>
       Times are in {period.timeZone?.replaceAll('_', ' ') ?? 'UTC'}.{' '}
       {caveats.map((caveat) => footnotes[caveat]).join(' ')}
+      {omitted.some(({ name }) => name === 'referrer') &&
+        ' Some rare combinations of visitors are counted as Other or Unknown.'}
     </small>
   );
 }

@@ -12,6 +12,11 @@ export const clickFlags = {
   codes: list('CODE,CODE', 'Only the links with these codes.'),
   'creator-id': { kind: 'string', verbatim: true, unit: 'ID', help: 'Only links of this creator, such as team:NAME.' },
   domain: { kind: 'string', unit: 'HOST', help: 'Only links on this domain.' },
+  'current-links': {
+    kind: 'bool',
+    default: false,
+    help: 'Only the links that the creator or the cluster has now, without deleted and transferred ones.',
+  },
   'utm-source': utm('utm_source'),
   'utm-medium': utm('utm_medium'),
   'utm-campaign': utm('utm_campaign'),
@@ -39,7 +44,9 @@ export const clickFlags = {
 type ClickFlags = {
   readonly [Name in keyof typeof clickFlags]: (typeof clickFlags)[Name]['kind'] extends 'list'
     ? readonly string[]
-    : string | undefined;
+    : (typeof clickFlags)[Name]['kind'] extends 'bool'
+      ? boolean
+      : string | undefined;
 };
 
 /** Unset flags yield no parameter, because nodes of earlier releases reject those that they do not know. */
@@ -58,6 +65,7 @@ export function selectionOf(flags: ClickFlags) {
     from,
     to,
     creatorId: flags['creator-id'],
+    currentLinks: flags['current-links'] || undefined,
     utmSource: flags['utm-source'],
     utmMedium: flags['utm-medium'],
     utmCampaign: flags['utm-campaign'],

@@ -3,23 +3,18 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
-import { csvCell } from '../../services/clicks/click-csv.ts';
+import { exportText } from '../../services/clicks/click-csv.ts';
 import { clientOf } from '../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../client/client-flags.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
 import { write } from './export.ts';
 
-const columnsOf = {
-  links: 'code,url,title,tags,creatorId,clicks,scans,bots,previews,total',
-  combinations: 'code,start,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count',
-} as const;
-
-type Row = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
-
 export const linkExportClicks = command({
   path: ['link', 'export-clicks'],
   summary: 'Export the clicks of a period as one row per link, or as the stored combinations',
-  details: ['Without a code, the export covers all links that match the flags, including expired ones.'],
+  details: [
+    'Without a code, the export covers all links that match the flags, including expired ones. That of a creator or of the cluster also includes deleted links.',
+  ],
   args: [{ name: 'code', optional: true, help: 'the code of the link' }],
   flags: {
     rows: {
@@ -41,21 +36,18 @@ export const linkExportClicks = command({
     const api = clientOf(apiOf(flags));
     // Fix the last day, so that all pages cover the same period even if the export passes midnight.
     const query = { ...selectionOf(flags), to: flags.to ?? new Date().toISOString(), code: args.code, rows };
-    const columns = columnsOf[rows].split(',');
-    const lineOf = (row: Row): string =>
-      format === 'csv' ? columns.map((name) => csvCell(String(row[name] ?? ''))).join(',') : JSON.stringify(row);
+    const { header, linesOf } = exportText(rows, format);
     const caveats = new Set<Caveat>();
     async function* texts(): AsyncGenerator<string> {
       let cursor: string | undefined;
       do {
         const page = await api.exportClicks({ ...query, cursor });
-        if (cursor === undefined && format === 'csv') yield `${columnsOf[rows]}\n`;
-        yield (page[rows] ?? []).map((row) => `${lineOf({ ...row })}\n`).join('');
+        yield (cursor === undefined ? header : '') + linesOf(page[rows] ?? []);
         for (const caveat of page.caveats ?? []) caveats.add(caveat);
         cursor = page.nextCursor;
       } while (cursor !== undefined);
     }
     await write(io, out, texts());
-    for (const caveat of caveats) io.err(`warning: ${caveatTexts[caveat]}`);
+    for (const caveat of caveats) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
   },
 });

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the click statistics of a link (`shortlink link stats`).
-import type { ClickShare, ClickStats } from '@shortlink/client/api.gen.ts';
+import type { ClickShare, ClickStats, ExcludedLinks } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { caveatTexts } from '@shortlink/common/click-caveats.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import { breakdownsOf, clickCsv } from '../../services/clicks/click-csv.ts';
 import { LocalDays } from '../../services/clicks/local-days.ts';
 import { clientOf } from '../client/api-client.ts';
@@ -24,11 +25,6 @@ export const linkStats = command({
   args: [{ name: 'code', optional: true, help: 'the code of the link' }],
   flags: {
     ...clickFlags,
-    'current-links': {
-      kind: 'bool',
-      default: false,
-      help: 'Sum the links that the creator or the cluster has now, without deleted and transferred ones.',
-    },
     previous: { kind: 'bool', default: false, help: 'Also show the clicks of the previous period.' },
     top: { kind: 'int', min: 1, max: 100, help: 'Also show this many of the most clicked links.' },
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },
@@ -38,22 +34,35 @@ export const linkStats = command({
   },
   run: async ({ flags, args, io }) => {
     const { top, interval, output } = flags;
-    const query = {
-      ...selectionOf(flags),
-      code: args.code,
-      top,
-      interval,
-      currentLinks: flags['current-links'] || undefined,
-    };
+    const query = { ...selectionOf(flags), code: args.code, top, interval };
     // Nodes of release 0.3 reject parameters that they do not know.
     const stats = await clientOf(apiOf(flags)).getClicks({ ...query, includePrevious: flags.previous || undefined });
     if (output === 'csv') io.out(clickCsv(stats).replaceAll('\r', '').trimEnd());
     else printResult(io, output, stats, () => statsText(stats));
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
     if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
-    for (const caveat of stats.caveats ?? []) io.err(`warning: ${caveatTexts[caveat]}`);
+    for (const caveat of stats.caveats ?? []) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
+    for (const note of notesOf(stats)) io.err(`note: ${note}`);
   },
 });
+
+function notesOf({ period, coverage, omitted = [] }: ClickStats): string[] {
+  const { basis, linkClicks = period.clicks, deleted, overLimit } = coverage ?? {};
+  const linksOf = ({ links, complete }: ExcludedLinks, noun: string): string =>
+    `${complete ? '' : 'at least '}${counted(links, noun)}`;
+  const notes = omitted.map(({ name, clicks }) => `the ${name} of ${counted(clicks, 'click')} was not stored`);
+  if (basis === 'history' && linkClicks !== period.clicks)
+    notes.push(
+      `the top links are chosen from current links with ${counted(linkClicks, 'click')}; add --current-links to count only those`,
+    );
+  if (deleted?.links)
+    notes.push(
+      `not included: ${linksOf(deleted, 'deleted link')} with ${counted(deleted.clicks ?? 0, 'click')} in the period`,
+    );
+  if (overLimit?.links)
+    notes.push(`not included: ${linksOf(overLimit, 'further link')} with ${counted(overLimit.total, 'click')} in all`);
+  return notes;
+}
 
 function statsText({ total, bots, previews, period, series, ...breakdowns }: ClickStats): string {
   const { previous, topLinks = [] } = breakdowns;

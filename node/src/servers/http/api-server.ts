@@ -33,6 +33,7 @@ import type { ApiResponse } from './invoke.ts';
 import { RequestAuthentication } from './request-authentication.ts';
 import { credentialsOf } from './request-credentials.ts';
 import { newRouter } from './router.ts';
+import { sendPieces } from './send-pieces.ts';
 import { isScimPath, serveScim } from './serve-scim.ts';
 import { sessionTokenOf } from './session-cookie.ts';
 
@@ -178,14 +179,19 @@ export class ApiServer {
     checkOrigin(this.#options, headers);
   }
 
-  #send(message: IncomingMessage, response: ServerResponse, { status, headers, text, bytes }: ApiResponse): void {
+  #send(message: IncomingMessage, response: ServerResponse, result: ApiResponse): void {
+    const { status, headers, text, bytes, pieces } = result;
     if (response.destroyed) return;
     const all: OutgoingHttpHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
     if (text !== undefined) all['content-type'] = 'application/json';
-    if (status !== 204 && status !== 304) all['content-length'] = Buffer.byteLength(bytes ?? text ?? '');
+    if (status !== 204 && status !== 304 && pieces === undefined)
+      all['content-length'] = Buffer.byteLength(bytes ?? text ?? '');
     // Close the connection when draining, or if part of the body is unread and would be parsed as the next request.
     if (this.#draining.signal.aborted || !message.complete) all['connection'] = 'close';
     response.writeHead(status, Object.assign(all, headers));
-    void endResponse(message, response, bytes ?? text, this.#draining.signal);
+    const { idleTimeoutMs, onError } = this.#options;
+    if (pieces === undefined || message.method === 'HEAD')
+      void endResponse(message, response, bytes ?? text, this.#draining.signal);
+    else sendPieces(response, pieces, idleTimeoutMs, this.#draining.signal).catch(onError);
   }
 }

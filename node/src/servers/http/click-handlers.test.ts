@@ -107,8 +107,7 @@ test('sums the clicks of all links with a tag, and ranks links by their clicks i
   ]);
 });
 
-test("a tag's statistics include the clicks of expired links, but not of deleted links", async () => {
-  api.shards.level = 5;
+test("a tag's statistics include the clicks of expired links, and state those of deleted links", async () => {
   const body = { code: 'sale', tags: ['a'], url: 'https://example.com/', expiresAt: '2030-03-10T13:00:00Z' };
   await api.request('POST', '/api/v1/links', { body });
   await add('sale', { count: 3 });
@@ -117,7 +116,13 @@ test("a tag's statistics include the clicks of expired links, but not of deleted
   api.shards.nowMs += 7_200_000;
   await expect
     .poll(async () => get('clicks?tag=a&domain=default&top=5'))
-    .toMatchObject({ total: 3, topLinks: [{ code: 'sale' }] });
+    .toMatchObject({
+      total: 3,
+      topLinks: [{ code: 'sale' }],
+      coverage: { basis: 'links', links: 1, deleted: { links: 1, clicks: 4, total: 4, complete: true } },
+    });
+  expect(clickCsv(await get('clicks?tag=a'))).toContain('\nunlisted,clicksOfDeletedLinks,4\r');
+  expect((await get('clicks?tag=a&country=DE')).coverage?.deleted).toMatchObject({ clicks: 0, total: 4 });
   expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0 });
 });
 
@@ -216,8 +221,11 @@ test("reading a link's clicks requires read access to the link, and importing cl
     ['clicks:export?creatorId=bob', 403, 403],
     ['clicks:export?creatorId=ann', undefined, 403],
     ['clicks:export?code=other', 404, 403],
-    ['clicks:export?rows=combinations&cursor=~0~~other', 404, 403],
-    ['clicks:export?rows=combinations&code=hello&cursor=~0~~other', 422, 422],
+    ['clicks:export?rows=combinations&cursor=~0~~2~other', 422, 403],
+    ['clicks:export?rows=combinations&code=hello&cursor=~0~~2~other', 422, 422],
+    ['clicks:export?cursor=s.', 422, 403],
+    ['clicks:export?code=hello&cursor=s0.', 422, 422],
+    ['clicks:export?creatorId=bob&format=csv', 403, 403],
   ] as const) {
     const statusOf = async (token: string) => (await get<{ status?: number }>(query, token)).status;
     expect([query, await statusOf(member), await statusOf(pageToken)]).toEqual([query, ...statuses]);
@@ -277,7 +285,7 @@ test('scans and breakdowns cover exactly the days of the time zone', async () =>
     total: 820,
     period: { clicks: 20, scans: 20 },
     countries: [{ name: 'US', clicks: 20 }],
-    caveats: [],
+    caveats: ['totalsUnfiltered'],
   });
 });
 
@@ -290,6 +298,11 @@ test('after a transfer, an owner keeps its past clicks, while its current links 
   await expect
     .poll(async () => get('clicks?creatorId=bob&currentLinks=true&top=5'))
     .toMatchObject({ period: { clicks: 7 }, topLinks: [{ clicks: 4 }, { clicks: 3 }] });
+  expect(await get('clicks?creatorId=bob&top=5')).toMatchObject({
+    period: { clicks: 4 },
+    coverage: { basis: 'history', links: 2, linkClicks: 7 },
+  });
+  expect(clickCsv(await get('clicks?creatorId=bob&top=1'))).toContain('\nunlisted,clicksOfOtherLinks,3\r');
   expect(await get('clicks?creatorId=ann&currentLinks=true')).toMatchObject({ total: 0 });
 });
 
@@ -322,6 +335,30 @@ test('groups the hosts and the in-app browser of a service, and names rules by t
   ]);
 });
 
+test('names a rule that was changed from the history of its link, if the caller may read that', async () => {
+  const [before, now] = ['https://old.example/', 'https://new.example/'];
+  for (const [url, count] of [
+    [before, 2],
+    [now, 1],
+  ] as const) {
+    await api.request('PATCH', '/api/v1/links/hello', { body: { rules: [{ devices: ['ios'], url }] } });
+    await add('hello', { rule: url, count });
+  }
+  const rules = [
+    { name: before, clicks: 2, former: true },
+    { name: now, clicks: 1 },
+  ];
+  for (const query of ['code=hello', 'tag=a', 'top=1']) expect((await get(`clicks?${query}`)).rules).toEqual(rules);
+  const exported = async (token: string) =>
+    (await get<Api.ClickExportPage>('clicks:export?code=hello&rows=combinations', token)).combinations?.map(
+      ({ rule }) => rule,
+    );
+  expect(await exported(apiToken)).toEqual(expect.arrayContaining([before, now]));
+  const id = expect.stringMatching(/^rule-/) as string;
+  expect((await get('clicks?code=hello', pageToken)).rules?.[0]).toEqual({ name: id, clicks: 2, former: true });
+  expect(await exported(pageToken)).toEqual(expect.arrayContaining([id, now]));
+});
+
 test('selects links by several tags, codes or UTM parameters, and counts each link once', async () => {
   for (const [code, query, count] of [
     ['mail', 'utm_source=Newsletter&utm_campaign=spring%20sale', 2],
@@ -350,43 +387,4 @@ test('selects links by several tags, codes or UTM parameters, and counts each li
   expect(await Promise.all(queries.map(async (query) => (await get(`clicks?${query}`)).period.clicks))).toEqual([
     15, 2, 5, 1,
   ]);
-});
-
-test('exports one row per link, and every combination once across pages', async () => {
-  await create('quiet', 'bob');
-  for (let hour = 0; hour < 11; hour++)
-    await add(
-      'hello',
-      ...Array.from({ length: 1000 }, (_, i) => ({
-        at: `2030-03-09T${10 + hour}:20:00Z`,
-        referrer: `https://h${i}.example/`,
-      })),
-    );
-  await create('new', 'bob');
-  await add('new', { count: 2, userAgent: userAgents.iPhone, scan: true });
-  const pages = async (query: string, cursor?: string): Promise<Api.ClickExportPage[]> => {
-    const page = await get<Api.ClickExportPage>(
-      `clicks:export?${query}${cursor === undefined ? '' : `&cursor=${cursor}`}`,
-    );
-    return [page, ...(page.nextCursor === undefined ? [] : await pages(query, page.nextCursor))];
-  };
-  expect((await pages('rows=links')).flatMap(({ links }) => links)).toMatchObject([
-    { code: 'new', clicks: 2, scans: 2, total: 2 },
-    { code: 'quiet', clicks: 0 },
-    { code: 'hello', clicks: 11_000 },
-  ]);
-  const [first, ...rest] = (await pages('rows=combinations')).flatMap(({ combinations = [] }) => combinations);
-  const start = '2030-03-10T07:30:00.000Z';
-  expect(first).toEqual({
-    code: 'new',
-    start,
-    kind: 'click',
-    device: 'mobile',
-    os: 'ios',
-    browser: 'Safari',
-    scan: true,
-    omitted: [],
-    count: 2,
-  });
-  expect([rest.length, new Set(rest.map((row) => row.start + row.referrer)).size]).toEqual([11_000, 11_000]);
 });

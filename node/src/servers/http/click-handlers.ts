@@ -1,34 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
+import { read } from '@shortlink/api/permissions.ts';
 import type { clickOperations } from '@shortlink/api/resources/clicks.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { clickCsv } from '../../services/clicks/click-csv.ts';
 import type { ClickService, ClickStats } from '../../services/clicks/clicks.ts';
 import { ruleIdOf } from '../../services/clicks/combinations.ts';
-import type { CombinationRow, LinkRow } from '../../services/clicks/export-clicks.ts';
+import type { ClickOptions } from '../../services/clicks/link-selection.ts';
 import { referrerHost } from '../../services/visitors/referrer.ts';
-import { JsonText } from './handler.ts';
-import type { Handlers } from './handler.ts';
+import { hasScope, missingPermission } from '../auth/authorization.ts';
+import { downloadHeaders, exportPage, exportPieces } from './click-export.ts';
+import { JsonText, StreamedText } from './handler.ts';
+import type { Context, Handlers } from './handler.ts';
 
-export function clickHandlers(clicks: ClickService): Handlers<typeof clickOperations> {
+export function clickHandlers(clicks: ClickService, shortUrlBase = ''): Handlers<typeof clickOperations> {
   return {
-    getClicks: async ({ format, ...query }, { options, message, setHeader }) => {
-      const { code } = query;
-      const stats = statsJson(await clicks.stats(query, options));
-      const isCsv = format === undefined ? /^text\/csv\b/i.test(message.headers.accept ?? '') : format === 'csv';
+    getClicks: async ({ format, ...query }, context) => {
+      const stats = statsJson(await clicks.stats(query, optionsOf(context)));
+      const isCsv =
+        format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
       if (!isCsv) return stats;
-      const name = code === undefined ? 'clicks' : `clicks-${code.replaceAll(/[^\w.-]/g, '-')}`;
-      setHeader('content-type', 'text/csv; charset=utf-8');
-      setHeader('content-disposition', `attachment; filename="${name}.csv"`);
+      for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
       return new JsonText(clickCsv(stats));
     },
-    exportClicks: async ({ rows: kind, cursor, ...selection }, { options }) => {
-      const query = { ...selection, interval: 'day' } as const;
-      if (kind === 'links') {
-        const { rows, ...page } = await clicks.exportLinks(query, cursor, options);
-        return { links: rows.map(linkRowJson), ...page };
-      }
-      const { rows, ...page } = await clicks.exportCombinations(query, cursor, options);
-      return { combinations: rows.map(combinationJson), ...page };
+    exportClicks: async ({ rows, format, cursor, ...selection }, context) => {
+      const query = clicks.withLastDay({ ...selection, interval: 'day' } as const);
+      const request = { clicks, shortUrlBase, rows, query, options: optionsOf(context) };
+      if (format === 'json') return exportPage(request, cursor);
+      const pieces = await exportPieces(request, format, cursor);
+      const prefix = rows === 'links' ? 'link-clicks' : 'click-combinations';
+      for (const [name, value] of downloadHeaders(prefix, query, format)) context.setHeader(name, value);
+      return new StreamedText(pieces);
     },
     importClicks: async ({ body }, { options }) => {
       // Loaded on demand, because the parsers are large and this thread has no other use for them.
@@ -51,7 +52,15 @@ export function clickHandlers(clicks: ClickService): Handlers<typeof clickOperat
   };
 }
 
-export function statsJson({ allTime, period, previous, topLinks, utm, caveats, counting, partial }: ClickStats) {
+function optionsOf({ options, principal }: Context): ClickOptions {
+  const mayReadHistory =
+    principal !== undefined &&
+    (hasScope(principal, 'api') || missingPermission(principal, [read('links', 'all')]) === undefined);
+  return { ...options, mayReadHistory };
+}
+
+export function statsJson(stats: ClickStats) {
+  const { allTime, period, previous, topLinks, utm, coverage, caveats, counting, partial } = stats;
   const { fromMs, toMs, series, countries, devices, browsers, referrers, interval, timeZone } = period;
   const counts = { clicks: period.clicks, bots: period.bots, previews: period.previews, scans: period.scans };
   return {
@@ -78,31 +87,9 @@ export function statsJson({ allTime, period, previous, topLinks, utm, caveats, c
     utmCampaigns: utm?.utmCampaign,
     omitted: period.omitted,
     topLinks: topLinks?.map(({ link: { code, title }, clicks }) => ({ code, title, clicks })),
+    coverage,
     caveats,
     counting,
     partial,
-  };
-}
-
-function linkRowJson({
-  link: { code, url, title, tags = [], creatorId },
-  clicks,
-  scans,
-  bots,
-  previews,
-  allTime,
-}: LinkRow) {
-  return { code, url, title, tags, creatorId, clicks, scans, bots, previews, total: allTime };
-}
-
-function combinationJson({ code, startMs, kind, isScan, omitted, count, ...details }: CombinationRow) {
-  return {
-    code,
-    start: formatTimestamp(startMs),
-    kind: kind === 'person' ? ('click' as const) : kind,
-    ...Object.fromEntries(Object.entries(details).filter(([, value]) => value !== '')),
-    scan: isScan,
-    omitted,
-    count,
   };
 }

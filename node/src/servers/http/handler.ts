@@ -45,6 +45,18 @@ export class JsonText {
   }
 }
 
+/**
+ * A response body that is sent piece by piece, after the request's deadline. The handler sets the content type, and
+ * gives each piece its own deadline. If a piece fails, the connection is closed without ending the response.
+ */
+export class StreamedText {
+  readonly pieces: AsyncIterable<string>;
+
+  constructor(pieces: AsyncIterable<string>) {
+    this.pieces = pieces;
+  }
+}
+
 /** A complete response, for an operation that browsers navigate to. `headers` sets the content type. */
 export class RawResponse {
   readonly status: number;
@@ -63,5 +75,5 @@ export type Handlers<Table extends Operations> = {
   readonly [Id in keyof Table]: (
     input: InputOf<Table[Id]>,
     context: Context,
-  ) => Promise<OutputOf<Table[Id]> | JsonText | RawResponse>;
+  ) => Promise<OutputOf<Table[Id]> | JsonText | StreamedText | RawResponse>;
 };

@@ -122,7 +122,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...domainHandlers(services.domains),
     ...banHandlers(services.bans),
     ...searchHandlers(services.search, services.clicks),
-    ...clickHandlers(services.clicks),
+    ...clickHandlers(services.clicks, services.shortUrlBase),
     ...keyHandlers(services.kv),
     ...cacheHandlers(services.caches),
     ...changeHandlers(services.changes),

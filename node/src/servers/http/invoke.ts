@@ -15,7 +15,7 @@ import type { Principal } from '../auth/principals.ts';
 import { ReadAge } from '../shared/read-age.ts';
 import { readJsonBody } from './body.ts';
 import { ageHeader, problemOfError } from './error-body.ts';
-import { JsonText, RawResponse } from './handler.ts';
+import { JsonText, RawResponse, StreamedText } from './handler.ts';
 import type { Context, DescribeChange } from './handler.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
@@ -40,6 +40,8 @@ export interface ApiResponse {
   readonly text?: string | undefined;
   /** A binary body, instead of `text`. */
   readonly bytes?: Uint8Array;
+  /** A body of unknown length, instead of `text`. */
+  readonly pieces?: AsyncIterable<string>;
 }
 
 /** `handle` must be the handler of `request.operation`. @throws ServiceError, HttpError */
@@ -94,12 +96,23 @@ export async function invoke(
   }
 }
 
+/** Ends a long response once its caller's credentials have expired or were revoked. */
+async function* whileAdmitted(request: ApiRequest, pieces: AsyncIterable<string>): AsyncGenerator<string> {
+  for await (const piece of pieces) {
+    await request.authentication.load();
+    admit(request);
+    yield piece;
+  }
+}
+
 /** @throws ServiceError preconditionFailed */
-function responseOf({ operation, message }: ApiRequest, value: unknown, headers: Record<string, string>): ApiResponse {
+function responseOf(request: ApiRequest, value: unknown, headers: Record<string, string>): ApiResponse {
+  const { operation, message } = request;
   if (operation.response.headers?.['ETag'] !== undefined)
     headers['etag'] = `"${(value as { readonly revision: number }).revision}"`;
   const { status, schema } = operation.response;
   if (schema === undefined) return { status, headers };
+  if (value instanceof StreamedText) return { status, headers, pieces: whileAdmitted(request, value.pieces) };
   if (operation.method === 'GET' && isNotModified(message.headers, headers['etag'])) return { status: 304, headers };
   return { status, headers, text: value instanceof JsonText ? value.text : JSON.stringify(value) };
 }

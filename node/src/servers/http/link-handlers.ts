@@ -59,7 +59,7 @@ function batchResult(outcome: CreateOutcome) {
 }
 
 /** An additional domain is assumed to be served by HTTPS on the standard port, as in the console. */
-function shortUrlOf(code: string, base: string): string | undefined {
+export function shortUrlOf(code: string, base: string): string | undefined {
   const { path, domain } = splitCode(code);
   const root = domain === undefined ? base.replace(/\/+$/, '') : `https://${domain}`;
   return root.startsWith('http') ? URL.parse(`${root}/${encodeURI(path)}`)?.href : undefined;

@@ -2,6 +2,7 @@
 // Renders click statistics as CSV (RFC 4180), for the HTTP API and the CLI.
 import type { KindCounts } from './click-series.ts';
 import { LocalDays } from './local-days.ts';
+import { sumOf } from './shares.ts';
 import type { Share } from './shares.ts';
 
 /** The dimension of each breakdown, by its field in the API. */
@@ -26,6 +27,12 @@ export function breakdownsOf(stats: Breakdowns): (readonly [dimension: string, s
   return Object.entries(breakdownNames).map(([field, name]) => [name, stats[field as keyof Breakdowns] ?? []]);
 }
 
+interface CsvCoverage {
+  readonly linkClicks?: number | undefined;
+  readonly deleted?: { readonly clicks?: number | undefined } | undefined;
+  readonly overLimit?: { readonly links: number } | undefined;
+}
+
 /** The part of the API's JSON response that the CSV contains. */
 export interface CsvStats extends Breakdowns, Omit<KindCounts, 'clicks'> {
   readonly total: number;
@@ -33,11 +40,12 @@ export interface CsvStats extends Breakdowns, Omit<KindCounts, 'clicks'> {
   readonly previous?: { readonly clicks: number } | undefined;
   readonly topLinks?: readonly { readonly code: string; readonly clicks: number }[] | undefined;
   readonly caveats?: readonly string[];
+  readonly coverage?: CsvCoverage | undefined;
   readonly series: readonly { readonly start: string; readonly clicks: number }[];
 }
 
 export function clickCsv({ total, bots, previews, period, series, ...breakdowns }: CsvStats): string {
-  const { previous, topLinks = [], caveats = [] } = breakdowns;
+  const { previous, topLinks = [], caveats = [], coverage } = breakdowns;
   const { timeZone = 'UTC', scans = 0 } = period;
   const rows = ['dimension,name,count'];
   const add = (dimension: string, shares: readonly Share[]): void => {
@@ -59,8 +67,34 @@ export function clickCsv({ total, bots, previews, period, series, ...breakdowns 
     'link',
     topLinks.map(({ code, clicks }) => ({ name: code, clicks })),
   );
+  const listed = topLinks.length === 0 ? undefined : sumOf(topLinks);
+  const excluded = {
+    clicksOfOtherLinks: listed && (coverage?.linkClicks ?? listed) - listed,
+    clicksOfDeletedLinks: coverage?.deleted?.clicks,
+    linksOverLimit: coverage?.overLimit?.links,
+  };
+  for (const [name, count] of Object.entries(excluded)) if (count) rows.push(`unlisted,${name},${count}`);
   for (const caveat of caveats) rows.push(`caveat,${caveat},`);
   return `${rows.join('\r\n')}\r\n`;
+}
+
+const exportColumns = {
+  links:
+    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total',
+  combinations: 'code,deleted,start,minutes,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count',
+} as const;
+
+type ExportedRow = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+/** Returns the text that precedes the rows of an export, and a function that renders a page of them. */
+export function exportText(rows: keyof typeof exportColumns, format: 'csv' | 'ndjson') {
+  const columns = exportColumns[rows].split(',');
+  const lineOf = (row: ExportedRow): string =>
+    format === 'csv' ? columns.map((name) => csvCell(String(row[name] ?? ''))).join(',') : JSON.stringify(row);
+  return {
+    header: format === 'csv' ? `${exportColumns[rows]}\n` : '',
+    linesOf: (page: readonly object[]): string => page.map((row) => `${lineOf({ ...row })}\n`).join(''),
+  };
 }
 
 function kinds(counts: KindCounts): readonly Share[] {
@@ -71,7 +105,7 @@ function kinds(counts: KindCounts): readonly Share[] {
  * Escapes a cell. A name that looks like a formula, such as the code `-1`, is neutralized, because a spreadsheet would
  * execute it.
  */
-export function csvCell(text: string): string {
+function csvCell(text: string): string {
   const inert = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
 }

@@ -19,6 +19,8 @@ import type { KindCounts } from './click-series.ts';
 import { profileOf, quarterMs } from './combinations.ts';
 import type { Profile } from './combinations.ts';
 import { addDailySums } from './daily-sums.ts';
+import { listLinkSeries } from './list-link-series.ts';
+import type { SeriesPage, SeriesPageQuery } from './list-link-series.ts';
 import { PeriodSums } from './period-sums.ts';
 import type { PeriodCounts } from './period-sums.ts';
 import { readSeries } from './read-series.ts';
@@ -47,6 +49,7 @@ export interface Summed {
   readonly previousClicks: number;
   /** Lacks the series that were left out because of `readLimits`. It always has the first that was read. */
   readonly bySeries: ReadonlyMap<string, SeriesCounts>;
+  readonly seriesByRule: ReadonlyMap<string, string>;
   readonly partial: boolean;
 }
 
@@ -70,6 +73,8 @@ export interface ClickReader {
   totals(series: readonly string[], options: CallOptions): Promise<readonly number[]>;
   sum(query: SumQuery, options: CallOptions): Promise<Summed>;
   combinations(query: SeriesQuery & Span, options: CallOptions): Promise<CombinationPage>;
+  /** Lists the series of all links that have visits, including deleted links. */
+  linkSeries(query: SeriesPageQuery, options: CallOptions): Promise<SeriesPage>;
 }
 
 /** A query starts no further series once it has read this much. */
@@ -114,6 +119,10 @@ export function newClickReader({ shards, clock }: Dependencies): ClickReader {
       const left = confirmed(options);
       return retryMoved(async () => combinations(shards, query, left));
     },
+    async linkSeries(query, options) {
+      const left = confirmed(options);
+      return retryMoved(async () => listLinkSeries({ shards, clock }, query, left));
+    },
   };
 }
 
@@ -143,7 +152,12 @@ async function sum(
       rows += part.dailySums.length + part.blocks.filter((block) => !('position' in block)).length;
       for (const block of part.blocks) bytes += block.bytes.length;
     }
-    return { stats: sums.stats(), previousClicks: sums.clicksIn(period.previous), bySeries };
+    return {
+      stats: sums.stats(),
+      previousClicks: sums.clicksIn(period.previous),
+      bySeries,
+      seriesByRule: sums.seriesByRule(),
+    };
   });
 }
 

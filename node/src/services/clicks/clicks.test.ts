@@ -25,6 +25,7 @@ function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
     ...fakeDependencies(shards),
     links: { get: async () => defined(links[0], 'a link'), history: async () => [] },
     search: {
+      byCodes: async () => new Map(),
       links: async ({ byClicks, limit, cursor = '0' }) => {
         const all = byClicks ? links.toSorted((a, b) => (clicks[+b.code] ?? 0) - (clicks[+a.code] ?? 0)) : links;
         const end = Number(cursor) + limit;
@@ -37,6 +38,7 @@ function serviceWith(clicks: readonly number[], keepDays = 0): ClickService {
     },
     reader: {
       ...reader,
+      totals: async (series) => series.map(clicksOf),
       async sum(query) {
         const empty = await reader.sum({ ...query, series: [] }, options);
         const countsOf = (series: string) => ({ clicks: clicksOf(series), bots: 0, previews: 0, scans: 0 });
@@ -59,6 +61,16 @@ test('if a tag has too many links, counts only the most-clicked links and report
   expect(await serviceWith([...ones(selectionMaxLinks), 500]).stats(query, options)).toMatchObject({
     period: { clicks: 500 + selectionMaxLinks - 1 },
     caveats: ['linksOmitted'],
+  });
+});
+
+test.each([
+  [3000, { links: 1000, total: 1000, complete: true }],
+  [10_001, { links: 8000, total: 8000, complete: false }],
+])('says how many of %i links and of their clicks are over the limit', async (count, overLimit) => {
+  expect(await serviceWith(ones(count)).stats({ tag: 'a', interval: 'day' }, options)).toMatchObject({
+    allTime: { clicks: selectionMaxLinks },
+    coverage: { basis: 'links', links: selectionMaxLinks, overLimit },
   });
 });
 

@@ -12,6 +12,7 @@ import { linkSeries } from '../shared/link-series.ts';
 import { requireLevel } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
+import { Matcher } from './click-filter.ts';
 import type { ClickFilter } from './click-filter.ts';
 import { periodOf } from './click-period.ts';
 import type { Period, PeriodQuery, Span } from './click-period.ts';
@@ -20,20 +21,21 @@ import type { ClickSetting } from './click-policy.ts';
 import type { ClickReader, SumQuery, Summed } from './click-reader.ts';
 import { dayMs, firstKeptDay, overviewSeries } from './click-series.ts';
 import type { KindCounts, Visits } from './click-series.ts';
-import { exportCombinations, exportLinkRows, ruleNames } from './export-clicks.ts';
+import { deletedLinks, linksOverLimit } from './excluded-links.ts';
+import type { ExcludedLinks } from './excluded-links.ts';
+import { exportCombinations, exportLinkRows } from './export-clicks.ts';
 import type { CombinationRow, ExportPage, ExportRequest, LinkRow } from './export-clicks.ts';
 import { importVisits } from './import-visits.ts';
-import { checkSelector, findLinks, linkOf, needsLinks, utmOf } from './link-selection.ts';
+import { checkSelector, findLinks, isHistory, linkOf, utmOf } from './link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectionDependencies, UtmField } from './link-selection.ts';
 import type { PeriodStats } from './period-sums.ts';
+import { destinationsOf, formerDestinations } from './rule-names.ts';
 import { sharesOf, sumOf } from './shares.ts';
 import type { Share } from './shares.ts';
 
 type Selection = LinkSelector & ClickFilter & PeriodQuery;
 
 export interface ClickQuery extends Selection {
-  /** Sum the links that exist now, even if the creator or the cluster has a series of its own. */
-  readonly currentLinks?: boolean | undefined;
   readonly includePrevious?: boolean | undefined;
   /** The number of most clicked links to list. */
   readonly top?: number | undefined;
@@ -45,9 +47,24 @@ interface LinkTotal {
   readonly clicks: number;
 }
 
+/** Says which clicks the statistics describe. */
+interface Coverage {
+  /** `history` is the series of a creator or of the cluster. */
+  readonly basis: 'links' | 'history';
+  /** The links that were summed or ranked, and their clicks in the period. */
+  readonly links: number | undefined;
+  readonly linkClicks: number | undefined;
+  readonly deleted?: ExcludedLinks | undefined;
+  readonly overLimit?: ExcludedLinks | undefined;
+}
+
+/** `former` is set if none of the examined links has the rule now. */
+type RuleShare = Share & { readonly former?: true };
+
 export interface ClickStats {
   readonly allTime: KindCounts;
-  readonly period: Period & PeriodStats;
+  readonly period: Period & Omit<PeriodStats, 'rules'> & { readonly rules: readonly RuleShare[] };
+  readonly coverage: Coverage;
   /** Undefined unless requested, or if that span is beyond the retention. */
   readonly previous: (Span & { readonly clicks: number }) | undefined;
   readonly topLinks: readonly LinkTotal[] | undefined;
@@ -94,13 +111,19 @@ export class ClickService {
     const { period, firstDay, filter, left } = await this.#begin(query, options);
     const includePrevious = query.includePrevious === true && period.previous.fromMs >= firstDay * dayMs;
     const sums = { period, firstDay, filter, includePrevious };
-    const isSummed = query.code === undefined && (query.currentLinks === true || needsLinks(query));
+    const isSummed = query.code === undefined && !isHistory(query);
     const totals = await (isSummed ? this.#sumLinks(query, sums, left) : this.#sumSeries(query, sums, left));
     const ranking = await this.#rank(query, { ...sums, includePrevious: false }, totals, left);
     const { caveats, ...stats } = totals.stats;
     const { links } = totals;
+    const examined = links === undefined ? ranking?.examined : totals;
+    const [rules, excluded] = await Promise.all([
+      this.#nameRules(stats.rules, examined, left),
+      isSummed && query.codes === undefined ? this.#excluded(query, sums, totals, left) : {},
+    ]);
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
       ...Object.fromEntries(caveats.map((caveat) => [caveat, true])),
+      totalsUnfiltered: !new Matcher(filter).isEmpty,
       retention: period.fromMs < firstDay * dayMs,
       linksOmitted: !totals.isComplete,
       topLinksIncomplete: ranking?.isExact === false,
@@ -110,10 +133,15 @@ export class ClickService {
     const imported = links?.reduce((sum, { link }) => sum + importedClicks(link), 0) ?? 0;
     const byUtm = (field: UtmField): readonly Share[] =>
       sharesOf((links ?? []).map(({ link, clicks }) => ({ name: utmOf(link, field), clicks })));
-    const rules = sharesOf(stats.rules, ruleNames((links ?? ranking?.links ?? []).map(({ link }) => link)));
     return {
       allTime: { clicks: allTime('clicks') + imported, bots: allTime('bots'), previews: allTime('previews') },
       period: { ...period, ...stats, rules },
+      coverage: {
+        basis: links === undefined ? 'history' : 'links',
+        links: examined?.links?.length,
+        linkClicks: examined?.stats.clicks,
+        ...excluded,
+      },
       previous: includePrevious ? { ...period.previous, clicks: totals.previousClicks } : undefined,
       topLinks: ranking?.links,
       utm: links && { utmSource: byUtm('utmSource'), utmMedium: byUtm('utmMedium'), utmCampaign: byUtm('utmCampaign') },
@@ -121,6 +149,11 @@ export class ClickService {
       counting: countsClicks(this.#settings.enabled, this.#dependencies.shards.map()),
       partial: totals.partial,
     };
+  }
+
+  /** Fixes the last day of a period, so that all pages of an export agree even if it passes midnight. */
+  withLastDay<Query extends PeriodQuery>(query: Query): Query {
+    return { ...query, to: query.to ?? { ms: this.#dependencies.clock.nowMs(), isDate: false } };
   }
 
   async exportLinks(query: Selection, cursor: string | undefined, options: ClickOptions): Promise<ExportPage<LinkRow>> {
@@ -192,9 +225,9 @@ export class ClickService {
   async #rank(query: ClickQuery, sums: Sums, totals: Totals, left: () => ClickOptions) {
     const { top } = query;
     if (top === undefined) return undefined;
-    const half = timeLeft(this.#dependencies.clock, { ...left(), timeoutMs: left().timeoutMs / 2 });
+    const half = this.#half(left);
     const found = totals.links === undefined ? await this.#sumLinks(query, sums, half).catch(asServiceError) : totals;
-    if (found instanceof ServiceError) return { links: [], isExact: false };
+    if (found instanceof ServiceError) return { links: [], isExact: false, examined: undefined };
     const { links: all = [], isComplete } = found;
     const links = all
       .filter(({ clicks }) => clicks > 0)
@@ -202,7 +235,42 @@ export class ClickService {
       .slice(0, top);
     // An omitted link has at most the clicks that the other links do not account for.
     const unaccounted = totals.links === undefined ? totals.stats.clicks - sumOf(all) : Infinity;
-    return { links, isExact: isComplete || unaccounted <= (links[top - 1]?.clicks ?? 0) };
+    return { links, isExact: isComplete || unaccounted <= (links[top - 1]?.clicks ?? 0), examined: found };
+  }
+
+  /** These figures only explain the statistics, so a failure reduces them to lower bounds of zero. */
+  async #excluded(selector: LinkSelector, sums: Sums, totals: Totals, left: () => ClickOptions) {
+    const [half, included] = [this.#half(left), (totals.links ?? []).map(({ link }) => link)];
+    const unknown = (error: unknown): ExcludedLinks => {
+      asServiceError(error);
+      return { links: 0, total: 0, complete: false };
+    };
+    const [deleted, overLimit] = await Promise.all([
+      deletedLinks(this.#dependencies, selector, sums, half).catch(unknown),
+      totals.isComplete ? undefined : linksOverLimit(this.#dependencies, selector, included, half).catch(unknown),
+    ]);
+    return { deleted, overLimit };
+  }
+
+  async #nameRules(
+    rules: readonly Share[],
+    examined: Totals | undefined,
+    left: () => ClickOptions,
+  ): Promise<readonly RuleShare[]> {
+    if (examined === undefined) return rules;
+    const current = destinationsOf((examined.links ?? []).map(({ link }) => link));
+    const isFormer = (name: string): boolean => name !== 'none' && name !== 'other' && !current.has(name);
+    const series = rules.flatMap(({ name }) => (isFormer(name) && examined.seriesByRule.get(name)) || []);
+    const former = await formerDestinations(this.#dependencies, series, left);
+    return rules.map(({ name, clicks }) =>
+      isFormer(name)
+        ? { name: former.get(name) ?? name, clicks, former: true }
+        : { name: current.get(name) ?? name, clicks },
+    );
+  }
+
+  #half(left: () => ClickOptions): () => ClickOptions {
+    return timeLeft(this.#dependencies.clock, { ...left(), timeoutMs: left().timeoutMs / 2 });
   }
 }
 

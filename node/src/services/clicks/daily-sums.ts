@@ -6,8 +6,9 @@ import { addCell, joinTerms } from '../../core/statemachine/rows/click-cells.ts'
 import type { Cells } from '../../core/statemachine/rows/click-cells.ts';
 import { decodeBucket } from '../../core/statemachine/rows/series-row.ts';
 import type { Period } from './click-period.ts';
-import { hourMs, kindSums, scanSum, sumPrefixes } from './click-series.ts';
+import { dayMs, hourMs, kindSums, scanSum, sumPrefixes } from './click-series.ts';
 import { omitted, profileTerm, quarterMs } from './combinations.ts';
+import type { Profile } from './combinations.ts';
 import type { DailySums } from './read-series.ts';
 import type { Share } from './shares.ts';
 
@@ -74,6 +75,12 @@ export class DailySumsReader {
       .filter(([name]) => name.startsWith(prefix))
       .map(([name, { count }]) => ({ name: name.slice(prefix.length), clicks: count }));
   }
+}
+
+/** Returns the hour or UTC day in which the visits of a combination from `addDailySums` happened. */
+export function spanOfDailySum(kind: Profile['kind'], quarterStartMs: number): { startMs: number; lengthMs: number } {
+  const lengthMs = kind === 'person' ? hourMs : dayMs;
+  return { startMs: quarterStartMs - (quarterStartMs % lengthMs), lengthMs };
 }
 
 /** Adds daily sums as combinations without details. Bots and previews count towards the first hour of the day. */

@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { searchFilterLevel } from '@shortlink/common/levels.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
+import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { LinkFilter } from '../../ports/search-index.ts';
@@ -24,12 +25,22 @@ export interface LinkSelector extends Readonly<Partial<Record<UtmField, string |
   /** A link must have one of these. */
   readonly tags?: readonly string[] | undefined;
   readonly domain?: string | undefined;
+  /** Select only the links that exist now, even if the creator or the cluster has a series of its own. */
+  readonly currentLinks?: boolean | undefined;
 }
 
 export interface ClickOptions extends CallOptions {
   /** Set if the caller may see only the links of this creator. */
   readonly ifCreator?: string | undefined;
+  /** Whether the caller may see the destinations that links had earlier. */
+  readonly mayReadHistory?: boolean | undefined;
 }
+
+/** A link that was selected by its code has no status. */
+export type SelectedLink = Link & { readonly status?: LinkStatus };
+
+/** Whether a search also, or only, lists the links in the trash. */
+type Deleted = 'also' | 'only' | undefined;
 
 interface PageQuery {
   readonly byClicks: boolean;
@@ -38,15 +49,23 @@ interface PageQuery {
 }
 
 interface Page {
-  readonly links: readonly Link[];
+  readonly links: readonly SelectedLink[];
   readonly nextCursor: string | undefined;
   readonly complete: boolean;
+}
+
+interface FoundLinks {
+  readonly links: readonly Link[];
+  readonly isComplete: boolean;
 }
 
 export interface SelectionDependencies {
   readonly shards: Pick<Shards, 'map'>;
   readonly links: Pick<LinksService, 'get' | 'history'>;
-  readonly search: { links(query: LinkFilter & PageQuery, options: ClickOptions): Promise<Page> };
+  readonly search: {
+    links(query: LinkFilter & PageQuery, options: ClickOptions): Promise<Page>;
+    byCodes(codes: readonly string[], options: ClickOptions): Promise<ReadonlyMap<string, SelectedLink>>;
+  };
 }
 
 /** Statistics cover at most this many links. */
@@ -74,9 +93,17 @@ export function checkSelector(
       throw new ServiceError('invalid', `specify either ${name} or ${field}, not both`, { field });
 }
 
-/** Returns whether no single series counts the selected links. */
-export function needsLinks(selector: LinkSelector): boolean {
-  return (['codes', 'tag', 'tags', 'domain', ...utmNames] as const).some((field) => selector[field] !== undefined);
+/** Returns whether a selection covers every click that was counted for a creator or the cluster, on whichever link. */
+export function isHistory(selector: LinkSelector): boolean {
+  const fields = ['code', 'codes', 'tag', 'tags', 'domain', ...utmNames] as const;
+  return selector.currentLinks !== true && fields.every((field) => selector[field] === undefined);
+}
+
+/** A finished campaign keeps its statistics, as soon as the search index can list expired links. */
+export function statusesOf({ shards }: SelectionDependencies, deleted: Deleted): readonly LinkStatus[] | undefined {
+  if (levelOf(shards.map()) < searchFilterLevel) return deleted === 'only' ? [] : undefined;
+  if (deleted === 'only') return ['deleted'];
+  return [...liveStatuses, 'expired', ...(deleted === 'also' ? (['deleted'] as const) : [])];
 }
 
 /** Returns a UTM parameter of a link's destination in lower case, or `none`. */
@@ -90,7 +117,7 @@ export function utmOf({ url }: Link, field: UtmField): string {
 export async function listLinks(
   dependencies: SelectionDependencies,
   selector: LinkSelector,
-  { cursor = '0.', ...page }: PageQuery,
+  { cursor = '0.', deleted, ...page }: PageQuery & { readonly deleted?: Deleted },
   left: () => ClickOptions,
 ): Promise<Page> {
   // A cursor consists of a position in the list of codes or tags, and the cursor of the search.
@@ -111,9 +138,8 @@ export async function listLinks(
     return value === undefined ? [] : [{ field, value }];
   });
   const text = utm.flatMap(({ field, value }) => (value === 'none' ? [] : `${utmFields[field]} ${value}`)).join(' ');
-  // A finished campaign keeps its statistics, as soon as the search index can list expired links.
-  const hasStatuses = levelOf(dependencies.shards.map()) >= searchFilterLevel;
-  const statuses = hasStatuses ? ([...liveStatuses, 'expired'] as const) : undefined;
+  const statuses = statusesOf(dependencies, deleted);
+  if (statuses?.length === 0) return { links: [], nextCursor: undefined, complete: true };
   const filter = { creatorId, tags: tags.length === 0 ? undefined : tags, domain, statuses, text: text || undefined };
   const found = await dependencies.search.links({ ...filter, ...page, cursor: after || undefined }, left());
   const links = found.links.filter(
@@ -135,23 +161,31 @@ export function invalidCursor(): ServiceError {
   });
 }
 
+/** Returns up to `max` of the selected links, newest first unless `byClicks` is set. @throws ServiceError */
+export async function collectLinks(
+  dependencies: SelectionDependencies,
+  selector: LinkSelector,
+  { max, byClicks = false, deleted }: { readonly max: number; readonly byClicks?: boolean; readonly deleted?: Deleted },
+  left: () => ClickOptions,
+): Promise<FoundLinks> {
+  const links: Link[] = [];
+  let isComplete = true;
+  for (let [cursor, pages]: [string | undefined, number] = [undefined, 1]; ; pages++) {
+    const page: Page = await listLinks(dependencies, selector, { byClicks, limit: pageLinks, cursor, deleted }, left);
+    links.push(...page.links);
+    [cursor, isComplete] = [page.nextCursor, isComplete && page.complete];
+    if (cursor === undefined || links.length > max || pages === pagesMax)
+      return { links: links.slice(0, max), isComplete: isComplete && cursor === undefined && links.length <= max };
+  }
+}
+
 /** If too many links match, those that most likely have clicks are chosen: the most clicked ones, then the newest. */
 export async function findLinks(
   dependencies: SelectionDependencies,
   selector: LinkSelector,
   left: () => ClickOptions,
-): Promise<{ readonly links: readonly Link[]; readonly isComplete: boolean }> {
-  const list = async (byClicks: boolean, max: number) => {
-    const links: Link[] = [];
-    let isComplete = true;
-    for (let [cursor, pages]: [string | undefined, number] = [undefined, 1]; ; pages++) {
-      const page: Page = await listLinks(dependencies, selector, { byClicks, limit: pageLinks, cursor }, left);
-      links.push(...page.links);
-      [cursor, isComplete] = [page.nextCursor, isComplete && page.complete];
-      if (cursor === undefined || links.length > max || pages === pagesMax)
-        return { links: links.slice(0, max), isComplete: isComplete && cursor === undefined && links.length <= max };
-    }
-  };
+): Promise<FoundLinks> {
+  const list = async (byClicks: boolean, max: number) => collectLinks(dependencies, selector, { max, byClicks }, left);
   const newest = await list(false, selectionMaxLinks);
   const isFull = !newest.isComplete && newest.links.length === selectionMaxLinks;
   const popular = isFull ? (await list(true, selectionMaxLinks / 2)).links : [];

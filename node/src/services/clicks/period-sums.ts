@@ -37,7 +37,7 @@ export interface PeriodStats extends PeriodCounts {
   readonly omitted: readonly Share[];
 }
 
-export type SumsCaveat = 'utcBreakdowns' | 'roundedOffset' | 'detailOmitted' | 'filterIncomplete';
+export type SumsCaveat = 'utcBreakdowns' | 'roundedOffset' | 'filterIncomplete';
 
 /** A term of the combinations, with the clicks that have it. */
 interface Term {
@@ -48,6 +48,8 @@ interface Term {
 interface ProfileTerm extends Term, Profile {
   readonly directMatch: number;
   directClicks: number;
+  /** A series with such clicks. */
+  series?: string;
 }
 
 type MappedTerms = readonly [readonly ProfileTerm[], readonly Term[], readonly Term[]];
@@ -81,9 +83,9 @@ export class PeriodSums {
   }
 
   /** Adds the visits of a part, and returns those in the period. */
-  add({ blocks, dailySums }: Pick<SeriesPart, 'blocks' | 'dailySums'>): PeriodCounts {
+  add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>): PeriodCounts {
     const [counts, before] = [this.#counts, { ...this.#counts }];
-    for (const block of blocks) this.#addBlock(block);
+    for (const block of blocks) this.#addBlock(series, block);
     for (const sums of dailySums)
       if (this.#matcher.isEmpty) this.#daily.add(sums, counts, (quarter, clicks) => this.#addClicks(quarter, clicks));
       else this.#hasUndecided = true;
@@ -91,7 +93,7 @@ export class PeriodSums {
     return { clicks: added('clicks'), bots: added('bots'), previews: added('previews'), scans: added('scans') };
   }
 
-  #addBlock(block: CellBlock): void {
+  #addBlock(series: string, block: CellBlock): void {
     const [profiles, countries, referrers] = this.#termsOf(block.dictionary);
     const direct = this.#referrers.get('');
     const counts = this.#counts;
@@ -113,6 +115,7 @@ export class PeriodSums {
       }
       if (profile.isScan) counts.scans += count;
       if (referrer === direct) profile.directClicks += count;
+      profile.series = series;
       profile.clicks += count;
       country.clicks += count;
       referrer.clicks += count;
@@ -145,6 +148,13 @@ export class PeriodSums {
     return mapped;
   }
 
+  /** Returns, for each rule with clicks, one series in which it matched. */
+  seriesByRule(): ReadonlyMap<string, string> {
+    return new Map(
+      [...this.#profiles.values()].flatMap(({ rule, series }) => (rule && series ? [[rule, series]] : [])),
+    );
+  }
+
   clicksIn({ fromMs, toMs }: Span): number {
     let clicks = 0;
     for (let quarter = quarterOf(fromMs); quarter < quarterOf(toMs); quarter++)
@@ -165,7 +175,6 @@ export class PeriodSums {
       browser: [...byField('browser'), ...daily.shares('browser')],
       os: [...byField('os'), { name: omitted, clicks: daily.clicks }],
       rule: [...byField('rule'), { name: omitted, clicks: daily.clicks }],
-      country: [...listOf(this.#countries), ...daily.shares('country')],
     };
     // Daily sums cover whole UTC days, which can exceed the period.
     const total = sumOf(profiles) + daily.clicks;
@@ -198,7 +207,6 @@ export class PeriodSums {
     const applies: Readonly<Record<SumsCaveat, boolean>> = {
       utcBreakdowns: daily.exceedsPeriod,
       roundedOffset: daily.isRounded,
-      detailOmitted: lacking.some(({ name }) => name === 'referrer'),
       filterIncomplete: this.#hasUndecided,
     };
     return {
@@ -207,7 +215,7 @@ export class PeriodSums {
         startMs,
         clicks: this.clicksIn({ fromMs: startMs, toMs: starts[i + 1] ?? toMs }),
       })),
-      countries: known(stored.country),
+      countries: known([...listOf(this.#countries), ...daily.shares('country')]),
       devices: known([...byField('device'), ...daily.shares('device')]),
       operatingSystems: known(stored.os),
       browsers: known(stored.browser),

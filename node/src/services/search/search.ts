@@ -65,6 +65,8 @@ export interface CreatorPage {
 /** Failures are ServiceErrors. */
 export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
+  /** Reads links of any status without the index. Omits those that are no longer kept, or hidden from the caller. */
+  byCodes(codes: readonly string[], options: SearchOptions): Promise<ReadonlyMap<string, LinkState>>;
   tags(query: TagFilter & Pick<SearchQuery, 'byClicks' | 'limit'>, options: SearchOptions): Promise<TagPage>;
   creators(query: Pick<SearchQuery, 'statuses' | 'limit'>, options: SearchOptions): Promise<CreatorPage>;
 }
@@ -101,6 +103,10 @@ export function newSearchService(
       const { links, last } = await readHits(dependencies, hits.slice(0, limit), fields.statuses ?? liveStatuses, left);
       const hasMore = last !== undefined && last !== hits.at(-1);
       return { links, nextCursor: hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined, total, complete };
+    },
+    byCodes: async (codes, { ifCreator, timeoutMs }) => {
+      const links = await readLinks(dependencies, codes, { consistency: 'linearizable', timeoutMs });
+      return new Map([...links].filter(([, { creatorId }]) => (ifCreator ?? creatorId) === creatorId));
     },
     tags: async ({ byClicks, limit, ...filter }, options) => {
       const { tags, complete } = await queryIndex({ type: 'tags', filter, byClicks, limit }, options);

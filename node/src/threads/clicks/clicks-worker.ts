@@ -31,6 +31,7 @@ export class ClicksWorker {
   #thread: WorkerThread<ClicksThreadCommand> | undefined;
   #caller: Caller<ClickReader> | undefined;
   #foldCheck: NodeJS.Timeout | undefined;
+  #checkForFolds: (() => void) | undefined;
   #isCounting = false;
   #isShuttingDown = false;
   #isStopped = false;
@@ -48,6 +49,7 @@ export class ClicksWorker {
     totals: async (series, options) => this.#start().call('totals', series, options),
     sum: async (query, options) => this.#start().call('sum', query, options),
     combinations: async (query, options) => this.#start().call('combinations', query, options),
+    linkSeries: async (query, options) => this.#start().call('linkSeries', query, options),
   };
 
   /** Other nodes commit clicks to the shards that this node leads, so it must fold them even if it has no visits. */
@@ -56,13 +58,16 @@ export class ClicksWorker {
     const check = async (): Promise<void> => {
       if ((await needsFolder(shards, keepDays)) && !this.#isShuttingDown && !this.#isStopped) this.#start();
     };
-    if (this.#thread === undefined)
-      this.#foldCheck = setInterval(() => void check().catch(onError), Math.min(foldMs, foldRoundMinMs)).unref();
+    if (this.#thread !== undefined) return;
+    this.#checkForFolds = () => void check().catch(onError);
+    this.#foldCheck = setInterval(this.#checkForFolds, Math.min(foldMs, foldRoundMinMs)).unref();
   }
 
   onMap(map: ClusterMap): void {
     this.#isCounting = countsClicks(this.#config.clicks.enabled, map);
     this.#startIfNeeded();
+    // A split or merge waits for the fold of its sources.
+    if (this.#thread === undefined && map.succession !== undefined) this.#checkForFolds?.();
   }
 
   beginShutdown(): void {

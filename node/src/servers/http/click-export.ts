@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// Renders an export of click statistics as one page of JSON, or as a file with all pages.
+import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { exportText } from '../../services/clicks/click-csv.ts';
+import type { ClickQuery, ClickService } from '../../services/clicks/clicks.ts';
+import type { CombinationRow, LinkRow } from '../../services/clicks/export-clicks.ts';
+import type { ExportedLink } from '../../services/clicks/export-links.ts';
+import { utmOf } from '../../services/clicks/link-selection.ts';
+import type { ClickOptions, LinkSelector } from '../../services/clicks/link-selection.ts';
+import { shortUrlOf } from './link-handlers.ts';
+
+interface ExportRequest {
+  readonly clicks: ClickService;
+  readonly shortUrlBase: string;
+  readonly rows: 'links' | 'combinations';
+  readonly query: ClickQuery;
+  /** Each page has the whole timeout. */
+  readonly options: ClickOptions;
+}
+
+const contentTypes = { csv: 'text/csv; charset=utf-8', ndjson: 'application/x-ndjson' } as const;
+const nameMaxLength = 200;
+
+export async function exportPage({ clicks, shortUrlBase, rows: kind, query, options }: ExportRequest, cursor?: string) {
+  if (kind === 'links') {
+    const { rows, ...page } = await clicks.exportLinks(query, cursor, options);
+    return { links: rows.map((row) => linkRowJson(row, shortUrlBase)), ...page };
+  }
+  const { rows, ...page } = await clicks.exportCombinations(query, cursor, options);
+  return { combinations: rows.map(combinationJson), ...page };
+}
+
+/** Resolves once the first page has been read, so that most errors become error responses. @throws ServiceError */
+export async function exportPieces(
+  request: ExportRequest,
+  format: keyof typeof contentTypes,
+  cursor: string | undefined,
+): Promise<AsyncIterable<string>> {
+  const { header, linesOf } = exportText(request.rows, format);
+  const read = async (after: string | undefined) => {
+    const json = await exportPage(request, after);
+    // A file has no place for a caveat, and must not look complete if it is not.
+    if (json.caveats.includes('linksOmitted'))
+      throw new ServiceError(
+        'unavailable',
+        'the search index is incomplete, so the file would lack links; try again later, or use format=json',
+      );
+    return { text: linesOf('links' in json ? json.links : json.combinations), nextCursor: json.nextCursor };
+  };
+  let page = await read(cursor);
+  async function* pieces(): AsyncGenerator<string> {
+    yield header + page.text;
+    while (page.nextCursor !== undefined) {
+      page = await read(page.nextCursor);
+      yield page.text;
+    }
+  }
+  return pieces();
+}
+
+/** The file is named after the selection. */
+export function downloadHeaders(prefix: string, selector: LinkSelector, format: keyof typeof contentTypes) {
+  const { code, tag, tags = [], domain, creatorId, utmSource, utmMedium, utmCampaign } = selector;
+  const parts = [prefix, code, tag, ...tags, domain, creatorId, utmSource, utmMedium, utmCampaign];
+  const name = parts
+    .filter((part) => part !== undefined)
+    .join('-')
+    .replaceAll(/[^\w.-]/g, '-')
+    .slice(0, nameMaxLength);
+  return [
+    ['content-type', contentTypes[format]],
+    ['content-disposition', `attachment; filename="${name}.${format}"`],
+  ] as const;
+}
+
+function linkRowJson({ link, clicks, scans, bots, previews, allTime }: LinkRow, shortUrlBase: string) {
+  const { code, fields } = link;
+  return {
+    code,
+    shortUrl: shortUrlOf(code, shortUrlBase),
+    ...(fields && {
+      title: fields.title,
+      url: fields.url,
+      tags: fields.tags ?? [],
+      creatorId: fields.creatorId,
+      utmSource: utmOf(fields, 'utmSource'),
+      utmMedium: utmOf(fields, 'utmMedium'),
+      utmCampaign: utmOf(fields, 'utmCampaign'),
+    }),
+    deleted: isDeleted(link),
+    clicks,
+    scans,
+    bots,
+    previews,
+    total: allTime,
+  };
+}
+
+function combinationJson({ link, startMs, lengthMs, kind, isScan, omitted, count, ...details }: CombinationRow) {
+  return {
+    code: link.code,
+    deleted: isDeleted(link),
+    start: formatTimestamp(startMs),
+    minutes: lengthMs / 60_000,
+    kind: kind === 'person' ? ('click' as const) : kind,
+    ...Object.fromEntries(Object.entries(details).filter(([, value]) => value !== '')),
+    scan: isScan,
+    omitted,
+    count,
+  };
+}
+
+function isDeleted({ fields }: ExportedLink): boolean {
+  return fields === undefined || fields.status === 'deleted';
+}
