@@ -3,7 +3,7 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
-import { eventLevel, newestLevel, streamLevel } from '@shortlink/common/levels.ts';
+import { eventLevel, newestLevel, recordLevel, streamLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
@@ -13,6 +13,7 @@ import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
 import { eventually } from '../e2e/harness/wait.ts';
 import { Workload } from '../e2e/harness/workload.ts';
+import { CountedVisits } from './tools/counted-visits.ts';
 import { clusterOf, makeLeader } from './tools/leaders.ts';
 import { waitForNewestLevel, raiseLevel } from './tools/levels.ts';
 import type { QueryResult } from './tools/questions.ts';
@@ -78,15 +79,22 @@ describe.for(releases)('compatibility with release $version', ({ version, tags, 
         // Responses may contain fields that the release did not return.
         expect(now).toMatchObject([...answers]);
       };
+      const visits = level >= recordLevel ? new CountedVisits(cluster.nodes) : undefined;
+      const write = async (): Promise<void> => {
+        await records.write(level);
+        await visits?.visitEveryNode();
+      };
       const endMs = performance.now() + minutes * 60_000;
       do {
-        await rollTo(shortlink, scene, async () => records.write(level));
-        await rollTo(released, scene, async () => records.write(level));
+        await rollTo(shortlink, scene, write);
+        await rollTo(released, scene, write);
       } while (performance.now() < endMs);
       await rollTo(shortlink, scene, expectSameAnswers);
 
       expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
+      await visits?.visitEveryNode();
       await waitForNewestLevel(cluster.nodes);
+      await visits?.visitEveryNode();
       if (level < newestLevel) {
         expect(await failedStart(cluster.node(0), released)).toMatch(rejection);
         await start(cluster, cluster.node(0), shortlink);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { rmSync } from 'node:fs';
-import { backupLevel } from '@shortlink/common/levels.ts';
+import { connect } from '@shortlink/client';
+import { backupLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../e2e/harness/ports.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import type { TestCluster } from '../e2e/harness/test-cluster.ts';
+import { adminToken } from './tools/admin-token.ts';
 import { restoreBackup } from './tools/backup.ts';
 import { waitForNewestLevel, raiseLevel } from './tools/levels.ts';
 import { openVolumes } from './tools/open-volumes.ts';
@@ -19,6 +21,28 @@ const options = { timeout: 10 * 60_000 };
 async function expectResponses({ nodes }: TestCluster, answers: readonly QueryResult[]): Promise<void> {
   const questions = answers.map(({ question }) => question);
   expect(await runQueries({ nodes, program: shortlink }, questions)).toMatchObject(answers);
+}
+
+/** The recorded link has two clicks from Germany and a bot's visit, which cannot be filtered. A new click can. */
+async function expectMixedClicks(cluster: TestCluster, clockMs: number): Promise<void> {
+  const { api } = connect({ nodes: [cluster.node(0).api], token: adminToken });
+  const code = 'v1-clicked';
+  await api.importClicks({ body: { code, visits: [{ at: new Date(clockMs).toISOString(), country: 'DE' }] } });
+  expect(await api.getClicks({ code })).toMatchObject({
+    total: 3,
+    countries: [{ name: 'DE', clicks: 3 }],
+    caveats: [],
+  });
+  expect(await api.getClicks({ code, country: ['DE'] })).toMatchObject({
+    period: { clicks: 1 },
+    caveats: expect.arrayContaining(['filterIncomplete']),
+  });
+  const { combinations = [] } = await api.exportClicks({ code, rows: 'combinations' });
+  expect(combinations.map(({ kind, minutes, count }) => `${kind} ${minutes} ${count}`).sort()).toEqual([
+    'bot 1440 1',
+    'click 15 1',
+    'click 60 2',
+  ]);
 }
 
 it.each(releasedVersions)(
@@ -37,6 +61,7 @@ it.each(releasedVersions)(
     await using restarted = await start();
     await expectResponses(restarted, answers);
     await waitForNewestLevel(restarted.nodes);
+    if (levelOf(version) >= recordLevel) await expectMixedClicks(restarted, clockMs);
   },
 );
 
