@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replays a day of the everyday click load through the production tally, buffer, fold and shard machine, on RocksDB and
-// in simulated time. Partitions are independent, so it replays one of the 64 and multiplies the costs: every 64th link
-// by popularity, and their owners. The cluster's own series, one in a million, is left out.
+// in simulated time. Partitions are independent, so it replays one of the 64 and multiplies the costs. Each of its
+// links has the mean traffic of 64 links of adjacent popularity. The cluster's own series, one in a million, is left out.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -110,7 +110,8 @@ async function replayDay({ shards, tools, tally, random, visitor }: Replay) {
   const visitsOfFirst = (redirectsPerSecond * flushSeconds) / replicas / (Math.log(allLinks) + 0.5772);
   let perFlush = 0;
   const links = codes.map((code, i) => {
-    perFlush += visitsOfFirst / ((i + 0.5) * clickPartitions);
+    for (let rank = i * clickPartitions + 1; rank <= (i + 1) * clickPartitions; rank++)
+      perFlush += visitsOfFirst / rank / clickPartitions;
     return { code, createRevision: 1, creatorId: owners[i % owners.length] ?? '', upTo: perFlush };
   });
   const draw = () => {
