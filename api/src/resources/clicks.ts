@@ -26,6 +26,8 @@ const caveatList = Object.entries(caveatTexts).map(([name, text]) => `${name}: $
 const interval = z.enum(['hour', 'day']);
 const shares = z.array(z.object({ name: z.string(), clicks: positive }).meta({ id: 'ClickShare' }));
 
+const points = z.array(z.object({ start: timestamp, clicks: natural }).meta({ id: 'ClickPoint' }));
+
 const caveats = z
   .array(caveat)
   .optional()
@@ -34,7 +36,7 @@ const utmShares = (name: string) =>
   shares
     .optional()
     .describe(
-      `Clicks in the period by the ${name} of the link's destination, or none. Only for a code or a selection of current links.`,
+      `Clicks in the period by the ${name} of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links.`,
     );
 
 const ruleShare = z
@@ -71,6 +73,7 @@ const coverage = z
       .describe(
         'Their clicks in the period. With history, deletions and transfers make this differ from period.clicks.',
       ),
+    complete: z.boolean().optional().describe('Whether those are all matching links.'),
     deleted: excludedLinks.optional().describe('Matching links in the trash, which are not included.'),
     overLimit: excludedLinks
       .optional()
@@ -78,7 +81,7 @@ const coverage = z
   })
   .meta({ id: 'ClickCoverage' });
 
-const clickStats = z
+export const clickStats = z
   .object({
     total: natural.describe(
       'All-time clicks, without bots and link previews. Filters do not apply to all-time totals.',
@@ -98,15 +101,13 @@ const clickStats = z
       })
       .meta({ id: 'ClickPeriod' }),
     previous: z
-      .object({ from: timestamp, to: timestamp.describe('Exclusive.'), clicks: natural })
+      .object({ from: timestamp, to: timestamp.describe('Exclusive.'), clicks: natural, series: points.optional() })
       .meta({ id: 'PreviousClicks' })
       .optional()
       .describe(
         'As many days before the period, up to the same hour if the period has not ended. Absent unless requested and retained.',
       ),
-    series: z
-      .array(z.object({ start: timestamp, clicks: natural }).meta({ id: 'ClickPoint' }))
-      .describe('Clicks in each interval of the period.'),
+    series: points.describe('Clicks in each interval of the period.'),
     countries: shares.describe('Clicks in the period by ISO 3166-1 code, or unknown.'),
     devices: shares.describe('Clicks in the period by desktop, mobile, tablet, tv or unknown.'),
     browsers: shares.describe('Clicks in the period by browser name, or unknown.'),
@@ -134,6 +135,9 @@ const clickStats = z
       .array(z.object({ code: z.string(), title: z.string().optional(), clicks: positive }).meta({ id: 'TopLink' }))
       .optional()
       .describe('The most clicked links of the period, if requested.'),
+    topTags: shares
+      .optional()
+      .describe('As many of the most clicked tags. A link counts towards each of its current tags.'),
     coverage: coverage.optional().describe('Which clicks the statistics describe.'),
     caveats,
     counting: z.boolean().describe('Whether this node counts clicks; see the clicks.enabled option.'),
@@ -165,7 +169,7 @@ const oneOf = (names: readonly string[]) =>
   name.refine((text) => names.includes(text.toLowerCase()), `must be one of ${names.join(', ')}`);
 
 /** The links, visits and days that statistics and exports cover. */
-const selection = {
+export const selection = {
   code: z.string().optional().describe('The code of a link.'),
   creatorId: z.string().optional().describe('Only links of this creator, such as team:NAME.'),
   tag: z.string().trim().min(1).max(256).optional().describe('Only links that have this tag now.'),
@@ -205,11 +209,21 @@ const selection = {
     name.regex(/^[^/]*$/, 'must be a host or a source such as Facebook, not a URL'),
     'Only visits from this referrer host or source, or direct.',
   ),
+  source: filter(
+    name,
+    'Only visits that this entry of sources counts. Unlike a referrer, direct excludes in-app browsers.',
+  ),
   rule: filter(
     z.string().trim().min(1).max(8192),
     'Only visits that matched the rule with this destination or ID, or none.',
   ),
   scan: z.boolean().optional().describe('Only visits that came, or did not come, from a QR code.'),
+};
+
+export const statsParameters = {
+  interval: interval.default('day').describe('The period may have up to 1,100 days, or 92 by hour.'),
+  includePrevious: z.boolean().default(false).describe('Also return the clicks of the previous period.'),
+  top: positive.max(100).optional().describe('Also return this many of the most clicked links of the period.'),
 };
 
 type Selection = Partial<z.output<z.ZodObject<typeof selection>>>;
@@ -280,9 +294,7 @@ export const clickOperations = {
       'Returns the statistics of one link, or of the links that the caller may read and that match every selector. Filters narrow all figures of the period to the same visits. A selection by tag, domain, UTM parameter or currentLinks sums up to 2,000 links. The period consists of whole days in timeZone.',
     parameters: {
       ...selection,
-      interval: interval.default('day').describe('The period may have up to 1,100 days, or 92 by hour.'),
-      includePrevious: z.boolean().default(false).describe('Also return the clicks of the previous period.'),
-      top: positive.max(100).optional().describe('Also return this many of the most clicked links of the period.'),
+      ...statsParameters,
       format: z
         .enum(['json', 'csv'])
         .optional()

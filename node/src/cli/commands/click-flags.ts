@@ -25,6 +25,7 @@ export const clickFlags = {
   os: list('NAME,NAME', 'Only visits from these operating systems: ios, android, windows, macos or linux.'),
   browser: list('NAME,NAME', 'Only visits with these browsers.'),
   referrer: list('HOST,HOST', 'Only visits from these referrer hosts or sources, such as Facebook, or direct.'),
+  source: list('NAME,NAME', 'Only visits from these sources, as the breakdown by source names them.'),
   rule: { kind: 'string', unit: 'URL', help: 'Only visits that matched the rule with this destination, or none.' },
   scan: {
     kind: 'enum',
@@ -51,7 +52,7 @@ type ClickFlags = {
 
 /** Unset flags yield no parameter, because nodes of earlier releases reject those that they do not know. */
 export function selectionOf(flags: ClickFlags) {
-  const { tag, tags, codes, domain, country, device, os, browser, referrer, rule, scan, from, to } = flags;
+  const { tag, tags, codes, domain, country, device, os, browser, referrer, source, rule, scan, from, to } = flags;
   return {
     tag,
     tags,
@@ -62,6 +63,7 @@ export function selectionOf(flags: ClickFlags) {
     os,
     browser,
     referrer,
+    source,
     from,
     to,
     creatorId: flags['creator-id'],

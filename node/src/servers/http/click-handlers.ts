@@ -59,8 +59,12 @@ function optionsOf({ options, principal }: Context): ClickOptions {
   return { ...options, mayReadHistory };
 }
 
+function pointJson({ startMs, clicks }: ClickStats['period']['series'][number]) {
+  return { start: formatTimestamp(startMs), clicks };
+}
+
 export function statsJson(stats: ClickStats) {
-  const { allTime, period, previous, topLinks, utm, coverage, caveats, counting, partial } = stats;
+  const { allTime, period, previous, topLinks, topTags, utm, coverage, caveats, counting, partial } = stats;
   const { fromMs, toMs, series, countries, devices, browsers, referrers, interval, timeZone } = period;
   const counts = { clicks: period.clicks, bots: period.bots, previews: period.previews, scans: period.scans };
   return {
@@ -72,8 +76,9 @@ export function statsJson(stats: ClickStats) {
       from: formatTimestamp(previous.fromMs),
       to: formatTimestamp(previous.toMs),
       clicks: previous.clicks,
+      series: previous.series.map(pointJson),
     },
-    series: series.map(({ startMs, clicks }) => ({ start: formatTimestamp(startMs), clicks })),
+    series: series.map(pointJson),
     countries,
     devices,
     browsers,
@@ -87,6 +92,7 @@ export function statsJson(stats: ClickStats) {
     utmCampaigns: utm?.utmCampaign,
     omitted: period.omitted,
     topLinks: topLinks?.map(({ link: { code, title }, clicks }) => ({ code, title, clicks })),
+    topTags,
     coverage,
     caveats,
     counting,

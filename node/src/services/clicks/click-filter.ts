@@ -11,6 +11,7 @@ export interface ClickFilter {
   readonly os?: readonly string[] | undefined;
   readonly browser?: readonly string[] | undefined;
   readonly referrer?: readonly string[] | undefined;
+  readonly source?: readonly string[] | undefined;
   readonly rule?: readonly string[] | undefined;
   readonly scan?: boolean | undefined;
 }
@@ -23,13 +24,14 @@ export class Matcher {
   readonly #scan: boolean | undefined;
   readonly #names: ReadonlyMap<string, ReadonlySet<string>>;
 
-  constructor({ country, device, os, browser, referrer, rule, scan }: ClickFilter) {
+  constructor({ country, device, os, browser, referrer, source, rule, scan }: ClickFilter) {
     const lists = {
       country,
       device,
       os,
       browser,
       referrer: referrer?.map((name) => name.replace(/^www\./i, '')),
+      source,
       rule: rule?.flatMap((name) => [name, ...[name, URL.parse(name)?.href ?? name].map(ruleIdOf).map(ruleName)]),
     };
     const given = Object.entries(lists).filter(([, names = []]) => names.length > 0);
@@ -54,12 +56,20 @@ export class Matcher {
 
   /** For a visit with a referrer. */
   referrer(host: string): number {
-    return Math.max(this.#match('referrer', host), this.#match('referrer', sourceOf(host)));
+    const source = sourceOf(host);
+    return Math.min(
+      Math.max(this.#match('referrer', host), this.#match('referrer', source)),
+      this.#match('source', source),
+    );
   }
 
   /** For a visit without a referrer, whose source is its app, if any. */
   direct({ app }: Profile): number {
-    return Math.max(this.#match('referrer', 'direct'), this.#match('referrer', app || 'direct'));
+    const source = app || 'direct';
+    return Math.min(
+      Math.max(this.#match('referrer', 'direct'), this.#match('referrer', source)),
+      this.#match('source', source),
+    );
   }
 
   #match(field: keyof ClickFilter, name: string): number {

@@ -28,13 +28,16 @@ export interface Span {
   readonly toMs: number;
 }
 
-export interface Period extends Span {
-  readonly interval: Interval;
-  readonly timeZone: string;
+export interface Intervals extends Span {
   /** The start of each hour or day. */
   readonly starts: readonly number[];
+}
+
+export interface Period extends Intervals {
+  readonly interval: Interval;
+  readonly timeZone: string;
   /** As many days, immediately before. If the period has not ended, this span has the length that has elapsed. */
-  readonly previous: Span;
+  readonly previous: Intervals;
 }
 
 const periodDays = { hour: { usual: 2, max: 92 }, day: { usual: 30, max: 1100 } } as const;
@@ -55,13 +58,16 @@ export function periodOf({ from, to, interval, timeZone = 'UTC' }: PeriodQuery, 
     throw new ServiceError('invalid', message, { field: 'from' });
   }
   const [fromMs, toMs, previousMs] = [local.startOf(first), local.startOf(end), local.startOf(first - days)];
-  const starts =
-    interval === 'day'
-      ? Array.from({ length: days }, (_, i) => local.startOf(first + i))
-      : Array.from({ length: Math.ceil((toMs - fromMs) / hourMs) }, (_, i) => fromMs + i * hourMs);
+  const intervals = (firstDay: number, span: Span): Intervals => ({
+    ...span,
+    starts:
+      interval === 'day'
+        ? Array.from({ length: days }, (_, i) => local.startOf(firstDay + i)).filter((ms) => ms < span.toMs)
+        : Array.from({ length: Math.ceil((span.toMs - span.fromMs) / hourMs) }, (_, i) => span.fromMs + i * hourMs),
+  });
   const elapsedMs = Math.max(0, Math.floor((nowMs - fromMs) / hourMs) + 1) * hourMs;
   const previous = { fromMs: previousMs, toMs: nowMs < toMs ? Math.min(fromMs, previousMs + elapsedMs) : fromMs };
-  return { fromMs, toMs, interval, timeZone, starts, previous };
+  return { ...intervals(first, { fromMs, toMs }), interval, timeZone, previous: intervals(first - days, previous) };
 }
 
 /** Returns the number of the quarter hour that starts at a boundary. Every time zone in use has whole quarter hours. */

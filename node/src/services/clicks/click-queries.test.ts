@@ -85,7 +85,7 @@ test('any query agrees with a plain list of visits, however they were committed 
         const dayAt = (ago: number) => ({ ms: nowMs - ago * dayMs, isDate: false });
         const period = periodOf({ ...shape, from: dayAt(daysAgo + days), to: dayAt(daysAgo) }, nowMs);
         const series = Array.isArray(selected) ? selected.map(linkSeries) : [overviewSeries(selected)];
-        const { stats, previousClicks, bySeries } = await sum(
+        const { stats, previousSeries, bySeries } = await sum(
           series,
           { ...Object.fromEntries(conditions), scan },
           period,
@@ -128,7 +128,9 @@ test('any query agrees with a plain list of visits, however they were committed 
           omitted: [],
           caveats: [],
         });
-        expect(previousClicks).toBe(within(period.previous.fromMs, period.previous.toMs).length);
+        expect(previousSeries.reduce((all, point) => all + point.clicks, 0)).toBe(
+          within(period.previous.fromMs, period.previous.toMs).length,
+        );
         const totals = [...bySeries.values()];
         expect(totals.reduce((all, one) => all + one.clicks, 0)).toBe(clicks.length);
         expect(totals.reduce((all, one) => all + one.allTime.clicks, 0)).toBe(

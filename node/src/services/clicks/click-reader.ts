@@ -22,7 +22,7 @@ import { addDailySums } from './daily-sums.ts';
 import { listLinkSeries } from './list-link-series.ts';
 import type { SeriesPage, SeriesPageQuery } from './list-link-series.ts';
 import { PeriodSums } from './period-sums.ts';
-import type { PeriodCounts } from './period-sums.ts';
+import type { PeriodCounts, PeriodStats } from './period-sums.ts';
 import { readSeries } from './read-series.ts';
 import type { Days } from './read-series.ts';
 
@@ -46,7 +46,8 @@ export interface SeriesCounts extends PeriodCounts {
 
 export interface Summed {
   readonly stats: ReturnType<PeriodSums['stats']>;
-  readonly previousClicks: number;
+  /** Empty unless requested. */
+  readonly previousSeries: PeriodStats['series'];
   /** Lacks the series that were left out because of `readLimits`. It always has the first that was read. */
   readonly bySeries: ReadonlyMap<string, SeriesCounts>;
   readonly seriesByRule: ReadonlyMap<string, string>;
@@ -154,7 +155,7 @@ async function sum(
     }
     return {
       stats: sums.stats(),
-      previousClicks: sums.clicksIn(period.previous),
+      previousSeries: includePrevious ? sums.seriesOf(period.previous) : [],
       bySeries,
       seriesByRule: sums.seriesByRule(),
     };

@@ -29,6 +29,7 @@ import { importVisits } from './import-visits.ts';
 import { checkSelector, findLinks, isHistory, linkOf, utmOf } from './link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectionDependencies, UtmField } from './link-selection.ts';
 import type { PeriodStats } from './period-sums.ts';
+import { restrictLinks } from './restrict-links.ts';
 import { destinationsOf, formerDestinations } from './rule-names.ts';
 import { sharesOf, sumOf } from './shares.ts';
 import type { Share } from './shares.ts';
@@ -54,6 +55,7 @@ interface Coverage {
   /** The links that were summed or ranked, and their clicks in the period. */
   readonly links: number | undefined;
   readonly linkClicks: number | undefined;
+  readonly complete: boolean | undefined;
   readonly deleted?: ExcludedLinks | undefined;
   readonly overLimit?: ExcludedLinks | undefined;
 }
@@ -66,9 +68,10 @@ export interface ClickStats {
   readonly period: Period & Omit<PeriodStats, 'rules'> & { readonly rules: readonly RuleShare[] };
   readonly coverage: Coverage;
   /** Undefined unless requested, or if that span is beyond the retention. */
-  readonly previous: (Span & { readonly clicks: number }) | undefined;
+  readonly previous: (Span & Pick<PeriodStats, 'clicks' | 'series'>) | undefined;
   readonly topLinks: readonly LinkTotal[] | undefined;
-  /** Undefined if the statistics come from the series of a creator or of the cluster. */
+  readonly topTags: readonly Share[] | undefined;
+  /** Undefined unless links were summed or ranked. */
   readonly utm: Readonly<Record<UtmField, readonly Share[]>> | undefined;
   readonly caveats: readonly Caveat[];
   /** Whether this node counts its redirects. */
@@ -107,6 +110,12 @@ export class ClickService {
     this.#settings = settings;
   }
 
+  /** Returns a service for which only the links that pass the test exist. Its queries must select links. */
+  within(isIncluded: (link: Link) => boolean): ClickService {
+    const dependencies = this.#dependencies;
+    return new ClickService({ ...dependencies, ...restrictLinks(dependencies, isIncluded) }, this.#settings);
+  }
+
   async stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
     const { period, firstDay, filter, left } = await this.#begin(query, options);
     const includePrevious = query.includePrevious === true && period.previous.fromMs >= firstDay * dayMs;
@@ -115,7 +124,7 @@ export class ClickService {
     const totals = await (isSummed ? this.#sumLinks(query, sums, left) : this.#sumSeries(query, sums, left));
     const ranking = await this.#rank(query, { ...sums, includePrevious: false }, totals, left);
     const { caveats, ...stats } = totals.stats;
-    const { links } = totals;
+    const { links, previousSeries } = totals;
     const examined = links === undefined ? ranking?.examined : totals;
     const [rules, excluded] = await Promise.all([
       this.#nameRules(stats.rules, examined, left),
@@ -131,8 +140,11 @@ export class ClickService {
     const allTime = (kind: keyof KindCounts): number =>
       [...totals.bySeries.values()].reduce((sum, counts) => sum + counts.allTime[kind], 0);
     const imported = links?.reduce((sum, { link }) => sum + importedClicks(link), 0) ?? 0;
-    const byUtm = (field: UtmField): readonly Share[] =>
-      sharesOf((links ?? []).map(({ link, clicks }) => ({ name: utmOf(link, field), clicks })));
+    const by = (namesOf: (link: Link) => readonly string[] | undefined): readonly Share[] =>
+      sharesOf(
+        (examined?.links ?? []).flatMap(({ link, clicks }) => (namesOf(link) ?? []).map((name) => ({ name, clicks }))),
+      );
+    const byUtm = (field: UtmField): readonly Share[] => by((link) => [utmOf(link, field)]);
     return {
       allTime: { clicks: allTime('clicks') + imported, bots: allTime('bots'), previews: allTime('previews') },
       period: { ...period, ...stats, rules },
@@ -140,11 +152,19 @@ export class ClickService {
         basis: links === undefined ? 'history' : 'links',
         links: examined?.links?.length,
         linkClicks: examined?.stats.clicks,
+        complete: examined?.isComplete,
         ...excluded,
       },
-      previous: includePrevious ? { ...period.previous, clicks: totals.previousClicks } : undefined,
+      previous: includePrevious
+        ? { ...period.previous, clicks: sumOf(previousSeries), series: previousSeries }
+        : undefined,
       topLinks: ranking?.links,
-      utm: links && { utmSource: byUtm('utmSource'), utmMedium: byUtm('utmMedium'), utmCampaign: byUtm('utmCampaign') },
+      topTags: ranking && by(({ tags }) => tags).slice(0, query.top),
+      utm: examined && {
+        utmSource: byUtm('utmSource'),
+        utmMedium: byUtm('utmMedium'),
+        utmCampaign: byUtm('utmCampaign'),
+      },
       caveats: (Object.keys(caveatTexts) as Caveat[]).filter((caveat) => applies[caveat] === true),
       counting: countsClicks(this.#settings.enabled, this.#dependencies.shards.map()),
       partial: totals.partial,

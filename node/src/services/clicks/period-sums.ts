@@ -7,7 +7,7 @@ import { sourceOf } from '../visitors/sources.ts';
 import { Matcher, matches } from './click-filter.ts';
 import type { ClickFilter } from './click-filter.ts';
 import { quarterOf } from './click-period.ts';
-import type { Period, Span } from './click-period.ts';
+import type { Intervals, Period, Span } from './click-period.ts';
 import type { KindCounts } from './click-series.ts';
 import { details, omitted, profileOf } from './combinations.ts';
 import type { Detail, Profile } from './combinations.ts';
@@ -155,7 +155,14 @@ export class PeriodSums {
     );
   }
 
-  clicksIn({ fromMs, toMs }: Span): number {
+  seriesOf({ starts, toMs }: Intervals): PeriodStats['series'] {
+    return starts.map((startMs, i) => ({
+      startMs,
+      clicks: this.#clicksIn({ fromMs: startMs, toMs: starts[i + 1] ?? toMs }),
+    }));
+  }
+
+  #clicksIn({ fromMs, toMs }: Span): number {
     let clicks = 0;
     for (let quarter = quarterOf(fromMs); quarter < quarterOf(toMs); quarter++)
       clicks += this.#byQuarter[quarter - this.#base] ?? 0;
@@ -163,7 +170,6 @@ export class PeriodSums {
   }
 
   stats(): PeriodStats & { readonly caveats: readonly SumsCaveat[] } {
-    const { starts, toMs } = this.#period;
     const daily = this.#daily;
     const profiles = [...this.#profiles.values()];
     const listOf = (terms: ReadonlyMap<string, Term>): Share[] =>
@@ -211,10 +217,7 @@ export class PeriodSums {
     };
     return {
       ...this.#counts,
-      series: starts.map((startMs, i) => ({
-        startMs,
-        clicks: this.clicksIn({ fromMs: startMs, toMs: starts[i + 1] ?? toMs }),
-      })),
+      series: this.seriesOf(this.#period),
       countries: known([...listOf(this.#countries), ...daily.shares('country')]),
       devices: known([...byField('device'), ...daily.shares('device')]),
       operatingSystems: known(stored.os),
