@@ -66,6 +66,8 @@ export interface Operation<
   permissions?(input: Input<P, Body>): readonly Permission[];
   /** Marks a read that the auditor role allows without the scope. */
   readonly allowsAuditors?: true;
+  /** Marks a change of access that the audit log records although it needs no administrator. */
+  readonly isAudited?: true;
   /** Marks a POST that is safe to repeat without an idempotency key. */
   readonly isIdempotent?: true;
   /** An idempotency key changes the behaviour, so clients do not generate one, and do not retry without one. */

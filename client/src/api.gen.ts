@@ -241,6 +241,8 @@ export interface Methods {
     readonly browser?: ReadonlyArray<string> | undefined;
     /** Only visits from this referrer host or source, or direct. May be repeated. */
     readonly referrer?: ReadonlyArray<string> | undefined;
+    /** Only visits that this entry of sources counts. Unlike a referrer, direct excludes in-app browsers. May be repeated. */
+    readonly source?: ReadonlyArray<string> | undefined;
     /** Only visits that matched the rule with this destination or ID, or none. May be repeated. */
     readonly rule?: ReadonlyArray<string> | undefined;
     /** Only visits that came, or did not come, from a QR code. */
@@ -292,6 +294,8 @@ export interface Methods {
     readonly browser?: ReadonlyArray<string> | undefined;
     /** Only visits from this referrer host or source, or direct. May be repeated. */
     readonly referrer?: ReadonlyArray<string> | undefined;
+    /** Only visits that this entry of sources counts. Unlike a referrer, direct excludes in-app browsers. May be repeated. */
+    readonly source?: ReadonlyArray<string> | undefined;
     /** Only visits that matched the rule with this destination or ID, or none. May be repeated. */
     readonly rule?: ReadonlyArray<string> | undefined;
     /** Only visits that came, or did not come, from a QR code. */
@@ -308,6 +312,64 @@ export interface Methods {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<ClickImport>;
   }, options?: CallOptions) => Promise<ClickImportResult>;
+  /** Share the statistics of a link or tag. Only this response contains the token. The report works while the caller may change its links. A signed token cannot create one. */
+  readonly createSharedReport: (input: {
+    readonly body: Loose<NewSharedReport>;
+  }, options?: CallOptions) => Promise<CreatedSharedReport>;
+  /** List shared reports. Members see only the reports that are limited to their own links. */
+  readonly listSharedReports: (input?: {
+    /** Only reports of this link. */
+    readonly code?: string | undefined;
+    /** Only reports of this tag. */
+    readonly tag?: string | undefined;
+    /** Maximum page size. */
+    readonly limit?: number | undefined;
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
+  }, options?: CallOptions) => Promise<SharedReportPage>;
+  /** Revoke a shared report. */
+  readonly revokeSharedReport: (input: {
+    /** The report ID. */
+    readonly id: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** Read a shared report. The token is in the body, so that proxies do not log it. Parameters can only narrow the report. Each node serves a report 60 times a minute. */
+  readonly readSharedReport: (input: {
+    /** An IANA time zone, such as Europe/Berlin. */
+    readonly timeZone?: string | undefined;
+    /** First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour. */
+    readonly from?: string | undefined;
+    /** Last day, inclusive. Defaults to today. */
+    readonly to?: string | undefined;
+    /** The period may have up to 1,100 days, or 92 by hour. */
+    readonly interval?: "hour" | "day" | undefined;
+    /** Also return the clicks of the previous period. */
+    readonly includePrevious?: boolean | undefined;
+    /** Also return this many of the most clicked links of the period. */
+    readonly top?: number | undefined;
+    /** Only the links with these codes. May be repeated. */
+    readonly codes?: ReadonlyArray<string> | undefined;
+    /** Only links whose destination has this utm_source, in any case, or none. */
+    readonly utmSource?: string | undefined;
+    /** Only links whose destination has this utm_medium, in any case, or none. */
+    readonly utmMedium?: string | undefined;
+    /** Only links whose destination has this utm_campaign, in any case, or none. */
+    readonly utmCampaign?: string | undefined;
+    /** Only visits from this country. May be repeated. */
+    readonly country?: ReadonlyArray<string> | undefined;
+    /** Only visits from this kind of device. May be repeated. */
+    readonly device?: ReadonlyArray<string> | undefined;
+    /** Only visits from this operating system. May be repeated. */
+    readonly os?: ReadonlyArray<string> | undefined;
+    /** Only visits with this browser. May be repeated. */
+    readonly browser?: ReadonlyArray<string> | undefined;
+    /** Only visits from this referrer host or source, or direct. May be repeated. */
+    readonly referrer?: ReadonlyArray<string> | undefined;
+    /** Only visits that this entry of sources counts. Unlike a referrer, direct excludes in-app browsers. May be repeated. */
+    readonly source?: ReadonlyArray<string> | undefined;
+    /** Only visits that came, or did not come, from a QR code. */
+    readonly scan?: boolean | undefined;
+    readonly body: Loose<SharedReportToken>;
+  }, options?: CallOptions) => Promise<SharedStats>;
   /** List keys and their values. */
   readonly listKeys: (input?: {
     /** Returns only keys with this prefix. */
@@ -1279,6 +1341,8 @@ export interface ClickCoverage {
   readonly links?: number;
   /** Their clicks in the period. With history, deletions and transfers make this differ from period.clicks. */
   readonly linkClicks?: number;
+  /** Whether those are all matching links. */
+  readonly complete?: boolean;
   /** Matching links in the trash, which are not included. */
   readonly deleted?: ExcludedLinks;
   /** Matching links that are not included because of the limits of a query. */
@@ -1354,16 +1418,18 @@ export interface ClickStats {
   readonly sources?: ReadonlyArray<ClickShare>;
   /** Clicks in the period by the matched rule, or other. none counts those that matched no rule. */
   readonly rules?: ReadonlyArray<RuleShare>;
-  /** Clicks in the period by the utm_source of the link's destination, or none. Only for a code or a selection of current links. */
+  /** Clicks in the period by the utm_source of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmSources?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_medium of the link's destination, or none. Only for a code or a selection of current links. */
+  /** Clicks in the period by the utm_medium of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmMediums?: ReadonlyArray<ClickShare>;
-  /** Clicks in the period by the utm_campaign of the link's destination, or none. Only for a code or a selection of current links. */
+  /** Clicks in the period by the utm_campaign of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
   readonly utmCampaigns?: ReadonlyArray<ClickShare>;
   /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
+  /** As many of the most clicked tags. A link counts towards each of its current tags. */
+  readonly topTags?: ReadonlyArray<ClickShare>;
   /** Which clicks the statistics describe. */
   readonly coverage?: ClickCoverage;
   /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
@@ -1465,6 +1531,22 @@ export interface CreatedPersonalKey {
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
   readonly token: string;
+}
+
+export interface CreatedSharedReport {
+  readonly id: string;
+  readonly code?: string;
+  readonly tag?: string;
+  /** The owner of the links. Absent if a tag covers all owners. */
+  readonly creatorId?: string;
+  /** active: the URL works. linkUnavailable: the link is deleted, blocked or transferred. issuerUnauthorized: the user, key or token that created the report can no longer change these links. */
+  readonly status: "active" | "linkUnavailable" | "issuerUnauthorized";
+  readonly createdAt: string;
+  readonly createdBy: string;
+  readonly expiresAt?: string;
+  readonly token: string;
+  /** The page of the report, if api.publicUrl is set. */
+  readonly url?: string;
 }
 
 export interface CreatedWebhook {
@@ -2249,6 +2331,16 @@ export interface NewSession {
   readonly token: string;
 }
 
+export interface NewSharedReport {
+  /** The link to share. Specify either code or tag. */
+  readonly code?: string;
+  /** The report covers the links that have this tag when it is read. */
+  readonly tag?: string;
+  /** Only links of this owner. Members and contributors can share only their own. */
+  readonly creatorId?: string;
+  readonly expiresAt?: string | null;
+}
+
 export interface NewToken {
   /** For example `watch code=hello`. They must not exceed the permissions of the caller. */
   readonly grants: ReadonlyArray<string>;
@@ -2339,6 +2431,7 @@ export interface PreviousClicks {
   /** Exclusive. */
   readonly to: string;
   readonly clicks: number;
+  readonly series?: ReadonlyArray<ClickPoint>;
 }
 
 export interface Problem {
@@ -2680,6 +2773,78 @@ export interface ShardUsage {
   readonly hotKeys: ReadonlyArray<HotKey>;
   /** The key that divides recent writes evenly. Quoted if it is text, and otherwise in hexadecimal. */
   readonly medianKey?: string;
+}
+
+export interface SharedReport {
+  readonly id: string;
+  readonly code?: string;
+  readonly tag?: string;
+  /** The owner of the links. Absent if a tag covers all owners. */
+  readonly creatorId?: string;
+  /** active: the URL works. linkUnavailable: the link is deleted, blocked or transferred. issuerUnauthorized: the user, key or token that created the report can no longer change these links. */
+  readonly status: "active" | "linkUnavailable" | "issuerUnauthorized";
+  readonly createdAt: string;
+  readonly createdBy: string;
+  readonly expiresAt?: string;
+}
+
+export interface SharedReportPage {
+  readonly reports: ReadonlyArray<SharedReport>;
+  readonly nextCursor?: string;
+}
+
+export interface SharedReportToken {
+  readonly token: string;
+}
+
+export interface SharedStats {
+  /** All-time clicks, without bots and link previews. Filters do not apply to all-time totals. */
+  readonly total: number;
+  /** All-time visits by crawlers and monitors, and HEAD requests. */
+  readonly bots: number;
+  /** All-time link previews and browser prefetches. */
+  readonly previews: number;
+  readonly period: ClickPeriod;
+  /** As many days before the period, up to the same hour if the period has not ended. Absent unless requested and retained. */
+  readonly previous?: PreviousClicks;
+  /** Clicks in each interval of the period. */
+  readonly series: ReadonlyArray<ClickPoint>;
+  /** Clicks in the period by ISO 3166-1 code, or unknown. */
+  readonly countries: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by desktop, mobile, tablet, tv or unknown. */
+  readonly devices: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by browser name, or unknown. */
+  readonly browsers: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by referrer host, direct or other. */
+  readonly referrers: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by ios, android, windows, macos, linux or unknown. */
+  readonly operatingSystems?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by the app whose built-in browser was used, or none. */
+  readonly apps?: ReadonlyArray<ClickShare>;
+  /** Like referrers, but the hosts and apps of a known service, such as Facebook, form one entry. */
+  readonly sources?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by the utm_source of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  readonly utmSources?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by the utm_medium of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  readonly utmMediums?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period by the utm_campaign of the link's destination, or none. If coverage.basis is history, it needs top, and covers the current links. */
+  readonly utmCampaigns?: ReadonlyArray<ClickShare>;
+  /** Clicks in the period whose referrer, browser, os or rule was not stored, because they precede feature level 6 or their quarter hour had too many combinations. Breakdowns count them as other or unknown. */
+  readonly omitted?: ReadonlyArray<ClickShare>;
+  /** The most clicked links of the period, if requested. */
+  readonly topLinks?: ReadonlyArray<TopLink>;
+  /** Why the statistics are not exact. utcBreakdowns: bots, previews, QR scans and breakdowns from before feature level 6 are stored per UTC day, so they include some hours outside the period. roundedOffset: clicks from before feature level 6 are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they are from before feature level 6, or lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Whether this node counts clicks; see the clicks.enabled option. */
+  readonly counting: boolean;
+  /** True if a node is unreachable, so that recent clicks may be missing. */
+  readonly partial: boolean;
+  /** The shared link. */
+  readonly code?: string;
+  /** The title of the shared link. */
+  readonly title?: string;
+  /** The shared tag. */
+  readonly tag?: string;
 }
 
 export interface SignInMethods {

@@ -126,6 +126,9 @@ export const scimLevel = 6;
 /** From this level on, clicks are stored as combinations, in segments and rows (docs/spec/clicks.md). */
 export const clickLevel = 6;
 
+/** From this level on, shards store shared reports. */
+export const sharedReportLevel = 6;
+
 /** From this level on, a redirect rule may have a percentage. */
 export const rulePercentLevel = 6;
 
@@ -154,7 +157,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   },
   6: {
     release: '0.5',
-    adds: 'expired links that keep their fields; click filters; A/B tests; a fuller audit log; the role auditor; SCIM; brand protection',
+    adds: 'expired links that keep their fields; click filters; shared reports; A/B tests; a fuller audit log; the role auditor; SCIM; brand protection',
   },
 };
 

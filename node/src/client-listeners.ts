@@ -130,6 +130,7 @@ export class ClientListeners {
       authenticator: access.authenticator,
       signed: access.signed,
       shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+      apiUrl: config.api.publicUrl,
       consoleSite: newConsoleSite(config),
       allowedHosts: config.auth.allowedHosts,
       strictHostCheck: config.auth.strictHostCheck,

@@ -22,6 +22,7 @@ import { personalKeyOperations, signInOperations, userOperations } from './peopl
 import { searchOperations } from './search.ts';
 import { seriesOperations } from './series.ts';
 import { shardOperations } from './shards.ts';
+import { sharedReportOperations } from './shared-reports.ts';
 import { streamOperations } from './streams.ts';
 import { teamOperations } from './teams.ts';
 import { titleOperations } from './titles.ts';
@@ -41,6 +42,7 @@ export const operations = {
   ...domainOperations,
   ...searchOperations,
   ...clickOperations,
+  ...sharedReportOperations,
   ...keyOperations,
   ...cacheOperations,
   ...changeOperations,

@@ -42,6 +42,7 @@ import { nodeCommand } from './commands/node.ts';
 import { objectStoreCheckCommand } from './commands/object-store.ts';
 import { regionList, regionSet, shardHome } from './commands/region.ts';
 import { removeNodeCommand } from './commands/remove-node.ts';
+import { reportList, reportRevoke, reportShare } from './commands/report.ts';
 import { ringHasten, ringHold, ringRelease, ringStatus } from './commands/ring.ts';
 import { roomFollow, roomMembers, roomPublish } from './commands/room.ts';
 import { seriesAdd, seriesConfigure, seriesGet } from './commands/series.ts';
@@ -83,6 +84,9 @@ export const shortlink: Program = {
     linkExportClicks,
     linkTags,
     linkCheck,
+    reportShare,
+    reportList,
+    reportRevoke,
     domainAdd,
     domainUpdate,
     domainList,

@@ -17,7 +17,7 @@ type Headers = Readonly<Record<string, string>>;
 const options = { timeoutMs: 5000 };
 /** The click count is at least 7,919,000 even as part of a sum. */
 const marks = /hidden-\w+|\b7919\d{3}\b/g;
-const allMarks = ['url', 'title', 'notes', 'tag', 'code', 'former', 'deleted', 'expired', 'referrer']
+const allMarks = ['url', 'title', 'notes', 'tag', 'code', 'former', 'deleted', 'expired', 'referrer', 'report']
   .map((name) => `hidden-${name}`)
   .concat('7919000');
 /** The public reads that a browser makes while it signs in return no stored data. */
@@ -51,6 +51,8 @@ async function start(owner: string) {
     options,
   );
   await links.create({ url: 'https://example.com/', code: 'own', creatorId: 'bob', tags: ['known'] }, options);
+  for (const selection of [{ code: 'known' }, { tag: 'known', creatorId: owner }, { tag: 'known' }])
+    await live.sharedReports.create({ ...selection, issuerId: '' }, { ...options, actor: { name: 'hidden-report' } });
   shards.nowMs += 2;
   const day = new Date(shards.nowMs).toISOString().slice(0, 10);
   const visit = { at: day, userAgent: 'curl/8', referrer: 'https://hidden-referrer.example/', country: 'DE' };
@@ -83,6 +85,7 @@ async function start(owner: string) {
     os: ['unknown'],
     browser: ['HTTP client'],
     referrer: ['direct'],
+    source: ['direct'],
     q: ['example'],
     url: ['https://example.com/'],
     domain: ['default'],

@@ -67,7 +67,8 @@ async function start(role: Role) {
     await links.update(code, { tags: [code] }, options);
     await links.create({ url, code: `${code}-gone`, creatorId }, options);
     await links.delete(`${code}-gone`, options);
-    return { code, creatorId };
+    const { report } = await live.sharedReports.create({ code, issuerId: '' }, options);
+    return { code, creatorId, reportId: report.id };
   };
   const caller = { origin: api.origin, grpc: grpc.client, watchUrl: live.url, token, team: undefined };
   return { api, services, links, caller, newTarget };

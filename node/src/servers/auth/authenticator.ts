@@ -54,6 +54,11 @@ export interface Authenticator {
   authorize(credentials: Credentials, required: readonly Permission[]): AuthResult;
   /** Returns undefined if the credentials are invalid or expired. */
   principalOf(credentials: Credentials): Principal | undefined;
+  /**
+   * Returns the current principals of the user, key or static tokens with this principal ID: none if it has lost access.
+   * @throws ServiceError unavailable
+   */
+  issuersOf(id: string): Promise<readonly Principal[]>;
   /** Returns the grants of all static tokens. */
   staticGrants(): readonly Permission[];
   /**
@@ -94,6 +99,7 @@ export function newAuthenticator(
         team === undefined
           ? principal
           : { ...principal, creatorId: teamNameOf(teamPrefix + team) && teamPrefix + team },
+      issuersOf: async () => [],
       staticGrants: () => [],
       charge: () => undefined,
     };
@@ -120,6 +126,7 @@ export function newAuthenticator(
       const principal = resolver.resolve(credentials);
       return principal?.isExpired === true ? undefined : principal;
     },
+    issuersOf: async (id) => resolver.loadIssuers(id),
     staticGrants: () => (tokens?.() ?? []).flatMap(({ grants = [] }) => grants),
     charge: (credentials) => charge(limiter, resolver.resolve(credentials)),
   };

@@ -50,6 +50,9 @@ interface Bearer {
   claims?: SignedToken | undefined;
 }
 
+/** `use` also records that the key was used. */
+type KeyLookup = 'use' | 'active';
+
 const certificatePrincipal = scopedPrincipal({ name: 'client certificate', id: 'certificate' }, 'admin');
 
 export class PrincipalResolver {
@@ -79,26 +82,25 @@ export class PrincipalResolver {
     return withSelectedTeam(this.#sources.stored()?.teams, credentials.team, principal);
   }
 
+  /** Resolves a principal ID without a credential. A user counts only for as long as their personal keys do. */
+  async loadIssuers(id: string): Promise<readonly Principal[]> {
+    const [stored, userId] = [this.#sources.stored(), userIdOf(id)];
+    if (stored !== undefined) await loadParent(stored, id);
+    if (stored === undefined || userId === undefined) return this.#issuersOf(id, 'active');
+    const [user, principal] = [stored.users.peek(userId), principalOfUser(stored.users, userId)];
+    return user && principal && stored.users.keysValidUntilMs(user) !== undefined ? [principal] : [];
+  }
+
   #loadOwn(credentials: Credentials): Promise<void> | undefined {
     const stored = this.#sources.stored();
     if (stored === undefined || this.#hasCertificate(credentials)) return undefined;
-    const loadUser = async (id: string | undefined): Promise<void> =>
-      id === undefined ? undefined : stored.users.load(id);
-    const loadHolder = async (key: ApiKey | undefined): Promise<void> => {
-      if (key?.userId === undefined) return;
-      const team = teamNameOf(key.creatorId);
-      await Promise.all([loadUser(key.userId), team && stored.teams.load(team)]);
-    };
-    const loadKey = (id: string | undefined): Promise<void> | undefined =>
-      id === undefined ? undefined : stored.apiKeys.load(id).then(async () => loadHolder(stored.apiKeys.peek(id)));
     const bearer = this.#bearerOf(credentials);
-    if (bearer !== undefined) return loadKey(bearer.apiKeyId ?? apiKeyIdOf(this.#claimsOf(bearer)?.issuerId));
+    if (bearer !== undefined) return loadKey(stored, bearer.apiKeyId ?? apiKeyIdOf(this.#claimsOf(bearer)?.issuerId));
     const { session } = credentials;
     if (session === undefined) return undefined;
-    return stored.sessions.load(session).then(async () => {
-      const parentId = stored.sessions.verify(session)?.parentId;
-      return loadKey(apiKeyIdOf(parentId)) ?? loadUser(userIdOf(parentId));
-    });
+    return stored.sessions
+      .load(session)
+      .then(async () => loadParent(stored, stored.sessions.verify(session)?.parentId));
   }
 
   #resolveOwn(credentials: Credentials): Principal | undefined {
@@ -114,9 +116,9 @@ export class PrincipalResolver {
     return isValid ? this.#ofApiKey(bearer.apiKeyId) : undefined;
   }
 
-  #ofApiKey(id: string | undefined): Principal | undefined {
+  #ofApiKey(id: string | undefined, lookup: KeyLookup = 'use'): Principal | undefined {
     const stored = this.#sources.stored();
-    const key = id === undefined ? undefined : stored?.apiKeys.use(id);
+    const key = id === undefined ? undefined : stored?.apiKeys[lookup](id);
     if (stored === undefined || key === undefined) return undefined;
     if (key.userId !== undefined) return principalOfPersonalKey(stored, key, key.userId);
     if (!this.#keyPrincipals.has(key)) this.#keyPrincipals.set(key, principalOfApiKey(key));
@@ -170,9 +172,9 @@ export class PrincipalResolver {
    * Returns the principals with this issuer ID. There can be several, because static tokens with the same name share an
    * ID.
    */
-  #issuersOf(id: string): readonly Principal[] {
+  #issuersOf(id: string, lookup?: KeyLookup): readonly Principal[] {
     if (id === certificatePrincipal.id) return this.#sources.acceptsCertificates ? [certificatePrincipal] : [];
-    const key = this.#ofApiKey(apiKeyIdOf(id));
+    const key = this.#ofApiKey(apiKeyIdOf(id), lookup);
     return key === undefined ? (this.#tokenIndex().byId.get(id) ?? []).map(principalOfEntry) : [key];
   }
 
@@ -202,6 +204,22 @@ export class PrincipalResolver {
     }
     return this.#index;
   }
+}
+
+async function loadParent(stored: StoredCredentials, id: string | undefined): Promise<void> {
+  const userId = userIdOf(id);
+  await (userId === undefined ? loadKey(stored, apiKeyIdOf(id)) : stored.users.load(userId));
+}
+
+/** Also loads the user and team of a personal key. */
+function loadKey({ apiKeys, users, teams }: StoredCredentials, id: string | undefined): Promise<void> | undefined {
+  if (id === undefined) return undefined;
+  const loadHolder = async (key: ApiKey | undefined): Promise<void> => {
+    if (key?.userId === undefined) return;
+    const team = teamNameOf(key.creatorId);
+    await Promise.all([users.load(key.userId), team && teams.load(team)]);
+  };
+  return apiKeys.load(id).then(async () => loadHolder(apiKeys.peek(id)));
 }
 
 function principalOfEntry(entry: TokenEntry): Principal {

@@ -11,7 +11,8 @@ import { HttpError } from './error-body.ts';
 import type { DescribeChange } from './handler.ts';
 
 /** Covers administrators' changes, and changes to credentials. Signed tokens are issued too often to record. */
-export function isAudited(id: string, { method, access }: Operation): boolean {
+export function isAudited(id: string, { method, access, isAudited: isMarked }: Operation): boolean {
+  if (isMarked === true) return true;
   return method !== 'GET' && (access === 'admin' || (access === 'authenticated' && id !== 'issueToken'));
 }
 

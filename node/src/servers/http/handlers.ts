@@ -11,6 +11,7 @@ import type { BanService } from '../../services/bans/bans.ts';
 import type { CacheService } from '../../services/caches/caches.ts';
 import type { ChangeService } from '../../services/changes/changes.ts';
 import type { ClickService } from '../../services/clicks/clicks.ts';
+import type { SharedReports } from '../../services/clicks/shared-reports.ts';
 import type { DomainService } from '../../services/domains/domains.ts';
 import type { EventService } from '../../services/events/events.ts';
 import type { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
@@ -56,6 +57,7 @@ import { searchHandlers } from './search-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { sessionHandlers } from './session-handlers.ts';
 import { shardHandlers } from './shard-handlers.ts';
+import { sharedReportHandlers } from './shared-report-handlers.ts';
 import { signInHandlers } from './sign-in-handlers.ts';
 import type { SingleSignOn } from './sign-in-handlers.ts';
 import { streamHandlers } from './stream-handlers.ts';
@@ -83,6 +85,9 @@ export interface ApiServices extends StoredCredentials {
   readonly importExport: ImportExportService;
   readonly search: SearchService;
   readonly clicks: ClickService;
+  readonly sharedReports: SharedReports;
+  /** The `api.publicUrl` option. */
+  readonly apiUrl?: string | undefined;
   readonly kv: KvService;
   readonly caches: CacheService;
   readonly changes: ChangeService;
@@ -123,6 +128,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...banHandlers(services.bans),
     ...searchHandlers(services.search, services.clicks),
     ...clickHandlers(services.clicks, services.shortUrlBase),
+    ...sharedReportHandlers(services),
     ...keyHandlers(services.kv),
     ...cacheHandlers(services.caches),
     ...changeHandlers(services.changes),

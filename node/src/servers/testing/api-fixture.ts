@@ -20,6 +20,8 @@ import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
 import { newChangeService } from '../../services/changes/changes.ts';
 import { newClickReader } from '../../services/clicks/click-reader.ts';
 import { ClickService } from '../../services/clicks/clicks.ts';
+import type { ClickDependencies } from '../../services/clicks/clicks.ts';
+import { SharedReports } from '../../services/clicks/shared-reports.ts';
 import { newDomainService } from '../../services/domains/domains.ts';
 import { EventService } from '../../services/events/events.ts';
 import { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
@@ -27,6 +29,7 @@ import { newImportExportService } from '../../services/import-export/import-expo
 import { newKvService } from '../../services/kv/kv.ts';
 import { withBannedHosts } from '../../services/links/brand-rules.ts';
 import { newLinksService } from '../../services/links/links.ts';
+import type { LinksService } from '../../services/links/links.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
 import { newCountBuffer } from '../../services/series/count-buffer.ts';
 import { SeriesReader } from '../../services/series/series-reader.ts';
@@ -115,6 +118,11 @@ export function fakeServices(hasObjectStore = true, eventsKeepMs = 0) {
   return { ...services, shards, jobs };
 }
 
+function clickServices(dependencies: ClickDependencies & { readonly links: LinksService }) {
+  const clicks = new ClickService(dependencies, { enabled: 'true', keepDays: 0 });
+  return { clicks, sharedReports: new SharedReports({ ...dependencies, clicks }) };
+}
+
 export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMaintenance, eventsKeepMs = 0) {
   const { shards } = dependencies;
   const signed = { keys: testKeys(), clock: systemClock };
@@ -149,10 +157,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
     backups: noBackups,
     salvage: new SalvageJobs(async () => Promise.reject(new Error('this node has no volume'))),
     links,
-    clicks: new ClickService(
-      { ...dependencies, links, search, reader: newClickReader(dependencies) },
-      { enabled: 'true', keepDays: 0 },
-    ),
+    ...clickServices({ ...dependencies, links, search, reader: newClickReader(dependencies) }),
     search,
     kv: newKvService(dependencies),
     caches: memoryCaches().service,

@@ -28,6 +28,8 @@ export interface Caller {
 interface Target {
   readonly code: string;
   readonly creatorId: string;
+  /** A shared report of the link. */
+  readonly reportId: string;
 }
 
 export interface LinkOperation {
@@ -131,6 +133,12 @@ export const linkOperations: readonly LinkOperation[] = [
   http('exportClicks', 'read', async (api) => api.exportClicks({})),
   http('getClicks', 'read', async (api, { code }) => api.getClicks({ code }).then(() => true)),
   http('getClicks', 'read', async (api, { creatorId }) => api.getClicks({ creatorId }).then(() => true)),
+  http('createSharedReport', 'write', async (api, { code }) => api.createSharedReport({ body: { code } })),
+  http('createSharedReport', 'create', async (api, { code, creatorId }) =>
+    api.createSharedReport({ body: { tag: code, creatorId } }),
+  ),
+  http('listSharedReports', 'read', async (api, { code }) => api.listSharedReports({ code })),
+  http('revokeSharedReport', 'create', async (api, { reportId }) => api.revokeSharedReport({ id: reportId })),
   http('createLink', 'create', async (api, target) => api.createLink({ body: fresh(target) })),
   http('createLinks', 'create', async (api, target) => api.createLinks({ body: { links: [fresh(target)] } })),
   http('importLinks', 'create', async (api, target) => api.importLinks({ body: { links: [fresh(target)] } })),

@@ -193,10 +193,16 @@ export class ApiKeys {
     await this.#cache.load(id);
   }
 
+  /** Returns the loaded key if it is active. */
+  active(id: string): ApiKey | undefined {
+    const key = this.peek(id);
+    return key && this.statusOf(key) === 'active' ? key : undefined;
+  }
+
   /** Returns the key if it is active, and records that it was used. The caller must have verified a credential for it. */
   use(id: string): ApiKey | undefined {
-    const key = this.#cache.peek(id)?.value;
-    if (key === undefined || this.statusOf(key) !== 'active') return undefined;
+    const key = this.active(id);
+    if (key === undefined) return undefined;
     const nowMs = this.#dependencies.clock.nowMs();
     if (nowMs - Math.max(key.lastUsedAtMs ?? 0, this.#useRecordedAtMs.get(id) ?? 0) >= lastUseResolutionMs) {
       this.#useRecordedAtMs.set(id, nowMs);

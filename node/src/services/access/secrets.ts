@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// API keys and sessions are tokens of the form PREFIX_ID_SECRET. The ID locates the record, which stores only the
-// token's SHA-256 hash. The secret has 256 random bits, so a slow password hash would add nothing.
+// API keys, sessions and shared reports have tokens of the form PREFIX_ID_SECRET. The ID locates the record, which stores
+// only the token's SHA-256 hash. The secret has 256 random bits, so a slow password hash would add nothing.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 
-type Prefix = 'slk' | 'sls';
+type Prefix = 'slk' | 'slr' | 'sls';
 
 const idBytes = 8;
 const parentDigits = 6;
 const secretBytes = 32;
-const tokenForm = /^(sl[ks])_([0-9a-f]{16})_[0-9a-f]{64}$/;
+const tokenForm = /^(sl[krs])_([0-9a-f]{16})_[0-9a-f]{64}$/;
 
 /** Returns a random ID or, if a seed is given, an ID derived from the seed. */
 export function newId({ random, sha256 }: ServiceDependencies, seed?: Uint8Array): string {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Erases a link with its history, visit count and clicks, and reports how long copies of that data remain.
+// Erases a link with its history, visit count, clicks and shared reports, and reports how long copies of that data remain.
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import { redactEvents } from '../events/link-events.ts';
+import { eraseReports } from '../shared-reports/report-records.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { ownDedup, requestDedup } from '../shared/idempotency-keys.ts';
@@ -44,6 +45,7 @@ export async function purgeLink(context: CreateContext, given: string, options: 
   const createRevision = found?.kind === 'linkHistory' ? found.versions[0]?.link.createRevision : undefined;
   try {
     await eraseClicks(context, code, createRevision, left);
+    await eraseReports(context, code, left);
     await redactEvents(context, code, Infinity, left);
     const dedup = requestDedup(context, undefined, utf8(code));
     const result = await proposeCommand(shards, { type: 'purgeLink', dedup, code }, left());

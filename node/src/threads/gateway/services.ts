@@ -38,6 +38,8 @@ import type { ChangeService } from '../../services/changes/changes.ts';
 import { newClickReader } from '../../services/clicks/click-reader.ts';
 import type { ClickReader } from '../../services/clicks/click-reader.ts';
 import { ClickService } from '../../services/clicks/clicks.ts';
+import type { ClickDependencies } from '../../services/clicks/clicks.ts';
+import { SharedReports } from '../../services/clicks/shared-reports.ts';
 import { newDomainService } from '../../services/domains/domains.ts';
 import type { DomainService } from '../../services/domains/domains.ts';
 import { EventService } from '../../services/events/events.ts';
@@ -100,6 +102,7 @@ export interface Services extends WebhookServices {
   readonly importExport: ImportExportService;
   readonly search: SearchService;
   readonly clicks: ClickService;
+  readonly sharedReports: SharedReports;
   readonly apiKeys: ApiKeys;
   readonly sessions: Sessions;
   readonly users: Users;
@@ -197,10 +200,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   return {
     shards,
     links,
-    clicks: new ClickService(
-      { ...dependencies, links, search, reader: ports.clicks ?? newClickReader(dependencies) },
-      config.clicks,
-    ),
+    ...clickServices({ ...dependencies, links, search, reader: ports.clicks ?? newClickReader(dependencies) }, config),
     search,
     ...accessServices(dependencies, config, events),
     kv: newKvService(dependencies),
@@ -236,6 +236,11 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     onMap: (listener) => engine.onMap(listener),
     chunks: newChunkService(shards, maintenance),
   };
+}
+
+function clickServices(dependencies: ClickDependencies & { readonly links: LinksService }, config: Config) {
+  const clicks = new ClickService(dependencies, config.clicks);
+  return { clicks, sharedReports: new SharedReports({ ...dependencies, clicks }) };
 }
 
 function accessServices(dependencies: ServiceDependencies, config: Config, events: EventService) {

@@ -10,6 +10,7 @@ import {
   expiredLinkLevel,
   recordLevel,
   scimLevel,
+  sharedReportLevel,
   submittedFormLevel,
   teamLevel,
   userLevel,
@@ -44,6 +45,7 @@ export const recordKinds = {
   webhookCursor: 51,
   scimUser: 70,
   deactivation: 71,
+  sharedReport: 80,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
 
@@ -72,6 +74,7 @@ export const recordKindLevels: Readonly<Record<RecordKind, number>> = {
   webhookCursor: webhookLevel,
   scimUser: scimLevel,
   deactivation: scimLevel,
+  sharedReport: sharedReportLevel,
 };
 
 export interface RecordRow {

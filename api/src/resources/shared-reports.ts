@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations on shared reports, which show the click statistics of one link or tag to someone without an account.
+import { limits } from '@shortlink/common/limits.ts';
+import { z } from 'zod';
+import { operation } from '../operation.ts';
+import { read, write } from '../permissions.ts';
+import type { Permission } from '../permissions.ts';
+import { cursor, describedEnum, positive, timestamp, timestampMs } from '../schemas.ts';
+import { clickStats, selection, statsParameters } from './clicks.ts';
+
+/** An owner grant satisfies these for the links of that owner. */
+export const sharingPermissions: readonly Permission[] = [read('links', 'all'), write('links', 'all')];
+
+const code = z.string().trim().min(1).optional();
+const tag = z.string().trim().min(1).max(256).optional();
+
+export const sharedReport = z
+  .object({
+    id: z.string(),
+    code: z.string().optional(),
+    tag: z.string().optional(),
+    creatorId: z.string().optional().describe('The owner of the links. Absent if a tag covers all owners.'),
+    status: describedEnum({
+      active: 'the URL works',
+      linkUnavailable: 'the link is deleted, blocked or transferred',
+      issuerUnauthorized: 'the user, key or token that created the report can no longer change these links',
+    }),
+    createdAt: timestamp,
+    createdBy: z.string(),
+    expiresAt: timestamp.optional(),
+  })
+  .meta({ id: 'SharedReport' });
+
+/** Lists what a report reveals, so that a new field of the statistics stays private until it is added here. */
+export const sharedStats = clickStats
+  .pick({
+    total: true,
+    bots: true,
+    previews: true,
+    period: true,
+    previous: true,
+    series: true,
+    countries: true,
+    devices: true,
+    browsers: true,
+    referrers: true,
+    operatingSystems: true,
+    apps: true,
+    sources: true,
+    utmSources: true,
+    utmMediums: true,
+    utmCampaigns: true,
+    omitted: true,
+    topLinks: true,
+    caveats: true,
+    counting: true,
+    partial: true,
+  })
+  .extend({
+    code: z.string().optional().describe('The shared link.'),
+    title: z.string().optional().describe('The title of the shared link.'),
+    tag: z.string().optional().describe('The shared tag.'),
+  })
+  .meta({ id: 'SharedStats' });
+
+const { timeZone, from, to, codes, utmSource, utmMedium, utmCampaign } = selection;
+const { country, device, os, browser, referrer, source, scan } = selection;
+const { interval, includePrevious, top } = statsParameters;
+const reports = { path: '/api/v1/shared-reports', tag: 'links' } as const;
+
+export const sharedReportOperations = {
+  createSharedReport: operation({
+    ...reports,
+    method: 'POST',
+    summary: 'Share the statistics of a link or tag',
+    description:
+      'Only this response contains the token. The report works while the caller may change its links. A signed token cannot create one.',
+    body: z
+      .strictObject({
+        code: code.describe('The link to share. Specify either code or tag.'),
+        tag: tag.describe('The report covers the links that have this tag when it is read.'),
+        creatorId: z
+          .string()
+          .max(limits.creatorIdMaxBytes)
+          .optional()
+          .describe('Only links of this owner. Members and contributors can share only their own.'),
+        expiresAt: timestampMs.nullish(),
+      })
+      .meta({ id: 'NewSharedReport' }),
+    response: {
+      status: 201,
+      description: 'The report and its token.',
+      schema: sharedReport
+        .extend({
+          token: z.string(),
+          url: z.string().optional().describe('The page of the report, if api.publicUrl is set.'),
+        })
+        .meta({ id: 'CreatedSharedReport' }),
+    },
+    errors: ['notFound', 'gone', 'preconditionFailed'],
+    access: 'api',
+    permissions: () => sharingPermissions,
+    isAtMostOnce: true,
+    isAudited: true,
+  }),
+  listSharedReports: operation({
+    ...reports,
+    method: 'GET',
+    summary: 'List shared reports',
+    description: 'Members see only the reports that are limited to their own links.',
+    parameters: {
+      code: code.describe('Only reports of this link.'),
+      tag: tag.describe('Only reports of this tag.'),
+      limit: positive.max(100).default(100).describe('Maximum page size.'),
+      cursor,
+    },
+    response: {
+      status: 200,
+      description: 'A page of reports, in the order of their IDs.',
+      schema: z
+        .object({ reports: z.array(sharedReport), nextCursor: z.string().optional() })
+        .meta({ id: 'SharedReportPage' }),
+    },
+    access: 'api',
+    permissions: () => [read('links', 'all')],
+  }),
+  revokeSharedReport: operation({
+    ...reports,
+    method: 'DELETE',
+    path: '/api/v1/shared-reports/{id}',
+    summary: 'Revoke a shared report',
+    parameters: { id: z.string().describe('The report ID.') },
+    response: { status: 204, description: 'The report is deleted, and every node rejects its token.' },
+    errors: ['notFound'],
+    access: 'api',
+    permissions: () => sharingPermissions,
+    isAudited: true,
+  }),
+  readSharedReport: operation({
+    ...reports,
+    method: 'POST',
+    path: '/api/v1/shared-reports:read',
+    summary: 'Read a shared report',
+    description:
+      'The token is in the body, so that proxies do not log it. Parameters can only narrow the report. Each node serves a report 60 times a minute.',
+    parameters: {
+      timeZone,
+      from,
+      to,
+      interval,
+      includePrevious,
+      top,
+      codes,
+      utmSource,
+      utmMedium,
+      utmCampaign,
+      country,
+      device,
+      os,
+      browser,
+      referrer,
+      source,
+      scan,
+    },
+    body: z.strictObject({ token: z.string().trim().max(256) }).meta({ id: 'SharedReportToken' }),
+    response: { status: 200, description: 'The statistics, without destinations and owners.', schema: sharedStats },
+    errors: ['notFound', 'rateLimited', 'searchDisabled', 'overloaded', 'unavailable', 'timeout'],
+    access: 'public',
+    isIdempotent: true,
+  }),
+};
