@@ -26,6 +26,6 @@ test('the page references only bundled files and uses relative URLs', () => {
 });
 
 test('the license file covers direct and indirect dependencies', () => {
-  for (const name of ['preact', 'fflate', 'yaml'])
+  for (const name of ['preact', 'fflate', 'yaml', 'bootstrap-icons', 'country-flag-icons'])
     expect(files['licenses.txt']).toMatch(new RegExp(`^${name}\n\n.`, 'm'));
 });

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
+import { pictureModules, readPictures } from './pictures.ts';
 
 interface BundledConsole {
   /** File contents by name. */
@@ -20,9 +21,10 @@ export async function bundleConsole(): Promise<BundledConsole> {
     output: { format: 'esm', minify: true, entryFileNames: 'console.js', chunkFileNames: 'console-[name].js' },
   });
   const scripts = output.filter((file) => file.type === 'chunk');
-  const modules = scripts.flatMap(({ moduleIds }) => moduleIds);
+  const modules = [...scripts.flatMap(({ moduleIds }) => moduleIds), ...pictureModules];
   const files = {
     ...readFolder('public'),
+    ...readPictures(),
     ...Object.fromEntries(scripts.map(({ fileName, code }) => [fileName, code])),
     'console.css': Object.values(readFolder('styles')).join('\n'),
     'licenses.txt': licensesOf(modules),

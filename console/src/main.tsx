@@ -4,9 +4,7 @@ import { render } from 'preact';
 import { advertiseOpenSearch } from './link/go-link-domains.ts';
 import { App } from './shell/app.tsx';
 import { restoreTheme } from './shell/theme.ts';
-import { loadSession } from './state/session.ts';
 
 restoreTheme();
 advertiseOpenSearch();
 render(<App />, document.querySelector('#app') ?? document.body);
-void loadSession();

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Api } from '@shortlink/client';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
@@ -10,7 +11,17 @@ import { countryFile } from '../harness/country-file.ts';
 import { findNginx, startNginx } from '../harness/nginx.ts';
 import { userAgents } from '../harness/user-agents.ts';
 import { adminToken, useSite } from './testing/site.ts';
-import { expectAccessible, expectCodes, expectText, field, navigate, press, signIn } from './testing/steps.ts';
+import {
+  choose,
+  expectAccessible,
+  expectCodes,
+  expectText,
+  field,
+  navigate,
+  openTab,
+  press,
+  signIn,
+} from './testing/steps.ts';
 
 const program = await findNginx();
 const folder = mkdtempSync(join(tmpdir(), 'shortlink-countries-'));
@@ -32,6 +43,29 @@ async function expectRanking(page: Page, name: string, rows: readonly string[]):
   await expect.poll(texts, { timeout: 30_000 }).toEqual(rows);
 }
 
+async function expectClicks(page: Page, clicks: number): Promise<void> {
+  const figure = page.getByRole('region', { name: 'Clicks' }).getByRole('definition').first();
+  await expect.poll(async () => (await figure.innerText()).split(' ')[0], { timeout: 30_000 }).toBe(String(clicks));
+}
+
+async function select(page: Page, breakdown: string, row: string): Promise<void> {
+  await page.getByRole('region', { name: breakdown }).getByRole('link', { name: row }).first().click();
+}
+
+async function downloaded(page: Page, start: () => Promise<void>): Promise<{ name: string; text: string }> {
+  const [download] = await Promise.all([page.waitForEvent('download'), start()]);
+  return { name: download.suggestedFilename(), text: readFileSync(await download.path(), 'utf8') };
+}
+
+async function addLink(
+  body: Api.NewLink & { code: string },
+  visits: readonly Partial<Api.ImportedVisits>[],
+): Promise<void> {
+  await site.api.createLink({ body });
+  const at = new Date(Date.now() - 60_000).toISOString();
+  await site.api.importClicks({ body: { code: body.code, visits: visits.map((visit) => ({ at, ...visit })) } });
+}
+
 test('dev --demo fills the overview with labelled sample data', async () => {
   await expect.poll(() => site.cluster.output, { timeout: 120_000 }).toMatch(/^ready$/m);
   const page = await site.open('/overview');
@@ -41,13 +75,13 @@ test('dev --demo fills the overview with labelled sample data', async () => {
   await expectText(page, 'Sample: Community meetup');
   await expectText(page, 'Previous period');
 
-  await page.getByRole('link', { name: '/demo-launch' }).click();
+  await page.getByRole('link', { name: 'Open /demo-launch' }).click();
   await expectText(page, 'This is a sample link');
-  await field(page, 'Period').selectOption('Last 7 days');
+  await field(page, 'Period').selectOption('Since yesterday');
   const chart = page.getByRole('slider', { name: 'Clicks per hour' });
   await chart.press('Home');
   await chart.press('ArrowRight');
-  expect(await chart.getAttribute('aria-valuetext')).toMatch(/^\d+ clicks? · .*01:00$/);
+  expect(await chart.getAttribute('aria-valuetext')).toMatch(/^\d+ clicks?, previous period \d+ clicks? · .*01:00$/);
 
   await expectAccessible(page);
 
@@ -73,11 +107,16 @@ test('filters analytics by tag and by local date range, and compares links', asy
   await field(page, 'Period').selectOption('Custom range');
   await field(page, 'First day').fill('2026-03-02');
   await field(page, 'Last day').fill('2026-03-02');
-  await expectRanking(page, 'Top links', ['/banner 2 100%']);
+  await expectRanking(page, 'Links', ['/banner 2 100%']);
   await expectText(page, '-60%');
-  await expectText(page, /Times are in America\/Los Angeles/);
-  await expectRanking(page, 'Referrers', ['Direct 2 100%']);
-  expect(await page.getByRole('slider').getAttribute('aria-valuetext')).toBe('2 clicks · Mar 2, 01:00');
+  await expectRanking(page, 'Sources', ['Direct 2 100%']);
+  expect(await page.getByRole('slider').getAttribute('aria-valuetext')).toBe(
+    '2 clicks, previous period 0 clicks · Mar 2, 01:00',
+  );
+  await field(page, 'Time zone').selectOption('UTC');
+  await expectRanking(page, 'Links', ['/poster 5 71%', '/banner 2 29%']);
+  await field(page, 'First day').fill('2020-01-01');
+  await expect.poll(async () => field(page, 'Last day').inputValue()).toBe('2023-01-04');
 
   await field(page, 'Filter by tag').selectOption('sample-data');
   await field(page, 'Period').selectOption('Last 30 days');
@@ -86,10 +125,118 @@ test('filters analytics by tag and by local date range, and compares links', asy
   await press(page, 'Remove /demo-docs from the comparison');
   await field(page, 'Link to compare').fill('poster');
   await press(page, 'Add link');
-  await page.getByRole('link', { name: '/poster' }).waitFor();
+  await press(page, 'Remove /demo-jobs from the comparison');
+  await field(page, 'Tag to compare').selectOption('product');
+  await page.getByRole('link', { name: 'Tag product' }).waitFor();
   expect(await page.getByRole('slider').getAttribute('aria-valuetext')).toMatch(
-    /demo-launch \d+ clicks.*poster 0 clicks/,
+    /Product launch \d+ clicks.*poster 0 clicks, Tag product \d+ clicks/,
   );
+  const { text } = await downloaded(page, async () => press(page, 'Download CSV'));
+  expect(text).toMatch(
+    /^day \(UTC\),Sample: Product launch \(\/demo-launch\),.*,Tag product\r\n(?:[\d-]{10}(?:,\d+){5}\r\n){30}$/,
+  );
+});
+
+test('selecting rows filters the screen, its URL, its CSV and its print view', async () => {
+  const inApp = `${userAgents.iPhone} Instagram 300.0`;
+  const tagged = (source: string) => ({ url: `https://example.com/?utm_source=${source}`, tags: ['fair'] });
+  await addLink({ code: 'stand', title: 'Stand', ...tagged('poster') }, [
+    { count: 8, country: 'DE', userAgent: userAgents.android, referrer: 'https://l.facebook.com/' },
+    { count: 4, country: 'FR', userAgent: userAgents.android, referrer: 'https://m.facebook.com/' },
+    { count: 2, country: 'DE', userAgent: inApp },
+  ]);
+  await addLink({ code: 'invite', ...tagged('mail') }, [{ count: 6, country: 'DE', scan: true }]);
+  const page = await site.open('/overview?tag=fair');
+  await signIn(page, adminToken);
+  await expectRanking(page, 'Sources', ['Facebook 12 60%', 'Direct 6 30%', 'Instagram 2 10%']);
+  await select(page, 'Sources', 'Direct');
+  await expectClicks(page, 6);
+  await page.goBack();
+  await select(page, 'Countries', 'Germany');
+  await expectRanking(page, 'UTM source', ['poster 10 63%', 'mail 6 38%']);
+  await select(page, 'UTM source', 'poster');
+  await openTab(page, 'Systems');
+  await select(page, 'Systems', 'Android');
+  await page.reload();
+  await expectRanking(page, 'Links', ['Stand /stand 8 100%']);
+  await expectText(page, 'Without filters');
+  const pictures = '[...document.images].every((image) => image.naturalWidth > 0)';
+  await expect.poll(async () => page.evaluate(pictures)).toBe(true);
+  const { name, text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of links'));
+  expect(name).toContain('fair');
+  expect(text).toMatch(/^code,shortUrl,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,14\r?\n$/);
+
+  await page.emulateMedia({ media: 'print' });
+  await expectRanking(page, 'Browsers', ['Chrome 8 100%']);
+  await expectText(page, 'Germany');
+  expect(await page.locator('nav, button, select').filter({ visible: true }).count()).toBe(0);
+  await page.emulateMedia({ media: 'screen' });
+  await page.getByRole('link', { name: 'Clear filters' }).click();
+  await expectText(page, 'Clicks on all links');
+});
+
+test('after a transfer or deletion, the figures add up or state what they leave out', async () => {
+  const link = { url: 'https://example.com/', tags: ['tidy'] };
+  await addLink({ ...link, code: 'kept', creatorId: 'kim' }, [{ count: 10 }]);
+  await addLink({ ...link, code: 'moved', creatorId: 'lee' }, [{ count: 30 }]);
+  await addLink({ ...link, code: 'dropped', creatorId: 'kim' }, [{ count: 5, country: 'IS' }]);
+  await site.api.transferLink({ body: { code: 'moved', creatorId: 'kim' } });
+  await site.api.deleteLink({ code: 'dropped' });
+  const page = await site.open('/overview?creator=kim');
+  await signIn(page, adminToken);
+  await expectRanking(page, 'Links', ['/moved 30 75%', '/kept 10 25%']);
+  await expectClicks(page, 40);
+  await expectText(page, '1 deleted link (5 clicks in this period, 5 in all)');
+  await page.goto('console/#/overview?country=IS');
+  await expectRanking(page, 'Links', ['Deleted or transferred links 5 100%']);
+});
+
+test("a link's page shows the clicks of each destination, in UTC if the browser does not know its zone", async () => {
+  const [a, b, c] = ['a', 'b', 'c'].map((name) => `https://example.com/${name}`) as [string, string, string];
+  const visits = [{ count: 5 }, { count: 3, rule: b, country: 'FR' }, { count: 2, rule: c }];
+  await addLink({ code: 'split', url: a, rules: [{ percent: 50, url: c }] }, visits);
+  await site.api.updateLink({ code: 'split', body: { rules: [{ percent: 40, url: b }] } });
+  const page = await site.open('/links/split', { timezoneId: 'Asia/Tokyo' });
+  await page.addInitScript(`{
+    const { resolvedOptions } = Intl.DateTimeFormat.prototype;
+    Intl.DateTimeFormat.prototype.resolvedOptions = function () {
+      return { ...resolvedOptions.call(this), timeZone: 'Etc/Unknown' };
+    };
+  }`);
+  await page.reload();
+  await signIn(page, adminToken);
+  await expectRanking(page, 'Destinations', [
+    'Rule 1, 40% split example.com/b 3 30%',
+    'Default example.com/a 5 50%',
+    'Former rule example.com/c 2 20%',
+  ]);
+  expect(await field(page, 'Time zone').locator(':checked').innerText()).toBe('UTC');
+  await select(page, 'Destinations', 'Rule 1');
+  await expectRanking(page, 'Countries', ['France 3 100%']);
+});
+
+test("a member shares a tag's statistics with someone who has no account, and revokes them", async () => {
+  const link = { url: 'https://example.com/', tags: ['client'] };
+  await addLink({ ...link, code: 'mine', creatorId: 'max' }, [{ count: 3, country: 'DE' }, { country: 'FR' }]);
+  await addLink({ ...link, code: 'theirs', creatorId: 'zoe' }, [{ count: 50 }]);
+  const { token } = await site.api.createApiKey({ body: { name: 'max', role: 'member', creatorId: 'max' } });
+  const page = await site.open('/overview?tag=client');
+  await signIn(page, token);
+  await press(page, 'Share');
+  await press(page, 'Create URL');
+  const url = await page.getByRole('dialog').getByRole('status').getByRole('code').innerText();
+
+  const reader = await site.open(url.split('#')[1], { baseURL: `${site.cluster.node(1).api}/` });
+  await expectRanking(reader, 'Links', ['/mine 4 100%']);
+  await select(reader, 'Countries', 'Germany');
+  await expectClicks(reader, 3);
+  await expectAccessible(reader);
+
+  page.once('dialog', (dialog) => void dialog.accept());
+  await press(page, 'Revoke');
+  await page.getByRole('list', { name: 'Shared reports' }).waitFor({ state: 'detached' });
+  await reader.reload();
+  await expectText(reader, 'This report is not available');
 });
 
 test('if the console is behind nginx as documented, a member can view and download the clicks of their links', async ({
@@ -122,12 +269,12 @@ test('if the console is behind nginx as documented, a member can view and downlo
 
   const page = await site.open('/overview', { baseURL: `${nginx.url}/`, ignoreHTTPSErrors: true });
   await signIn(page, token);
-  await expectRanking(page, 'Top links', [`/flyer ${title} 3 100%`]);
+  await expectRanking(page, 'Links', [`${title} /flyer 3 100%`]);
   await expectRanking(page, 'Countries', ['Germany 3 100%']);
-  await page.getByRole('link', { name: '/flyer' }).click();
+  await page.getByRole('link', { name: 'Open /flyer' }).click();
   await page.getByRole('button', { name: 'QR code', exact: true }).waitFor();
-  await expectRanking(page, 'Referrers', ['news.example 2 67%', 'Other 1 33%']);
-  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download CSV')]);
-  expect(download.suggestedFilename()).toBe('clicks-flyer.csv');
-  expect(readFileSync(await download.path(), 'utf8')).toContain('country,DE,3\r\ndevice,mobile,3\r\n');
+  await expectRanking(page, 'Sources', ['news.example 2 67%', 'Other 1 33%']);
+  const { name, text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of chart and breakdowns'));
+  expect(name).toBe('clicks-flyer.csv');
+  expect(text).toContain('country,DE,3\r\ndevice,mobile,3\r\n');
 });

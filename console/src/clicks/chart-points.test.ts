@@ -13,9 +13,13 @@ test('the chart omits data points in the future', () => {
   expect(chartPoints(days([1, 0, 0, 0]), dayMs).points).toHaveLength(2);
 });
 
-test('a long period is grouped into weeks, and the most recent week is always complete', () => {
-  const { unit, points } = chartPoints(days(Array.from({ length: 143 }, () => 1)), 200 * dayMs);
-  expect([unit, points.length, points[0]?.clicks, points.at(-1)?.clicks]).toEqual(['week', 21, 3, 7]);
+test('a long period is grouped into calendar weeks, and the previous period into the same days', () => {
+  const ones = days(Array.from({ length: 143 }, () => 1));
+  const previous = { from: '', to: '', clicks: 20, series: days(Array.from({ length: 10 }, () => 2)).series };
+  const chart = chartPoints({ ...ones, previous }, 200 * dayMs);
+  // The first day of 1970 is a Thursday.
+  expect([chart.unit, chart.points.map(({ clicks }) => clicks).join('')]).toEqual(['week', `4${'7'.repeat(19)}6`]);
+  expect(chart.previous.map(({ clicks }) => clicks)).toEqual([8, 12]);
 });
 
 test('the axis maximum is rounded up to a multiple of four', () => {

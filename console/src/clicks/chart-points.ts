@@ -1,26 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the series of the API into the points and labels of a chart.
 import type { Api } from '@shortlink/client';
-import { timeZone } from './time-zone.ts';
+import { mondayOf } from './periods.ts';
+import { dateIn } from './time-zone.ts';
 
-export type Unit = 'hour' | 'day' | 'week';
+type Unit = 'hour' | 'day' | 'week';
+
+export interface Point {
+  /** The starts of the first and last interval of the series that the point sums. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly clicks: number;
+}
+
+export interface ChartPoints {
+  readonly unit: Unit;
+  readonly points: readonly Point[];
+  /** The same intervals of the previous period. It may be shorter. */
+  readonly previous: readonly Point[];
+}
 
 const dailyMaxDays = 120;
 
-/** Drops intervals that have not begun, and groups a long period into weeks that end on its last day. */
+/** Drops intervals that have not begun, and groups a long period into calendar weeks. */
 export function chartPoints(
-  { series, period }: Pick<Api.ClickStats, 'series' | 'period'>,
+  { series, period, previous }: Pick<Api.ClickStats, 'series' | 'period' | 'previous'>,
   nowMs: number,
-): { readonly unit: Unit; readonly points: readonly Api.ClickPoint[] } {
+): ChartPoints {
   // The viewer's clock may be behind the cluster's.
   const end = series.findLastIndex(({ start, clicks }) => clicks > 0 || Date.parse(start) <= nowMs) + 1;
   const past = series.slice(0, Math.max(1, end));
-  if (period.interval === 'hour' || past.length <= dailyMaxDays) return { unit: period.interval, points: past };
-  const points = Array.from({ length: Math.ceil(past.length / 7) }, (_, i) => {
-    const week = past.slice(Math.max(0, past.length - 7 * i - 7), past.length - 7 * i);
-    return { start: week[0]?.start ?? period.from, clicks: week.reduce((sum, { clicks }) => sum + clicks, 0) };
-  });
-  return { unit: 'week', points: points.toReversed() };
+  const unit = period.interval === 'day' && past.length > dailyMaxDays ? 'week' : period.interval;
+  const keys = past.map(({ start }, i) =>
+    unit === 'week' ? mondayOf(dateIn(period.timeZone ?? 'UTC', Date.parse(start))) : i,
+  );
+  const firsts = keys.flatMap((key, i) => (key === keys[i - 1] ? [] : i));
+  const pointsOf = (all: readonly Api.ClickPoint[]): readonly Point[] =>
+    firsts.flatMap((first, i) => {
+      const group = all.slice(first, firsts[i + 1] ?? past.length);
+      const [firstMs = 0, lastMs = 0] = [group[0], group.at(-1)].map((one) => Date.parse(one?.start ?? ''));
+      return group.length === 0 ? [] : { firstMs, lastMs, clicks: group.reduce((sum, { clicks }) => sum + clicks, 0) };
+    });
+  return { unit, points: pointsOf(past), previous: pointsOf(previous?.series ?? []) };
 }
 
 const day = { month: 'short', day: 'numeric' } as const;
@@ -29,14 +50,9 @@ const labelOptions = {
   day,
   week: { ...day, year: 'numeric' },
 } as const;
-const formats = new Map<string, Intl.DateTimeFormat>();
 
-export function pointLabel(start: string, unit: Unit): string {
-  const zone = timeZone() === 'UTC' ? { timeZone: 'UTC' } : {};
-  const key = `${unit} ${timeZone()}`;
-  const format = formats.get(key) ?? new Intl.DateTimeFormat('en', { ...labelOptions[unit], ...zone });
-  formats.set(key, format);
-  return format.format(new Date(start));
+export function labelFormat(unit: Unit, timeZone = 'UTC'): Intl.DateTimeFormat {
+  return new Intl.DateTimeFormat('en', { ...labelOptions[unit], timeZone });
 }
 
 /** Returns the top of an axis: a round multiple of four that is at least `value`. */

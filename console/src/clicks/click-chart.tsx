@@ -1,36 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { useId, useMemo, useState } from 'preact/hooks';
 import { plural } from '../text/format.ts';
-import { axisMax, chartPoints, pointLabel } from './chart-points.ts';
+import { axisMax, chartPoints, labelFormat } from './chart-points.ts';
+import type { Point } from './chart-points.ts';
 
-export interface ChartSeries {
+interface ChartSeries {
   /** Set if several series are compared. */
   readonly label?: string;
   readonly stats: Api.ClickStats;
 }
 
+interface Line {
+  /** A line without a label is named by the time of the selected point. */
+  readonly label: string | undefined;
+  /** The class that selects the color. */
+  readonly color: string;
+  readonly points: readonly Point[];
+}
+
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 const xLabelsMax = 7;
 
-/** Clicks over time, as bars or as one line per label. The pointer or the arrow keys select a point, as on a slider. */
+/** One series is drawn over its previous period. Several are drawn as one line each. */
+function chartOf(series: readonly ChartSeries[]) {
+  const charts = series.map(({ label, stats }, i) => ({
+    ...chartPoints(stats, Date.now()),
+    label,
+    color: `series-${i}`,
+  }));
+  const { unit = 'day', points = [], previous = [], label } = charts[0] ?? {};
+  const hasOverlay = label === undefined && previous.some(({ clicks }) => clicks > 0);
+  const lines: readonly Line[] = [
+    ...charts,
+    ...(hasOverlay ? [{ label, color: 'series-previous', points: previous }] : []),
+  ];
+  const highest = points.map((_, i) => Math.max(...charts.map((line) => line.points[i]?.clicks ?? 0)));
+  const top = axisMax(Math.max(...lines.flatMap((line) => line.points.map(({ clicks }) => clicks))));
+  const format = labelFormat(unit, series[0]?.stats.period.timeZone);
+  const timeOf = (point?: Point): string => (point ? format.formatRange(point.firstMs, point.lastMs) : '');
+  // The last interval is still being counted.
+  const isOpen = Date.parse(series[0]?.stats.period.to ?? '') > Date.now() && points.length > 2;
+  return { unit, isOpen, points, lines, top, format, timeOf, peak: highest.lastIndexOf(Math.max(...highest)) };
+}
+
+type Chart = ReturnType<typeof chartOf>;
+
+/** Returns the horizontal position of a point, in percent. */
+function xOf(index: number, { points }: Chart): number {
+  return points.length === 1 ? 50 : (100 * index) / (points.length - 1);
+}
+
+/** Clicks over time. The pointer or the arrow keys select a point, as on a slider. */
 export function ClickChart({ series }: { readonly series: readonly ChartSeries[] }): VNode {
   const [selected, select] = useState<number>();
-  const lines = series.map(({ label, stats }) => ({ label, ...chartPoints(stats, Date.now()) }));
-  const { unit = 'day', points = [] } = lines[0] ?? {};
-  const highest = points.map((_, i) => Math.max(...lines.map((line) => line.points[i]?.clicks ?? 0)));
-  const most = Math.max(...highest);
-  const top = axisMax(most);
+  const chart = useMemo(() => chartOf(series), [series]);
+  const { unit, points, top, format } = chart;
   const last = points.length - 1;
   const clamp = (index: number): number => Math.max(0, Math.min(last, index));
-  const current = clamp(selected ?? highest.lastIndexOf(most));
-  const labelAt = (index: number): string => pointLabel(points[index]?.start ?? '', unit);
-  const values = lines.map((line) => {
-    const clicks = plural(line.points[current]?.clicks ?? 0, 'click');
-    return line.label === undefined ? clicks : `${line.label} ${clicks}`;
-  });
-  const valueText = `${values.join(', ')} · ${unit === 'week' ? 'week of ' : ''}${labelAt(current)}`;
+  const current = clamp(selected ?? chart.peak);
   const step = Math.ceil(points.length / xLabelsMax);
   const onKeyDown = (event: KeyboardEvent): void => {
     const next = { ArrowLeft: current - 1, ArrowRight: current + 1, Home: 0, End: last }[event.key];
@@ -38,11 +67,12 @@ export function ClickChart({ series }: { readonly series: readonly ChartSeries[]
     event.preventDefault();
     select(clamp(next));
   };
+  const onPointer = ({ clientX, currentTarget }: { clientX: number; currentTarget: HTMLElement }): void => {
+    const { left, width } = currentTarget.getBoundingClientRect();
+    select(Math.round(((clientX - left) / width) * last));
+  };
   return (
     <div class="chart">
-      <small class="chart-value" aria-hidden="true">
-        {selected !== undefined ? valueText : most > 0 ? `Peak: ${valueText}` : 'No clicks in this period'}
-      </small>
       <div class="chart-y" aria-hidden="true">
         {[4, 3, 2, 1, 0].map((quarter) => (
           <span key={quarter}>{compact.format((top * quarter) / 4)}</span>
@@ -56,46 +86,85 @@ export function ClickChart({ series }: { readonly series: readonly ChartSeries[]
         aria-valuemin={0}
         aria-valuemax={last}
         aria-valuenow={current}
-        aria-valuetext={valueText}
+        aria-valuetext={valueText(chart, current)}
         onKeyDown={onKeyDown}
+        onFocus={() => select(current)}
         onBlur={() => select(undefined)}
-        onPointerLeave={() => select(undefined)}
-        onPointerMove={({ clientX, currentTarget }) => {
-          const { left, width } = currentTarget.getBoundingClientRect();
-          select(Math.floor(((clientX - left) / width) * points.length));
-        }}
+        onPointerLeave={({ pointerType }) => pointerType !== 'touch' && select(undefined)}
+        onPointerDown={onPointer}
+        onPointerMove={onPointer}
       >
-        <svg viewBox={`0 0 ${points.length} ${top}`} preserveAspectRatio="none" aria-hidden="true">
-          {selected !== undefined && <rect x={current} width={1} height={top} />}
-          {lines.map((line, n) => (
-            <Marks key={n} {...line} n={n} top={top} />
-          ))}
-        </svg>
+        <Lines chart={chart} />
+        {selected !== undefined && <Tooltip chart={chart} index={current} />}
       </div>
-      <div
-        class="chart-x"
-        data-unit={unit}
-        aria-hidden="true"
-        style={{ '--width': `${(100 * step) / points.length}%` }}
-      >
-        {points.map((_, i) => i % step === 0 && i + step / 2 < points.length && <span key={i}>{labelAt(i)}</span>)}
+      <div class="chart-x" data-unit={unit} aria-hidden="true">
+        {points.map(
+          ({ firstMs }, i) =>
+            i % step === 0 && (
+              <span key={i} style={{ '--x': `${xOf(i, chart)}%` }}>
+                {format.format(firstMs)}
+              </span>
+            ),
+        )}
       </div>
     </div>
   );
 }
 
-interface MarksProps {
-  readonly label: string | undefined;
-  readonly points: readonly Api.ClickPoint[];
-  /** Selects the color of a line. */
-  readonly n: number;
-  readonly top: number;
+function valueText({ lines, points, timeOf }: Chart, index: number): string {
+  const values = lines.flatMap(({ label, color, points: { [index]: point } }) => {
+    const name = color === 'series-previous' ? 'previous period' : label;
+    return point === undefined ? [] : [name, plural(point.clicks, 'click')].join(' ').trim();
+  });
+  return `${values.join(', ')} · ${timeOf(points[index])}`;
 }
 
-function Marks({ label, points, n, top }: MarksProps): VNode {
-  return label === undefined ? (
-    <path d={points.map(({ clicks }, i) => `M${i + 0.12} ${top}v${-clicks}h.76V${top}z`).join('')} />
-  ) : (
-    <polyline class={`series-${n}`} points={points.map(({ clicks }, i) => `${i + 0.5},${top - clicks}`).join(' ')} />
+function Lines({ chart }: { readonly chart: Chart }): VNode {
+  const gradient = useId();
+  const { lines, top, isOpen } = chart;
+  const pathOf = ({ points }: Line, start = 0, end = Infinity): string => {
+    if (chart.points.length === 1) return `M0 ${top - (points[0]?.clicks ?? 0)}H100`;
+    const corners = points.map(({ clicks }, i) => `${xOf(i, chart)} ${top - clicks}`).slice(start, end);
+    return corners.length === 0 ? '' : `M${corners.join(' ')}`;
+  };
+  const [first] = lines;
+  const closed = chart.points.length - (isOpen ? 1 : 0);
+  return (
+    <svg viewBox={`0 0 100 ${top}`} preserveAspectRatio="none" aria-hidden="true">
+      <linearGradient id={gradient} x2={0} y2={1}>
+        <stop />
+        <stop offset={1} />
+      </linearGradient>
+      {first && first.label === undefined && <path d={`${pathOf(first)}V${top}H0z`} fill={`url(#${gradient})`} />}
+      {lines.toReversed().map((line) => (
+        <g key={line.color} class={`line ${line.color}`}>
+          <path d={pathOf(line, 0, closed)} />
+          {isOpen && <path d={pathOf(line, closed - 1)} opacity={0.35} />}
+        </g>
+      ))}
+    </svg>
+  );
+}
+
+function Tooltip({ chart, index }: { readonly chart: Chart; readonly index: number }): VNode {
+  const { lines, points, top, timeOf } = chart;
+  const values = lines.flatMap(({ points: { [index]: point }, ...line }) => (point ? { ...line, point } : []));
+  const x = xOf(index, chart);
+  return (
+    <div class="chart-cursor" style={{ '--x': `${x}%` }} aria-hidden="true">
+      {values.toReversed().map(({ color, point }) => (
+        <i key={color} class={color} style={{ '--y': `${(100 * point.clicks) / top}%` }} />
+      ))}
+      <div class="chart-tooltip" data-side={x > 50 ? 'left' : 'right'}>
+        {values[0]?.label !== undefined && <strong>{timeOf(points[index])}</strong>}
+        {values.map(({ label, color, point }) => (
+          <p key={color}>
+            <bdi class={`legend truncate ${color}`}>{label ?? timeOf(point)}</bdi>
+            <strong>{point.clicks.toLocaleString('en')}</strong>
+          </p>
+        ))}
+        {chart.isOpen && index === points.length - 1 && <p>This {chart.unit} is not over yet.</p>}
+      </div>
+    </div>
   );
 }

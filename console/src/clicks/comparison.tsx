@@ -1,137 +1,224 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { csvLine } from '@shortlink/client/import-export/csv.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
-import { useStore } from '../state/store.ts';
+import { saveFile } from '../state/save-file.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
+import { ToolbarSelect } from '../ui/select.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
 import { reportFailure } from '../ui/toasts.ts';
+import { Footnotes, Warnings } from './caveats.tsx';
 import { ClickChart } from './click-chart.tsx';
-import { Change, Footnotes, Warnings } from './figures.tsx';
-import { PeriodPicker, withPeriod } from './period-picker.tsx';
-import { periodOf } from './periods.ts';
-import { referrerLabel } from './statistics.tsx';
-import { withKnownZone } from './time-zone.ts';
+import { Change } from './figures.tsx';
+import { sourceLabel } from './filters.ts';
+import { PeriodPicker, withPeriod, ZonePicker } from './period-picker.tsx';
+import { spanText } from './periods.ts';
+import { dateIn } from './time-zone.ts';
+import { useClicks } from './use-clicks.ts';
 
 export const comparedMax = 5;
 
-/** The clicks of up to five links in one chart. */
-export function Comparison({ codes }: { readonly codes: readonly string[] }): VNode {
-  const { params } = useStore(route);
-  const period = periodOf(params, Date.now());
-  const query = useQuery(JSON.stringify([codes, period]), async (options) => {
-    const load = async (code: string) => {
-      const stats = await withKnownZone(async (timeZone) =>
-        api.getClicks({ ...period, timeZone, code, includePrevious: true }, options),
-      ).catch(ignoreMissing);
-      return stats ? [{ id: code, label: `/${code}`, stats }] : [];
+/** A link or a tag. `param` is its parameter in the route. */
+interface Subject {
+  readonly param: 'compare' | 'compareTag';
+  readonly value: string;
+  /** Such as `/launch` or `Tag spring`. */
+  readonly id: string;
+}
+
+interface Row extends Subject {
+  readonly label: string;
+  readonly stats: Api.ClickStats;
+}
+
+export function comparedIn(params: URLSearchParams): readonly Subject[] {
+  return (['compare', 'compareTag'] as const)
+    .flatMap((param) =>
+      [...new Set(params.getAll(param))].map((value) => ({
+        param,
+        value,
+        id: param === 'compare' ? `/${value}` : `Tag ${value}`,
+      })),
+    )
+    .slice(0, comparedMax);
+}
+
+function add(param: Subject['param'], value: string): void {
+  setParam(param, ...route.value.params.getAll(param), value);
+}
+
+function remove(subjects: readonly Subject[]): void {
+  for (const { param, value } of subjects)
+    setParam(param, ...route.value.params.getAll(param).filter((other) => other !== value));
+}
+
+/** The clicks of up to five links or tags in one chart. */
+export function Comparison({
+  compared,
+  tags,
+}: {
+  readonly compared: readonly Subject[];
+  readonly tags: readonly string[];
+}): VNode {
+  const query = useClicks(compared, async (period, options) => {
+    const load = async (subject: Subject): Promise<Row> => {
+      const { param, value, id } = subject;
+      const [stats, history] = await Promise.all([
+        api.getClicks({ ...period, ...(param === 'compare' ? { code: value } : { tag: value }) }, options),
+        // Unlike the link itself, its history is readable after its expiry.
+        param === 'compare' ? api.linkHistory({ code: value }, options) : undefined,
+      ]);
+      return { ...subject, label: history?.versions[0]?.link.title ?? id, stats };
     };
-    const rows = (await Promise.all(codes.map(load))).flat();
-    return { rows, missing: codes.filter((code) => !rows.some(({ id }) => id === code)) };
+    const rows = (await Promise.all(compared.map(async (one) => load(one).catch(ignoreMissing)))).flat();
+    return { rows, missing: compared.filter((one) => !rows.some(({ id }) => id === one.id)) };
   });
-  const remove = (...removed: readonly string[]): void =>
-    setParam('compare', ...codes.filter((code) => !removed.includes(code)));
+  const otherTags = tags.filter((tag) => !route.value.params.has('compareTag', tag));
+  const hasRoom = compared.length < comparedMax;
   return (
     <>
       <a class="back" href={withPeriod('/overview')}>
         <Icon name="back" />
         Analytics
       </a>
-      <PageHeader title="Compare links" />
+      <PageHeader title="Comparison" subtitle={`Clicks on up to ${comparedMax} links or tags`} />
       <div class="click-toolbar">
         <PeriodPicker />
-        {codes.length < comparedMax && <AddLink codes={codes} />}
+        {hasRoom && <AddLink />}
+        {hasRoom && otherTags.length > 0 && (
+          <ToolbarSelect
+            label="Tag to compare"
+            value=""
+            options={[['', 'Add tag'], ...otherTags.map((tag) => [tag, tag] as const)]}
+            onChange={(tag) => add('compareTag', tag)}
+          />
+        )}
+        <div class="actions">
+          <Button
+            icon="download"
+            label="Download CSV"
+            disabled={!query.data?.rows.length}
+            onClick={() => saveCsv(query.data?.rows ?? [])}
+          >
+            CSV
+          </Button>
+        </div>
       </div>
       <Loaded query={query} subject="the statistics">
         {({ rows, missing }) => (
-          <>
+          <div class="statistics stack" aria-busy={query.isLoading}>
             {missing.length > 0 && (
-              <Notice tone="warn" action={<Button onClick={() => remove(...missing)}>Remove</Button>}>
-                Deleted or not found: {missing.map((code) => `/${code}`).join(', ')}
+              <Notice tone="warn" action={<Button onClick={() => remove(missing)}>Remove</Button>}>
+                Deleted or not found: {missing.map(({ id }) => id).join(', ')}
               </Notice>
             )}
-            <Compared rows={rows} isLoading={query.isLoading} onRemove={remove} />
-          </>
+            <Compared rows={rows} />
+          </div>
         )}
       </Loaded>
     </>
   );
 }
 
-interface ComparedProps {
-  readonly rows: readonly { readonly id: string; readonly label: string; readonly stats: Api.ClickStats }[];
-  readonly isLoading: boolean;
-  readonly onRemove: (code: string) => void;
-}
-
-function Compared({ rows, isLoading, onRemove }: ComparedProps): VNode | null {
+function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
   const [first] = rows;
   if (first === undefined) return null;
+  const { period } = first.stats;
+  const caveats = rows.flatMap(({ stats }) => stats.caveats ?? []);
+  // The notes cover all rows, so they give no counts of excluded links.
+  const { coverage: _, ...rest } = first.stats;
+  const all = { ...rest, caveats: [...new Set(caveats)], partial: rows.some(({ stats }) => stats.partial) };
   return (
     <>
-      <Warnings stats={first.stats} />
-      <section class="card stack access" aria-label="Clicks" aria-busy={isLoading}>
+      <Warnings stats={all} />
+      <section class="card click-summary" aria-label="Clicks">
+        <h2>{spanText(period, period.timeZone)}</h2>
         <ClickChart series={rows} />
-        <Table
-          rows={rows}
-          columns={{
-            Link: (row) => (
-              <a class={`legend series-${rows.indexOf(row)}`} href={withPeriod(`/links/${row.id}`)}>
-                <bdi>{row.label}</bdi>
-              </a>
-            ),
-            Clicks: ({ stats }) => (
-              <span>
-                {stats.period.clicks.toLocaleString('en')} <Change stats={stats} />
-              </span>
-            ),
-            'QR scans': ({ stats }) => (stats.period.scans ?? 0).toLocaleString('en'),
-            'Top referrer': ({ stats }) => referrerLabel(stats.referrers[0]?.name ?? '–'),
-            'All time': ({ stats }) => stats.total.toLocaleString('en'),
-            Actions: ({ id, label }) => (
-              <Button
-                variant="quiet"
-                icon="close"
-                label={`Remove ${label} from the comparison`}
-                onClick={() => onRemove(id)}
-              />
-            ),
-          }}
-        />
-        <Footnotes stats={(rows.find(({ stats }) => stats.caveats?.length) ?? first).stats} />
+        <ComparedTable rows={rows} />
+        <footer>
+          <Footnotes caveats={all.caveats} excluded={['bot visits', 'link previews', 'deleted links']} />
+          <ZonePicker zone={period.timeZone} />
+        </footer>
       </section>
     </>
   );
 }
 
-function ignoreMissing(error: unknown): undefined {
-  if (hasStatus(error, 404) || hasStatus(error, 410)) return undefined;
+function ComparedTable({ rows }: { readonly rows: readonly Row[] }): VNode {
+  const hrefOf = ({ param, value }: Row): string =>
+    param === 'compare' ? withPeriod(`/links/${value}`) : withPeriod('/overview', [['tag', value]]);
+  return (
+    <Table
+      rows={rows}
+      columns={{
+        Name: (row) => (
+          <a class={`legend series-${rows.indexOf(row)}`} href={hrefOf(row)}>
+            <bdi>{row.label}</bdi> {row.label !== row.id && <bdi class="muted">{row.id}</bdi>}
+          </a>
+        ),
+        Clicks: ({ stats }) => (
+          <span>
+            {stats.period.clicks.toLocaleString('en')} <Change stats={stats} />
+          </span>
+        ),
+        'QR scans': ({ stats }) => (stats.period.scans ?? 0).toLocaleString('en'),
+        'Top source': ({ stats }) => sourceLabel((stats.sources ?? stats.referrers)[0]?.name ?? '–'),
+        'All time': ({ stats }) => stats.total.toLocaleString('en'),
+        Actions: (row) => (
+          <Button
+            variant="quiet"
+            icon="close"
+            label={`Remove ${row.id} from the comparison`}
+            onClick={() => remove([row])}
+          />
+        ),
+      }}
+    />
+  );
+}
+
+/** Writes one row per hour or day, and one column per link or tag. */
+function saveCsv(rows: readonly Row[]): void {
+  const { series = [], period } = rows[0]?.stats ?? {};
+  const { interval = 'day', timeZone = 'UTC' } = period ?? {};
+  const clock = new Intl.DateTimeFormat('en', { timeZone, timeStyle: 'short', hourCycle: 'h23' });
+  const timeOf = (ms: number): string => dateIn(timeZone, ms) + (interval === 'hour' ? ` ${clock.format(ms)}` : '');
+  const headings = rows.map(({ id, label }) => (label === id ? id : `${label} (${id})`));
+  const lines = series.map(({ start }, i) =>
+    csvLine([timeOf(Date.parse(start)), ...rows.map(({ stats }) => stats.series[i]?.clicks)]),
+  );
+  saveFile('comparison.csv', [csvLine([`${interval} (${timeZone})`, ...headings]), ...lines]);
+}
+
+function ignoreMissing(error: unknown): [] {
+  if (hasStatus(error, 404) || hasStatus(error, 410)) return [];
   throw error;
 }
 
-function AddLink({ codes }: { readonly codes: readonly string[] }): VNode {
+function AddLink(): VNode {
   const [text, setText] = useState('');
+  const codes = route.value.params.getAll('compare');
   const search = async (options = {}) =>
     (await api.searchLinks({ q: text, limit: 8 }, options)).links.filter(({ code }) => !codes.includes(code));
   const { data: matches = [] } = useQuery(`${text} ${codes.length}`, search);
-  const add = async (): Promise<void> => {
+  const submit = async (): Promise<void> => {
     const links = await search();
     const link = links.find(({ code }) => code === text.trim()) ?? links[0];
     if (link === undefined) throw new Error(`no other link matches “${text}”`);
-    setParam('compare', ...codes, link.code);
+    add('compare', link.code);
     setText('');
   };
   return (
     <form
-      class="actions"
       onSubmit={(event) => {
         event.preventDefault();
-        void add().catch(reportFailure);
+        void submit().catch(reportFailure);
       }}
     >
       <input

@@ -1,19 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The numbers and notes around a chart.
+// The numbers above a chart.
 import type { Api } from '@shortlink/client';
-import type { VNode } from 'preact';
-import { Notice } from '../ui/states.tsx';
-
-type Caveat = NonNullable<Api.ClickStats['caveats']>[number];
+import type { ComponentChildren, VNode } from 'preact';
+import { route } from '../state/route.ts';
+import { hrefWith } from './filters.ts';
+import { spanText, utcDaysOf } from './periods.ts';
 
 const percent = new Intl.NumberFormat('en', { style: 'percent', signDisplay: 'exceptZero' });
-
-const footnotes: Readonly<Partial<Record<Caveat, string>>> = {
-  utcBreakdowns:
-    'Older QR scans, bots, previews and breakdowns cover whole UTC days, so they include some hours outside the period.',
-  roundedOffset: 'Older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight.',
-  retention: 'The oldest days of this period are no longer kept.',
-};
 
 /** The change against the previous period. It renders nothing if that period had no clicks. */
 export function Change({ stats: { period, previous } }: { readonly stats: Api.ClickStats }): VNode | null {
@@ -26,68 +19,53 @@ export function Change({ stats: { period, previous } }: { readonly stats: Api.Cl
   );
 }
 
-/** `hasImports` is false for sums that nodes keep while they count, which lack the click totals of imported links. */
-export function Figures({
-  stats,
-  hasImports,
-}: {
-  readonly stats: Api.ClickStats;
-  readonly hasImports: boolean;
-}): VNode {
-  const { total, period, previous } = stats;
-  const figures = {
-    Clicks: period.clicks,
-    'Previous period': previous?.clicks,
-    'QR scans': period.scans,
-    [hasImports ? 'All time' : 'All time, without imports']: total,
-  };
+export function Figures({ stats }: { readonly stats: Api.ClickStats }): VNode {
+  const { total, period, previous, coverage, caveats = [] } = stats;
+  const { scans = 0, timeZone } = period;
+  const scanNote = caveats.includes('utcBreakdowns') ? `${spanText(utcDaysOf(period))}, UTC` : 'Included in clicks';
+  const totalNotes = [coverage?.basis === 'history' && 'imports', caveats.includes('totalsUnfiltered') && 'filters'];
+  const ignored = totalNotes.filter(Boolean).join(' or ');
+  const [clicks, qr] = [period.clicks.toLocaleString('en'), scans.toLocaleString('en')];
   return (
     <dl class="click-figures">
-      {Object.entries(figures).map(
-        ([label, value]) =>
-          value !== undefined && (
-            <div key={label}>
-              <dt>{label}</dt>
-              <dd>
-                {value.toLocaleString('en')} {label === 'Clicks' && <Change stats={stats} />}
-              </dd>
-            </div>
-          ),
+      <Figure label="Clicks" color="series-0" note={spanText(period, timeZone)}>
+        {clicks} <Change stats={stats} />
+      </Figure>
+      {previous && (
+        <Figure label="Previous period" color="series-previous" note={spanText(previous, timeZone)}>
+          {previous.clicks.toLocaleString('en')}
+        </Figure>
       )}
+      <Figure label="QR scans" note={scanNote}>
+        {scans === 0 ? (
+          qr
+        ) : (
+          <a href={hrefWith(route.value, { scan: 'true' })} title="Show only QR scans">
+            {qr}
+          </a>
+        )}
+      </Figure>
+      <Figure label="All time" note={ignored ? `Without ${ignored}` : 'Clicks in any period'}>
+        {total.toLocaleString('en')}
+      </Figure>
     </dl>
   );
 }
 
-export function Footnotes({
-  stats: { period, caveats = [], omitted = [] },
-}: {
-  readonly stats: Api.ClickStats;
-}): VNode {
-  return (
-    <small>
-      Times are in {period.timeZone?.replaceAll('_', ' ') ?? 'UTC'}.{' '}
-      {caveats.map((caveat) => footnotes[caveat]).join(' ')}
-      {omitted.some(({ name }) => name === 'referrer') &&
-        ' Some rare combinations of visitors are counted as Other or Unknown.'}
-    </small>
-  );
+interface FigureProps {
+  readonly label: string;
+  /** The class of the figure's line in the chart. */
+  readonly color?: string;
+  readonly note: string;
+  readonly children: ComponentChildren;
 }
 
-export function Warnings({ stats: { counting, partial, caveats = [] } }: { readonly stats: Api.ClickStats }): VNode {
+function Figure({ label, color, note, children }: FigureProps): VNode {
   return (
-    <>
-      {!counting && (
-        <Notice tone="warn">
-          Click counting is off. An administrator can turn it on with the <code>clicks.enabled</code> option.
-        </Notice>
-      )}
-      {partial && <Notice tone="warn">Part of the cluster is unavailable, so recent clicks may be missing.</Notice>}
-      {caveats.includes('linksOmitted') && (
-        <Notice tone="warn">
-          These figures do not cover every matching link. Choose at most 2,000 links and a shorter period, or wait until
-          the search index is complete.
-        </Notice>
-      )}
-    </>
+    <div>
+      <dt class={color && `legend ${color}`}>{label}</dt>
+      <dd>{children}</dd>
+      <dd>{note}</dd>
+    </div>
   );
 }

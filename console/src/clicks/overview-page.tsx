@@ -5,165 +5,150 @@ import type { VNode } from 'preact';
 import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useDomains } from '../state/domains.ts';
-import { route, setParam } from '../state/route.ts';
+import { route } from '../state/route.ts';
+import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { findTags } from '../state/tags.ts';
 import { useQuery } from '../state/use-query.ts';
-import { plural } from '../text/format.ts';
-import { Card, PageHeader } from '../ui/layout.tsx';
+import { PageHeader } from '../ui/layout.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { Notice } from '../ui/states.tsx';
-import { comparedMax, Comparison } from './comparison.tsx';
+import type { BreakdownCard } from './breakdown-cards.tsx';
+import { linkBreakdown, tagBreakdown, utmBreakdowns } from './breakdowns.tsx';
+import { comparedIn, comparedMax, Comparison } from './comparison.tsx';
+import { ExportMenu } from './export-menu.tsx';
+import { chosenIn, hrefWith, queryOf, utmFilters, visitFilters } from './filters.ts';
+import type { Chosen, FilterName } from './filters.ts';
 import { withPeriod } from './period-picker.tsx';
-import { Ranking } from './ranking.tsx';
-import { sampleTag, Statistics } from './statistics.tsx';
-import type { Scope } from './statistics.tsx';
+import { ShareButton } from './share-dialog.tsx';
+import { sampleTag, Statistics, topLinksMax, visitCards } from './statistics.tsx';
+import { useClicks } from './use-clicks.ts';
 
-/** The parameters of the route that narrow the statistics, by the name that the API gives them. */
-const scopeParams = { tag: 'tag', creatorId: 'creator', domain: 'domain' } as const;
-const rankedTagsMax = 20;
 const choicesMax = 1000;
 /** Finished campaigns keep their statistics, so their tags and owners can be chosen. */
 const status: Api.LinkStatus[] = ['active', 'scheduled', 'usedUp', 'disabled', 'blocked', 'expired'];
 
-/** Clicks across all links or those of a tag, team or domain, or a comparison of links. */
+/** Clicks across all links or a selection of them, or a comparison. */
 export function OverviewPage({ user }: { readonly user: Api.Session }): VNode {
-  const compared = [...new Set(useStore(route).params.getAll('compare'))].slice(0, comparedMax);
-  return compared.length > 0 ? <Comparison codes={compared} /> : <Overview user={user} />;
+  const compared = comparedIn(useStore(route).params);
+  const tags = useQuery('tags', async (options) => findTags({ status, limit: choicesMax }, options)).data?.tags ?? [];
+  const names = tags.map(({ tag }) => tag).toSorted();
+  return compared.length > 0 ? <Comparison compared={compared} tags={names} /> : <Overview user={user} tags={names} />;
 }
 
-function Overview({ user }: { readonly user: Api.Session }): VNode {
-  const { params } = useStore(route);
-  const scope: Scope = Object.fromEntries(
-    Object.entries(scopeParams).flatMap(([field, name]) => (params.get(name) ? [[field, params.get(name)]] : [])),
-  );
-  const isFiltered = Object.keys(scope).length > 0;
-  const tags =
-    useQuery('tags', async (options) => findTags({ sort: 'clicks', status, limit: choicesMax }, options)).data?.tags ??
-    [];
+function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: readonly string[] }): VNode {
+  const chosen = chosenIn(useStore(route).params, ['link', 'tag', 'creator', 'domain', ...utmFilters, ...visitFilters]);
+  const selection = queryOf(chosen);
+  const { link, tag, creator } = chosen;
+  const isOfLinks = (['link', 'tag', 'domain', ...utmFilters] as const).some((name) => name in chosen);
+  const isOfOwner = !isOfLinks && (creator !== undefined || user.role === 'member');
+  const query = useClicks(selection, async (period, options) => {
+    const load = async (currentLinks?: true) =>
+      api.getClicks({ ...period, ...selection, top: topLinksMax, currentLinks }, options);
+    // After a transfer, an owner's figures agree with each other only if all cover the current links. The owner's own
+    // series is the fallback if there are too many of them, or search is unavailable.
+    const current = isOfOwner ? await load(true).catch(() => undefined) : undefined;
+    return current?.caveats?.includes('linksOmitted') === false ? current : load();
+  });
+  const isCurrent = query.data?.coverage?.basis === 'links';
+  const links = isOfLinks || creator ? 'the matching links' : user.role === 'member' ? 'your links' : 'all links';
+  const subject = link === undefined ? tag && { tag, creatorId: creator } : { code: link };
   return (
     <>
       <PageHeader
         title="Analytics"
-        subtitle={`Clicks on ${isFiltered ? 'the matching' : user.role === 'member' ? 'your' : 'all'} links`}
+        subtitle={`Clicks on ${links}${isOfOwner && isCurrent ? ', including clicks from before a transfer' : ''}`}
       />
-      {tags.some(({ tag }) => tag === sampleTag) && (
+      {tags.includes(sampleTag) && (
         <Notice tone="warn">
           These figures include invented clicks on the links tagged <a href={`#/?tag=${sampleTag}`}>{sampleTag}</a>.
         </Notice>
       )}
       <Statistics
-        {...scope}
-        isOwned={scope.creatorId !== undefined || user.role === 'member'}
-        filters={<ScopeFilters tags={tags} />}
-      >
-        {(stats) => (
-          <div class="rankings">
-            <TopLinks stats={stats} />
-            {!isFiltered && <TopTags tags={tags} />}
-          </div>
-        )}
-      </Statistics>
+        query={query}
+        chosen={chosen}
+        selectors={<Selectors chosen={chosen} tags={tags} />}
+        actions={
+          <>
+            {canEdit() && <ShareButton subject={subject || undefined} />}
+            <ExportMenu selection={{ ...selection, currentLinks: (isOfOwner && isCurrent) || undefined }} />
+          </>
+        }
+        cardsOf={(stats) => cardsOf(stats, chosen)}
+      />
     </>
   );
 }
 
-function ScopeFilters({ tags }: { readonly tags: Api.TagList['tags'] }): VNode {
+function cardsOf(stats: Api.ClickStats, chosen: Chosen): readonly BreakdownCard[] {
+  const { link, tag } = chosen;
+  const comparison = (name: string, label: string, values: readonly string[] = []): VNode | false =>
+    values.length > 1 && (
+      <a
+        class="text-link"
+        href={withPeriod(
+          '/overview',
+          values.slice(0, comparedMax).map((one) => [name, one]),
+        )}
+      >
+        {label}
+      </a>
+    );
+  const footer = (
+    <footer class="screen-only">
+      {comparison(
+        'compare',
+        'Compare the top links',
+        stats.topLinks?.map(({ code }) => code),
+      )}
+      {(link ?? tag) === undefined &&
+        comparison(
+          'compareTag',
+          'Compare the top tags',
+          stats.topTags?.map(({ name }) => name),
+        )}
+    </footer>
+  );
+  return [
+    { breakdowns: [linkBreakdown(stats, true), tagBreakdown(stats, chosen)], footer },
+    ...visitCards(stats, 3),
+    { breakdowns: link === undefined ? utmBreakdowns(stats) : [], isWide: true },
+  ];
+}
+
+function Selectors({ chosen, tags }: { readonly chosen: Chosen; readonly tags: readonly string[] }): VNode {
   const nameOf = useOwnerNames();
   const creators =
     useQuery('creators', async (options) => api.listCreators({ status, limit: choicesMax }, options)).data?.creators ??
     [];
   const owners = creators
-    .filter(({ creatorId }) => creatorId !== '')
-    .map(({ creatorId }) => [creatorId, nameOf(creatorId)] as const)
-    .toSorted(([, a], [, b]) => a.localeCompare(b));
-  const domains = useDomains().map(({ name }) => [name, name === defaultDomain ? 'Default domain' : name] as const);
+    .map(({ creatorId }) => creatorId)
+    .filter((creatorId) => creatorId !== '')
+    .toSorted((a, b) => nameOf(a).localeCompare(nameOf(b)));
+  const domains = useDomains().map(({ name }) => name);
+  /** Renders nothing if there is no choice. */
+  const select = (name: FilterName, noun: string, values: readonly string[], textOf: (value: string) => string) => {
+    const value = chosen[name] ?? '';
+    const listed = [...new Set([...values, value])].filter((one) => one !== '');
+    return (
+      listed.length > 0 && (
+        <ToolbarSelect
+          label={`Filter by ${noun}`}
+          value={value}
+          options={[['', `All ${noun}s`], ...listed.map((one) => [one, textOf(one)] as const)]}
+          isActive={value !== ''}
+          onChange={(choice) => location.assign(hrefWith(route.value, { [name]: choice }))}
+        />
+      )
+    );
+  };
   return (
     <>
-      <ScopeSelect
-        name="tag"
-        label="Filter by tag"
-        all="All tags"
-        options={tags.map(({ tag }) => [tag, tag] as const).toSorted()}
-      />
-      <ScopeSelect
-        name="creator"
-        label="Filter by owner"
-        all="All owners"
-        options={creators.length > 1 ? owners : []}
-        textOf={nameOf}
-      />
-      <ScopeSelect
-        name="domain"
-        label="Filter by domain"
-        all="All domains"
-        options={domains.length > 1 ? domains : []}
-      />
+      {select('tag', 'tag', tags, String)}
+      {select('creator', 'owner', creators.length > 1 ? owners : [], nameOf)}
+      {select('domain', 'domain', domains.length > 1 ? domains : [], (name) =>
+        name === defaultDomain ? 'Default domain' : name,
+      )}
     </>
-  );
-}
-
-function TopLinks({ stats: { topLinks = [], period, caveats } }: { readonly stats: Api.ClickStats }): VNode {
-  const rows = topLinks.map(({ code, title, clicks }) => ({
-    label: `/${code}`,
-    detail: title,
-    href: withPeriod(`/links/${code}`),
-    clicks,
-  }));
-  const compared = topLinks.slice(0, comparedMax).map(({ code }): [string, string] => ['compare', code]);
-  return (
-    <Card title="Top links">
-      <Ranking total={period.clicks} rows={rows} />
-      {caveats?.includes('topLinksIncomplete') && (
-        <small>Not all links could be examined, so one may be missing.</small>
-      )}
-      {compared.length > 1 && (
-        <a class="button" href={withPeriod('/overview', compared)}>
-          Compare the top links
-        </a>
-      )}
-    </Card>
-  );
-}
-
-function TopTags({ tags }: { readonly tags: Api.TagList['tags'] }): VNode {
-  const rows = tags.slice(0, rankedTagsMax).map(({ tag, count, clicks = 0 }) => ({
-    label: tag,
-    detail: plural(count, 'link'),
-    href: withPeriod('/overview', [['tag', tag]]),
-    clicks,
-  }));
-  return (
-    <Card title="Top tags of all time">
-      <Ranking rows={rows.filter(({ clicks }) => clicks > 0)} />
-      <small>These totals include the clicks of imported links.</small>
-    </Card>
-  );
-}
-
-interface ScopeSelectProps {
-  readonly name: string;
-  readonly label: string;
-  readonly all: string;
-  /** Names a value of the route that is not among the options. */
-  readonly textOf?: (value: string) => string;
-  readonly options: readonly (readonly [value: string, text: string])[];
-}
-
-/** Renders nothing if there is no choice. */
-function ScopeSelect({ name, label, all, options, textOf = String }: ScopeSelectProps): VNode | null {
-  const value = useStore(route).params.get(name) ?? '';
-  const listed =
-    value === '' || options.some(([one]) => one === value) ? options : [...options, [value, textOf(value)] as const];
-  if (listed.length === 0) return null;
-  const choose = (choice: string): void => setParam(name, choice);
-  return (
-    <ToolbarSelect
-      label={label}
-      value={value}
-      options={[['', all], ...listed]}
-      isActive={value !== ''}
-      onChange={choose}
-    />
   );
 }

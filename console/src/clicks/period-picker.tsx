@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+// Chooses the period and the time zone. Both are in the route, so a view can be bookmarked.
 import type { VNode } from 'preact';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { ToolbarSelect } from '../ui/select.tsx';
-import { periodOf, presetOf, presets } from './periods.ts';
+import { addDays, periodMaxDays, periodOf, presetOf, presets } from './periods.ts';
+import { ownZone, zoneLabel } from './time-zone.ts';
 
-/** Chooses a preset or any range of dates. The choice is in the route, so a view can be bookmarked. */
 export function PeriodPicker(): VNode {
   const { params } = useStore(route);
   const preset = presetOf(params);
@@ -14,29 +15,56 @@ export function PeriodPicker(): VNode {
     for (const name of ['from', 'to'] as const) setParam(name, value === 'custom' ? period[name] : '');
     setParam('days', value);
   };
+  /** Moves the other end if the range would otherwise be reversed or too long. */
+  const setDate = (name: 'from' | 'to', date: string): void => {
+    const [other, sign] = name === 'from' ? (['to', 1] as const) : (['from', -1] as const);
+    const [, nearest = ''] = [date, period[other], addDays(date, sign * (periodMaxDays - 1))].toSorted();
+    setParam(other, nearest);
+    setParam(name, date);
+  };
   const dateInput = (name: 'from' | 'to', label: string): VNode => (
     <input
       type="date"
       aria-label={label}
       min="1970-01-01"
-      max="9999-12-30"
-      defaultValue={period[name]}
+      max="2999-12-31"
+      // Setting the value of the focused field would interrupt typing.
+      ref={(input) => {
+        if (input && input !== document.activeElement) input.value = period[name];
+      }}
       // A date is reported at every digit of its year, so the ones that are still being typed are skipped.
-      onChange={({ currentTarget: { value, validity } }) => value !== '' && validity.valid && setParam(name, value)}
+      onChange={({ currentTarget: { value, validity } }) => value !== '' && validity.valid && setDate(name, value)}
     />
   );
+  const options = presets.map(([key, label]) => [key, label] as const);
   return (
     <div class="period-picker">
-      <ToolbarSelect label="Period" value={preset} options={Object.entries(presets)} onChange={choose} />
+      <ToolbarSelect label="Period" value={preset} options={options} onChange={choose} />
       {preset === 'custom' && dateInput('from', 'First day')}
       {preset === 'custom' && dateInput('to', 'Last day')}
     </div>
   );
 }
 
+/** `zone` is that of the displayed statistics. */
+export function ZonePicker({ zone = 'UTC' }: { readonly zone: string | undefined }): VNode {
+  const zones = new Set([ownZone(), 'UTC', ...[...Intl.supportedValuesOf('timeZone'), zone].toSorted()]);
+  return (
+    <div class="zone-picker">
+      <ToolbarSelect
+        label="Time zone"
+        value={zone}
+        options={[...zones].map((one) => [one, zoneLabel(one)] as const)}
+        onChange={(one) => setParam('tz', one)}
+      />
+      <span class="print-only">{zoneLabel(zone)}</span>
+    </div>
+  );
+}
+
 /** Returns the address of a route with the current period. */
 export function withPeriod(path: string, more: readonly [string, string][] = []): string {
-  const period = [...route.value.params].filter(([name]) => ['days', 'from', 'to'].includes(name));
+  const period = [...route.value.params].filter(([name]) => ['days', 'from', 'to', 'tz'].includes(name));
   const params = new URLSearchParams([...period, ...more]);
   return params.size === 0 ? `#${path}` : `#${path}?${params}`;
 }

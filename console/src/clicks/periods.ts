@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The periods that the statistics can show. Days are those of the viewer's time zone.
-import { toLocalInput } from '../text/format.ts';
-import { timeZone } from './time-zone.ts';
+// The periods that the statistics can show. They consist of whole days in the chosen time zone.
+import { dateIn, zoneOf } from './time-zone.ts';
 
 export interface Period {
   readonly from: string;
@@ -11,33 +10,77 @@ export interface Period {
   readonly timeZone: string;
 }
 
-export const presets = {
-  '1': 'Today',
-  '2': 'Since yesterday',
-  '7': 'Last 7 days',
-  '30': 'Last 30 days',
-  '90': 'Last 90 days',
-  '365': 'Last 12 months',
-  '730': 'Last 2 years',
-  custom: 'Custom range',
-};
+/** The first and last date. */
+type Days = readonly [from: string, to: string];
 
 const dayMs = 86_400_000;
-const hourlyMaxDays = 7;
+const hourlyMaxDays = 3;
+/** The API's limit. */
+export const periodMaxDays = 1100;
+
+export function addDays(date: string, days: number): string {
+  return new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10);
+}
+
+/** Weeks start on Monday, as in ISO 8601. */
+export function mondayOf(date: string): string {
+  return addDays(date, -((new Date(date).getUTCDay() + 6) % 7));
+}
+
+const firstOf = (date: string): string => `${date.slice(0, 8)}01`;
+const lastDays =
+  (count: number) =>
+  (today: string): Days => [addDays(today, 1 - count), today];
+/** The week or month that ends before the current one starts. */
+const preceding =
+  (startOf: (date: string) => string) =>
+  (today: string): Days => [startOf(addDays(startOf(today), -1)), addDays(startOf(today), -1)];
+
+/** By the value of the route's `days`. */
+export const presets: readonly (readonly [key: string, label: string, daysOf: (today: string) => Days])[] = [
+  ['1', 'Today', lastDays(1)],
+  ['yesterday', 'Yesterday', preceding(String)],
+  ['2', 'Since yesterday', lastDays(2)],
+  ['7', 'Last 7 days', lastDays(7)],
+  ['week', 'This week', (today) => [mondayOf(today), today]],
+  ['last-week', 'Last week', preceding(mondayOf)],
+  ['30', 'Last 30 days', lastDays(30)],
+  ['month', 'This month', (today) => [firstOf(today), today]],
+  ['last-month', 'Last month', preceding(firstOf)],
+  ['90', 'Last 90 days', lastDays(90)],
+  ['365', 'Last 12 months', lastDays(365)],
+  ['730', 'Last 2 years', lastDays(730)],
+  ['custom', 'Custom range', lastDays(30)],
+];
 
 /** Returns the key of the preset that a route selects. */
 export function presetOf(params: URLSearchParams): string {
-  const days = params.get('days') ?? '';
-  return Object.hasOwn(presets, days) ? days : '30';
+  return presets.find(([key]) => params.has('days', key))?.[0] ?? '30';
 }
 
+/** A custom range that is reversed is put in order, and one that is too long keeps its end. */
 export function periodOf(params: URLSearchParams, nowMs: number): Period {
-  const now = new Date(nowMs).toISOString();
-  const today = (timeZone() === 'UTC' ? now : toLocalInput(now)).slice(0, 10);
-  const days = Number(presetOf(params));
-  const date = (name: string): string | undefined => (Number.isNaN(days) && params.get(name)) || undefined;
-  const to = date('to') ?? today;
-  const from = date('from') ?? new Date(Date.parse(today) - ((days || 30) - 1) * dayMs).toISOString().slice(0, 10);
-  const interval = Date.parse(to) - Date.parse(from) < hourlyMaxDays * dayMs ? 'hour' : 'day';
-  return { from, to, interval, timeZone: timeZone() };
+  const [timeZone, preset] = [zoneOf(params), presetOf(params)];
+  const days = presets.find(([key]) => key === preset)?.[2](dateIn(timeZone, nowMs)) ?? [];
+  const given = (name: string): string | undefined => {
+    const text = params.get(name) ?? '';
+    return preset === 'custom' && /^\d{4}-\d\d-\d\d$/.test(text) && Date.parse(text) >= 0 ? text : undefined;
+  };
+  const [first = '', to = ''] = [given('from') ?? days[0], given('to') ?? days[1]].toSorted();
+  const earliest = addDays(to, 1 - periodMaxDays);
+  const from = first < earliest ? earliest : first;
+  return { from, to, interval: addDays(to, -hourlyMaxDays) < from ? 'hour' : 'day', timeZone };
+}
+
+/** Formats the days of a period of the API, whose end is exclusive. */
+export function spanText({ from, to }: Record<'from' | 'to', string>, timeZone = 'UTC'): string {
+  return new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeZone }).formatRange(
+    Date.parse(from),
+    Date.parse(to) - 1,
+  );
+}
+
+/** Returns the whole UTC days that overlap a period of the API. */
+export function utcDaysOf({ from, to }: Record<'from' | 'to', string>): Record<'from' | 'to', string> {
+  return { from: dateIn('UTC', Date.parse(from)), to: addDays(dateIn('UTC', Date.parse(to) - 1), 1) };
 }

@@ -1,58 +1,115 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { Button } from '../ui/button.tsx';
+import { route } from '../state/route.ts';
+import { useStore } from '../state/store.ts';
+import { Icon } from '../ui/icon.tsx';
+import { hrefWith } from './filters.ts';
+import type { FilterName } from './filters.ts';
 
 export interface RankedRow {
+  /** The value of the filter. A remainder has none, and cannot be selected. */
+  readonly value?: string | undefined;
   readonly label: string;
   readonly detail?: string | undefined;
-  /** A route of the console. Referrers are never linked, because visitors choose them. */
-  readonly href?: string;
+  readonly picture?: VNode | undefined;
+  /** The row's own screen. Referrers are never linked, because visitors choose them. */
+  readonly href?: string | undefined;
   readonly clicks: number;
 }
 
-const shownRows = 6;
-
-interface RankingProps {
+export interface Breakdown {
+  readonly title: string;
+  readonly filter: FilterName;
   readonly rows: readonly RankedRow[];
-  /** If set, each row shows its percentage of this number. */
+  /** The rows that complete the total. They are always shown. */
+  readonly remainders?: readonly RankedRow[];
+  /** Set if the rows overlap. By default, percentages refer to the sum of the rows. */
   readonly total?: number;
+  readonly note?: string | undefined;
+  /** Further rows are collapsed. */
+  readonly shownRows?: number;
 }
 
-/** A list of labels with their clicks, as bars relative to the first. */
-export function Ranking({ rows, total }: RankingProps): VNode {
+export function sumOf(rows: readonly { readonly clicks: number }[]): number {
+  return rows.reduce((sum, { clicks }) => sum + clicks, 0);
+}
+
+/** Bars with their clicks. A row sums those that are collapsed, so that the visible figures add up. */
+export function Ranking({ filter, rows, remainders = [], total: overlapping, note, shownRows = 6 }: Breakdown): VNode {
   const [isExpanded, setExpanded] = useState(false);
-  const most = rows[0]?.clicks ?? 0;
-  if (most === 0) return <p class="muted">No clicks.</p>;
+  const total = overlapping ?? sumOf([...rows, ...remainders]);
+  const most = Math.max(1, ...rows.map(({ clicks }) => clicks));
+  const canCollapse = rows.length > shownRows + 1;
+  const collapsed = canCollapse && !isExpanded ? rows.slice(shownRows) : [];
+  const item = (row: RankedRow): VNode => (
+    <Row key={row.value ?? row.label} {...row} filter={filter} total={total} most={most} />
+  );
   return (
     <>
+      {total === 0 && rows.length === 0 && <p class="ranking-empty muted">No clicks</p>}
       <ol class="ranking">
-        {(isExpanded ? rows : rows.slice(0, shownRows)).map(({ label, detail, href, clicks }) => {
-          const text = (
-            <>
-              <bdi>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
-            </>
-          );
-          return (
-            <li key={label} style={{ '--share': `${(100 * clicks) / most}%` }}>
-              <span class="grow truncate" title={label}>
-                {href === undefined ? text : <a href={href}>{text}</a>}
+        {rows.slice(0, rows.length - collapsed.length).map(item)}
+        {canCollapse && (
+          <li key="toggle" class={`remainder ${isExpanded ? 'screen-only' : ''}`}>
+            <button type="button" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+              <span class="grow">
+                {isExpanded ? 'Show fewer' : `${collapsed.length} more`} <Icon name="down" />
               </span>
-              <span>{clicks.toLocaleString('en')}</span>
-              {total !== undefined && <span class="share muted">{percentOf(clicks, total)}</span>}
-            </li>
-          );
-        })}
+              {!isExpanded && overlapping === undefined && <Amount clicks={sumOf(collapsed)} total={total} />}
+            </button>
+          </li>
+        )}
+        {remainders.filter(({ clicks }) => clicks > 0).map(item)}
       </ol>
-      {rows.length > shownRows && (
-        <Button variant="quiet" onClick={() => setExpanded(!isExpanded)}>
-          {isExpanded ? 'Show fewer' : `Show all ${rows.length}`}
-        </Button>
-      )}
+      {note && <small>{note}</small>}
     </>
   );
 }
 
-function percentOf(clicks: number, total: number): string {
-  return clicks * 100 < total ? '<1%' : `${Math.round((100 * clicks) / Math.max(clicks, total))}%`;
+function Row(props: RankedRow & { readonly filter: FilterName; readonly total: number; readonly most: number }): VNode {
+  const { value, label, detail, picture, href, clicks, filter, total, most } = props;
+  const current = useStore(route);
+  const isChosen = value !== undefined && current.params.has(filter, value);
+  const content = (
+    <>
+      {picture}
+      <span class="grow truncate" title={[label, detail].join(' ').trim()}>
+        <bdi>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
+      </span>{' '}
+      <Amount clicks={clicks} total={total} />
+    </>
+  );
+  if (value === undefined)
+    return (
+      <li class="remainder">
+        <div>{content}</div>
+      </li>
+    );
+  return (
+    <li>
+      <a
+        href={hrefWith(current, { [filter]: isChosen ? '' : value })}
+        aria-current={isChosen || undefined}
+        style={{ '--share': `${(100 * clicks) / most}%` }}
+      >
+        {content}
+      </a>
+      {href !== undefined && (
+        <a class="button quiet square" href={href} aria-label={`Open /${value}`} title="Open the link’s page">
+          <Icon name="open" />
+        </a>
+      )}
+    </li>
+  );
+}
+
+function Amount({ clicks, total }: { readonly clicks: number; readonly total: number }): VNode {
+  const percent = (100 * clicks) / Math.max(1, clicks, total);
+  return (
+    <>
+      <span class="amount">{clicks.toLocaleString('en')}</span>{' '}
+      <span class="share muted">{percent > 0 && percent < 1 ? '<1' : Math.round(percent)}%</span>
+    </>
+  );
 }

@@ -1,138 +1,80 @@
 // SPDX-License-Identifier: Apache-2.0
+// The screen that Analytics, a link's page and a shared report have in common.
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
-import { api, download } from '../state/api.ts';
-import { nodeSettings } from '../state/node-settings.ts';
-import { route } from '../state/route.ts';
-import { useStore } from '../state/store.ts';
-import { useQuery } from '../state/use-query.ts';
-import { capitalize, plural } from '../text/format.ts';
-import { Button } from '../ui/button.tsx';
-import { Card } from '../ui/layout.tsx';
+import type { Query } from '../state/use-query.ts';
 import { Empty, Loaded } from '../ui/states.tsx';
+import { BreakdownCards } from './breakdown-cards.tsx';
+import type { BreakdownCard } from './breakdown-cards.tsx';
+import { visitBreakdown } from './breakdowns.tsx';
+import { excludedFrom, Footnotes, Warnings } from './caveats.tsx';
 import { ClickChart } from './click-chart.tsx';
-import { Figures, Footnotes, Warnings } from './figures.tsx';
-import { PeriodPicker } from './period-picker.tsx';
-import { periodOf } from './periods.ts';
-import { Ranking } from './ranking.tsx';
-import { withKnownZone } from './time-zone.ts';
+import { Figures } from './figures.tsx';
+import { FilterChips } from './filter-chips.tsx';
+import type { Chosen } from './filters.ts';
+import { PeriodPicker, ZonePicker } from './period-picker.tsx';
 
 /** The tag of the links that `shortlink dev --demo` creates. */
 export const sampleTag = 'sample-data';
 
-const topLinks = 20;
-const regions = new Intl.DisplayNames('en', { type: 'region' });
+/** The most that the API lists. */
+export const topLinksMax = 100;
 
-const breakdowns = [
-  ['Referrers', 'referrers', referrerLabel],
-  ['Countries', 'countries', (name) => (name === 'unknown' ? 'Unknown' : (regions.of(name) ?? name))],
-  ['Devices', 'devices', (name) => (name === 'tv' ? 'TV' : capitalize(name))],
-  ['Browsers', 'browsers', capitalize],
-] as const satisfies readonly (readonly [string, keyof Api.ClickStats, (name: string) => string])[];
-
-export function referrerLabel(name: string): string {
-  return name === 'direct' || name === 'other' ? capitalize(name) : name;
-}
-
-/** Selects links. Without any field, the statistics cover all links that the user can see. */
-export type Scope = Partial<Record<'code' | 'tag' | 'creatorId' | 'domain', string>>;
-
-interface StatisticsProps extends Readonly<Scope> {
-  /** Set if all selected links have one owner, so that a transfer can change them. */
-  readonly isOwned?: boolean;
+interface StatisticsProps {
+  readonly query: Query<Api.ClickStats>;
+  readonly chosen: Chosen;
   /** Shown beside the period. */
-  readonly filters?: ComponentChildren;
-  /** Shown between the chart and the breakdowns. */
-  readonly children?: (stats: Api.ClickStats) => ComponentChildren;
+  readonly selectors?: ComponentChildren;
+  readonly actions: ComponentChildren;
+  readonly cardsOf: (stats: Api.ClickStats) => readonly BreakdownCard[];
 }
 
-/** The chart and breakdowns of clicks. */
-export function Statistics({ isOwned = false, filters, children, ...scope }: StatisticsProps): VNode {
-  const period = periodOf(useStore(route).params, Date.now());
-  const parameters = { ...period, ...scope, includePrevious: true, ...(scope.code === undefined && { top: topLinks }) };
-  const search = new URLSearchParams(Object.entries(parameters).map(([name, value]) => [name, String(value)]));
-  const query = useQuery(String(search), async (options) => {
-    const load = async (currentLinks?: true) =>
-      withKnownZone(async (timeZone) => api.getClicks({ ...parameters, timeZone, currentLinks }, options));
-    if (!isOwned || (scope.tag ?? scope.domain) !== undefined) return load();
-    // The figures agree with the top links only if both cover the owner's current links. The owner's own series is the
-    // fallback if there are too many of them, or search is unavailable.
-    const current = await load(true).catch(() => undefined);
-    return current?.caveats?.includes('linksOmitted') === false ? current : load();
-  });
-  // Only statistics that are summed from links have UTM breakdowns.
-  const isOfLinks = (scope.code ?? scope.tag ?? scope.domain ?? query.data?.utmSources) !== undefined;
-  const csvSearch = `${search}${isOwned && isOfLinks ? '&currentLinks=true' : ''}`;
+export function Statistics({ query, chosen, selectors, actions, cardsOf }: StatisticsProps): VNode {
   return (
     <>
       <div class="click-toolbar">
         <PeriodPicker />
-        {filters}
-        <Button
-          icon="download"
-          label="Download CSV"
-          onClick={async () => download(`api/v1/clicks?${csvSearch}&format=csv`)}
-        >
-          CSV
-        </Button>
+        {selectors}
+        <div class="actions">{actions}</div>
       </div>
+      <FilterChips chosen={chosen} />
       <Loaded query={query} subject="the statistics">
         {(stats) => (
-          <>
+          <div class="statistics stack" aria-busy={query.isLoading}>
             <Warnings stats={stats} />
-            <section class="card stack" aria-label="Clicks" aria-busy={query.isLoading}>
-              {stats.total + stats.bots + stats.previews === 0 ? (
-                <Empty icon="chart" title="No clicks yet">
-                  Share {scope.code === undefined ? 'a short link' : 'this link'} or its QR code. Clicks appear here
-                  within seconds.
-                </Empty>
-              ) : (
-                <Summary stats={stats} hasImports={isOfLinks} />
-              )}
-            </section>
-            {children?.(stats)}
-            {stats.period.clicks > 0 && <Breakdowns stats={stats} />}
-          </>
+            {stats.total + stats.bots + stats.previews === 0 && !stats.coverage?.deleted ? (
+              <Empty icon="chart" title="No clicks yet">
+                Clicks appear here within seconds of a visit to a short URL or a scan of its QR code.
+              </Empty>
+            ) : (
+              <Summary stats={stats} />
+            )}
+            {stats.period.clicks > 0 && <BreakdownCards cards={cardsOf(stats)} />}
+          </div>
         )}
       </Loaded>
     </>
   );
 }
 
-function Summary({ stats, hasImports }: { readonly stats: Api.ClickStats; readonly hasImports: boolean }): VNode {
+function Summary({ stats }: { readonly stats: Api.ClickStats }): VNode {
   return (
-    <>
-      <Figures stats={stats} hasImports={hasImports} />
+    <section class="card click-summary" aria-label="Clicks">
+      <Figures stats={stats} />
       <ClickChart series={[{ stats }]} />
-      <div>
-        <small>
-          Not counted as clicks: {plural(stats.period.bots, 'bot visit')} and{' '}
-          {plural(stats.period.previews, 'link preview')}.
-        </small>
-        <Footnotes stats={stats} />
-      </div>
-    </>
+      <footer>
+        <Footnotes excluded={excludedFrom(stats)} caveats={stats.caveats ?? []} />
+        <ZonePicker zone={stats.period.timeZone} />
+      </footer>
+    </section>
   );
 }
 
-function Breakdowns({ stats }: { readonly stats: Api.ClickStats }): VNode {
-  return (
-    <div class="rankings">
-      {breakdowns.map(([title, field, labelOf]) => (
-        <Card key={field} title={title}>
-          <Ranking
-            rows={stats[field].map(({ name, clicks }) => ({ label: labelOf(name), clicks }))}
-            total={stats[field].reduce((sum, { clicks }) => sum + clicks, 0)}
-          />
-          {field === 'countries' &&
-            !nodeSettings.hasCountryDatabase &&
-            stats.countries.some(({ name }) => name === 'unknown') && (
-              <small>
-                Countries need a database. An administrator can set it with <code>redirect.countryFile</code>.
-              </small>
-            )}
-        </Card>
-      ))}
-    </div>
-  );
+/** Returns three cards, or four to fill a grid that has no card of links. */
+export function visitCards(stats: Api.ClickStats, count: 3 | 4): readonly BreakdownCard[] {
+  const technology =
+    count === 3 ? ([['device', 'browser', 'os']] as const) : ([['device', 'os'], ['browser']] as const);
+  return ([['source', 'referrer'], ['country'], ...technology] as const).map((names) => ({
+    breakdowns: names.map((name) => visitBreakdown(stats, name)),
+  }));
 }

@@ -1,25 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ShortlinkError } from '@shortlink/client';
 import { expect, it, vi } from 'vitest';
+import { periodOf } from './periods.ts';
+import { withKnownZone, zoneOf } from './time-zone.ts';
 
-it('statistics switch to UTC once the node rejects the time zone of the browser', async () => {
-  const system = Intl.DateTimeFormat().resolvedOptions();
-  vi.spyOn(Intl.DateTimeFormat.prototype, 'resolvedOptions').mockReturnValue({ ...system, timeZone: 'Etc/Unknown' });
-  const { withKnownZone } = await import('./time-zone.ts');
-  const { periodOf } = await import('./periods.ts');
-  const { pointLabel } = await import('./chart-points.ts');
+const system = Intl.DateTimeFormat().resolvedOptions();
+const today = new URLSearchParams('days=1');
+
+function reportZone(timeZone: string | undefined): void {
+  vi.spyOn(Intl.DateTimeFormat.prototype, 'resolvedOptions').mockReturnValue({
+    ...system,
+    timeZone: timeZone as string,
+  });
+}
+
+it.each(['Etc/Unknown', undefined])('statistics use UTC if the browser reports the time zone %s', (zone) => {
+  reportZone(zone);
+  expect(zoneOf(today)).toBe('UTC');
+  expect(zoneOf(new URLSearchParams('tz=Asia/Tokyo'))).toBe('Asia/Tokyo');
+});
+
+it('statistics switch to UTC days once the node rejects the time zone of the browser', async () => {
+  reportZone('Asia/Tokyo');
   const invalid = (field: string): Error =>
     new ShortlinkError('invalid', { status: 422, kind: 'invalid', field, isRetryable: false });
-  await expect(withKnownZone(async () => Promise.reject(invalid('from')))).rejects.toThrow('invalid');
+  await expect(withKnownZone(today, async () => Promise.reject(invalid('from')))).rejects.toThrow('invalid');
   const requested: string[] = [];
-  const request = async (zone: string): Promise<void> => {
-    requested.push(zone);
-    if (zone !== 'UTC') throw invalid('timeZone');
+  const request = async (): Promise<void> => {
+    const { to, timeZone } = periodOf(today, Date.parse('2030-01-31T23:30:00Z'));
+    requested.push(`${to} ${timeZone}`);
+    if (timeZone !== 'UTC') throw invalid('timeZone');
   };
-  await withKnownZone(request);
-  await withKnownZone(request);
-  expect(requested).toEqual(['Etc/Unknown', 'UTC', 'UTC']);
-  const lateMs = Date.parse('2030-01-31T23:30:00Z');
-  expect(periodOf(new URLSearchParams('days=1'), lateMs)).toMatchObject({ to: '2030-01-31', timeZone: 'UTC' });
-  expect(pointLabel('2030-01-31T23:00:00Z', 'hour')).toBe('Jan 31, 23:00');
+  await withKnownZone(today, request);
+  await withKnownZone(today, request);
+  expect(requested).toEqual(['2030-02-01 Asia/Tokyo', '2030-01-31 UTC', '2030-01-31 UTC']);
 });

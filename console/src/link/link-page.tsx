@@ -3,7 +3,8 @@ import type { VNode } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
-import { sampleTag, Statistics } from '../clicks/statistics.tsx';
+import { LinkStatistics } from '../clicks/link-statistics.tsx';
+import { sampleTag } from '../clicks/statistics.tsx';
 import { listHref } from '../state/list-place.ts';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
@@ -99,7 +100,7 @@ function Analytics({ link, removal }: LinkState): VNode {
       {link.tags?.includes(sampleTag) && (
         <Notice tone="warn">This is a sample link. Its past clicks are invented.</Notice>
       )}
-      <Statistics code={link.code} />
+      <LinkStatistics link={link} canShare={mayEdit(link)} />
     </>
   );
 }

@@ -96,7 +96,8 @@ function ChangeDialog({ tag, count, isRemoval, onClose }: Change & { readonly on
         />
       )}
       <p class="muted">
-        This changes the tags of {plural(count, 'link')}, including expired ones. Deleted links keep theirs.
+        This changes the tags of {plural(count, 'link')}, including expired ones. Deleted links keep theirs. Shared
+        reports of “{tag}” become empty.
       </p>
     </Dialog>
   );

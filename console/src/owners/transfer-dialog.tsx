@@ -39,7 +39,8 @@ export function TransferDialog({ links, onStart, onClose }: TransferDialogProps)
   return (
     <Dialog title={`Transfer ${subject}`} action={{ label: 'Transfer', run }} onClose={onClose}>
       <p class="muted">
-        Short URLs, clicks and history stay the same.{!isEditor && ' You can choose yourself or one of your teams.'}
+        Short URLs and history stay the same. Past clicks move to the new owner’s analytics, and leave the reports that
+        the current owner has shared.{!isEditor && ' You can choose yourself or one of your teams.'}
       </p>
       <OwnerPicker label="New owner" owners={owners} allowsOther={isEditor} value={to} onChange={setTo} />
     </Dialog>

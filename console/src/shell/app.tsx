@@ -1,16 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
+import { route } from '../state/route.ts';
 import { loadSession, session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { errorText } from '../text/error-text.ts';
 import { Button } from '../ui/button.tsx';
 import { Empty, Skeleton } from '../ui/states.tsx';
+import { SharedPage } from './shared-page.tsx';
 import { Shell } from './shell.tsx';
 import { SignIn } from './sign-in.tsx';
 
-/** Shows the sign-in page or the console. After a session expires, the console stays mounted to keep unsaved input. */
 export function App(): VNode {
+  const token = /^\/shared\/([^/]*)/.exec(useStore(route).path)?.[1];
+  return token === undefined ? <Console /> : <SharedPage key={token} token={token} />;
+}
+
+/** Shows the sign-in page or the console. After a session expires, the console stays mounted to keep unsaved input. */
+function Console(): VNode {
   const { status, user, error } = useStore(session);
+  useLayoutEffect(() => void loadSession(), []);
   return (
     <>
       {status !== 'signedIn' && (

@@ -25,8 +25,15 @@ document.addEventListener('visibilitychange', () => {
   if (!document.hidden) refreshQueries();
 });
 
-/** Loads data when `key` changes, after every action, and periodically while the tab is visible. */
-export function useQuery<T>(key: string, load: (options: { signal: AbortSignal }) => Promise<T>): Query<T> {
+/**
+ * Loads data when `key` changes, after every action, and periodically while the tab is visible. A public query needs no
+ * session, and is repeated rarely, because all of its readers share one rate limit.
+ */
+export function useQuery<T>(
+  key: string,
+  load: (options: { signal: AbortSignal }) => Promise<T>,
+  { isPublic = false } = {},
+): Query<T> {
   const [result, setResult] = useState<{ key?: string; data?: T | undefined; error?: unknown }>({});
   const refresh = useStore(refreshes);
   const { status } = useStore(session);
@@ -47,11 +54,11 @@ export function useQuery<T>(key: string, load: (options: { signal: AbortSignal }
         detectSignOut(error);
         setResult((last) => ({ key, error, data: last.key === key ? last.data : undefined }));
       }
-      if (!document.hidden) timer = setTimeout(() => void poll(), delayMs);
+      if (!document.hidden) timer = setTimeout(() => void poll(), isPublic ? pollMaxMs : delayMs);
     };
     // A retry shows the loading state again.
     setResult((last) => (last.data === undefined ? {} : last));
-    if (status === 'signedIn') void poll();
+    if (isPublic || status === 'signedIn') void poll();
     return () => {
       controller.abort();
       clearTimeout(timer);

@@ -24,6 +24,13 @@ export const demoTeams = [
   { name: 'sample-product', members: [jonas, mei] },
 ] as const;
 
+const campaigns: Readonly<Record<string, string>> = {
+  launch: '?utm_source=linkedin&utm_medium=social&utm_campaign=launch',
+  newsletter: '?utm_source=newsletter&utm_medium=email&utm_campaign=launch',
+  jobs: '?utm_source=linkedin&utm_medium=social&utm_campaign=hiring',
+  meetup: '?utm_source=poster&utm_medium=print&utm_campaign=community',
+};
+
 export const demoLinks: readonly DemoLink[] = (
   [
     ['launch', 'Product launch', 'marketing', 42, 9, 'team:sample-marketing'],
@@ -36,7 +43,7 @@ export const demoLinks: readonly DemoLink[] = (
 ).map(([name, title, tag, perDay, peakDaysAgo, creatorId]) => ({
   link: {
     code: `demo-${name}`,
-    url: `https://example.com/${name}`,
+    url: `https://example.com/${name}${campaigns[name] ?? ''}`,
     creatorId,
     title: `Sample: ${title}`,
     tags: [demoTag, tag],
@@ -54,6 +61,7 @@ const userAgents: Weighted<string> = [
   [`Mozilla/5.0 (Windows NT 10.0; Win64; x64) ${blink} Safari/537.36`, 28],
   [`Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) ${webKit} Mobile/15E148 Safari/604.1`, 22],
   [`Mozilla/5.0 (Linux; Android 10; K) ${blink} Mobile Safari/537.36`, 18],
+  [`Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) ${webKit} Safari/605.1.15`, 11],
   ['Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0', 9],
   [`Mozilla/5.0 (Windows NT 10.0; Win64; x64) ${blink} Safari/537.36 Edg/140.0.0.0`, 6],
   [`Mozilla/5.0 (iPad; CPU OS 18_0 like Mac OS X) ${webKit} Mobile/15E148 Safari/604.1`, 5],
@@ -73,9 +81,16 @@ const countries: Weighted<string> = Object.entries({
 });
 const referrers: Weighted<string> = [
   ['', 34],
-  ...Object.entries({ social: 24, search: 18, news: 12, mail: 8, blog: 4 }).map(
-    ([site, weight]) => [`https://${site}.example/`, weight] as const,
-  ),
+  ...Object.entries({
+    'linkedin.com': 18,
+    'google.com': 15,
+    'facebook.com': 7,
+    'l.facebook.com': 4,
+    'mail.google.com': 8,
+    't.co': 6,
+    'news.example': 5,
+    'blog.example': 3,
+  }).map(([host, weight]) => [`https://${host}/`, weight] as const),
 ];
 /** Traffic peaks in the afternoon. */
 const hours: Weighted<number> = Array.from({ length: 24 }, (_, hour) => [

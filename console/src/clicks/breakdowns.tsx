@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds the breakdowns of the statistics. Each adds up to the period's clicks, or has a note that says why not.
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { nodeSettings } from '../state/node-settings.ts';
+import { session } from '../state/session.ts';
+import { plural } from '../text/format.ts';
+import { filters } from './filters.ts';
+import type { Chosen, FilterName } from './filters.ts';
+import { withPeriod } from './period-picker.tsx';
+import { spanText, utcDaysOf } from './periods.ts';
+import { flagFile, iconFile } from './pictures.ts';
+import { sumOf } from './ranking.tsx';
+import type { Breakdown, RankedRow } from './ranking.tsx';
+
+type Stats = Api.ClickStats;
+
+const visitFields = {
+  source: ['Sources', 'sources', 'referrer'],
+  referrer: ['Referrers', 'referrers', 'referrer'],
+  country: ['Countries', 'countries'],
+  device: ['Devices', 'devices'],
+  browser: ['Browsers', 'browsers', 'browser'],
+  os: ['Systems', 'operatingSystems', 'os'],
+} as const satisfies Partial<Record<FilterName, readonly [title: string, field: keyof Stats, detail?: string]>>;
+
+export function visitBreakdown(stats: Stats, filter: keyof typeof visitFields): Breakdown {
+  const [title, field, detail] = visitFields[filter];
+  const all = (stats[field] ?? []).map(({ name, clicks }) => ({
+    // Other is everything that is not listed, which no filter selects.
+    value: name === 'other' ? undefined : name,
+    label: filters[filter].labelOf(name),
+    picture: <Picture filter={filter} name={name} />,
+    clicks,
+  }));
+  const lacking = stats.omitted?.find(({ name }) => name === detail)?.clicks;
+  const notes = [
+    intervalNote(stats, sumOf(all)),
+    lacking && `This detail was not recorded for ${plural(lacking, 'click')}.`,
+    filter === 'country' &&
+      session.value.user !== undefined &&
+      !nodeSettings.hasCountryDatabase &&
+      all.some(({ value }) => value === 'unknown') &&
+      'Countries need a database. An administrator can set it with redirect.countryFile.',
+  ];
+  const { rows = [], remainders = [] } = Object.groupBy(all, ({ value }) => (value ? 'rows' : 'remainders'));
+  return { title, filter, rows, remainders, note: notes.filter(Boolean).join(' ') };
+}
+
+function intervalNote({ period }: Stats, clicks: number): string | undefined {
+  if (clicks === period.clicks) return undefined;
+  return `Covers ${plural(clicks, 'click')} in ${spanText(utcDaysOf(period))}, UTC.`;
+}
+
+function Picture({ filter, name }: { readonly filter: FilterName; readonly name: string }): VNode {
+  if (filter !== 'country' || name === 'unknown') return <img class="row-icon" src={iconFile(name)} alt="" />;
+  // A database may have codes without a flag.
+  const hide = ({ currentTarget }: { currentTarget: HTMLElement }): void => void (currentTarget.style.opacity = '0');
+  return <img class="row-flag" src={flagFile(name)} alt="" onError={hide} />;
+}
+
+/** The clicks of the period that no current link accounts for. The figures of all links, or of an owner, keep them. */
+function unlinked({ period, coverage }: Stats): RankedRow {
+  const label = coverage?.complete === true ? 'Deleted or transferred links' : 'Deleted or unranked links';
+  return { label, clicks: period.clicks - (coverage?.linkClicks ?? period.clicks) };
+}
+
+export function linkBreakdown(stats: Stats, canOpen: boolean): Breakdown {
+  const { topLinks = [], period, coverage, caveats } = stats;
+  const rows = topLinks.map(({ code, title, clicks }) => ({
+    value: code,
+    label: title ?? `/${code}`,
+    detail: title && `/${code}`,
+    href: canOpen ? withPeriod(`/links/${code}`) : undefined,
+    clicks,
+  }));
+  const linkClicks = coverage?.linkClicks ?? period.clicks;
+  const gained = linkClicks - period.clicks;
+  const notes = [
+    gained > 0 && `These links have ${plural(gained, 'click')} more than the total, from before they were transferred.`,
+    caveats?.includes('topLinksIncomplete') && 'Not all links could be examined, so one may be missing.',
+  ];
+  const remainders = [{ label: 'Other links', clicks: Math.max(0, linkClicks - sumOf(rows)) }, unlinked(stats)];
+  const positive = remainders.filter(({ clicks }) => clicks > 0);
+  return { title: 'Links', filter: 'link', rows, remainders: positive, note: notes.filter(Boolean).join(' ') };
+}
+
+/** Filters of links replace each other, so only a row that would keep its number can be selected. */
+export function tagBreakdown({ topTags = [], period, coverage }: Stats, { link, tag }: Chosen): Breakdown {
+  return {
+    title: 'Tags',
+    filter: 'tag',
+    rows: topTags.map(({ name, clicks }) => ({
+      value: link === undefined && (tag ?? name) === name ? name : undefined,
+      label: name,
+      clicks,
+    })),
+    total: Math.max(period.clicks, coverage?.linkClicks ?? 0),
+    note:
+      topTags.length === 0
+        ? 'No clicked link has a tag.'
+        : 'A link counts towards each of its tags, so tags do not add up to the total.',
+  };
+}
+
+/** Returns none if no link has a UTM value. */
+export function utmBreakdowns(stats: Stats): readonly Breakdown[] {
+  const all = (['utmSource', 'utmMedium', 'utmCampaign'] as const).map((filter) => {
+    const { title, labelOf } = filters[filter];
+    const rows = (stats[`${filter}s`] ?? []).map(({ name, clicks }) => ({ value: name, label: labelOf(name), clicks }));
+    const remainders = [{ ...unlinked(stats), label: 'Other links' }].filter(({ clicks }) => clicks > 0);
+    return { title, filter, rows, remainders };
+  });
+  return all.some(({ rows }) => rows.some(({ value }) => value !== 'none')) ? all : [];
+}
+
+/** Lists every current destination, also without clicks, and the former ones that had clicks. */
+export function destinationBreakdown(stats: Stats, { url, rules = [] }: Api.Link): Breakdown {
+  const { labelOf } = filters.rule;
+  const shares = stats.rules ?? [];
+  const row = (value: string, label: string, detail?: string): RankedRow => ({
+    value,
+    label,
+    detail,
+    clicks: shares.find(({ name }) => name === value)?.clicks ?? 0,
+  });
+  // Rules with the same destination are counted together.
+  const byUrl = Map.groupBy(rules.entries(), ([, rule]) => rule.url);
+  const current = [...byUrl].map(([destination, same]) => {
+    const names = same.map(([i, { percent }]) => `Rule ${i + 1}${percent === undefined ? '' : `, ${percent}% split`}`);
+    return row(destination, names.join('; '), labelOf(destination));
+  });
+  const former = shares
+    .filter(({ name }) => name !== 'none' && name !== 'other' && !byUrl.has(name))
+    .map(({ name }) => row(name, 'Former rule', URL.canParse(name) ? labelOf(name) : undefined));
+  return {
+    title: 'Destinations',
+    filter: 'rule',
+    rows: [...current, row('none', 'Default', labelOf(url)), ...former],
+    remainders: [{ ...row('other', labelOf('other')), value: undefined }],
+    note: intervalNote(stats, sumOf(shares)),
+  };
+}

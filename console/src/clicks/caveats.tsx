@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says what the figures on a screen leave out.
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { setParam } from '../state/route.ts';
+import { plural } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Notice } from '../ui/states.tsx';
+
+interface Props {
+  readonly stats: Api.ClickStats;
+}
+
+type Caveat = NonNullable<Api.ClickStats['caveats']>[number];
+
+const footnotes: Readonly<Partial<Record<Caveat, string>>> = {
+  roundedOffset: 'Older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight.',
+  retention: 'The oldest days of this period are no longer kept.',
+};
+
+function countOf({ links, complete }: Api.ExcludedLinks, noun: string): string {
+  return `${complete ? '' : 'at least '}${plural(links, noun)}`;
+}
+
+/** Lists the visits that the figures do not count as clicks. */
+export function excludedFrom({
+  period,
+  coverage: { deleted } = { basis: 'links' },
+}: Api.ClickStats): readonly string[] {
+  const visits = [plural(period.bots, 'bot visit'), plural(period.previews, 'link preview')];
+  if (!deleted?.links) return deleted ? [...visits, 'deleted links'] : visits;
+  const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${deleted.total.toLocaleString('en')} in all`;
+  return [...visits, `${countOf(deleted, 'deleted link')} (${clicks})`];
+}
+
+export function Footnotes(props: { readonly excluded: readonly string[]; readonly caveats: readonly Caveat[] }): VNode {
+  return (
+    <small class="grow">
+      Not included: {new Intl.ListFormat('en-GB').format(props.excluded)}.{' '}
+      {props.caveats.map((one) => footnotes[one]).join(' ')}
+    </small>
+  );
+}
+
+export function Warnings({ stats: { counting, partial, coverage, caveats = [] } }: Props): VNode {
+  const { overLimit } = coverage ?? {};
+  return (
+    <>
+      {!counting && (
+        <Notice tone="warn">
+          Click counting is off. An administrator can turn it on with the <code>clicks.enabled</code> option.
+        </Notice>
+      )}
+      {partial && <Notice tone="warn">Part of the cluster is unavailable, so recent clicks may be missing.</Notice>}
+      {caveats.includes('linksOmitted') && (
+        <Notice tone="warn">
+          {overLimit?.links
+            ? `These figures leave out ${countOf(overLimit, 'matching link')} with ${plural(overLimit.total, 'click')} of all time. The CSV of links has all of them.`
+            : 'These figures may leave out links, because too many match or the search index is incomplete.'}
+        </Notice>
+      )}
+      {caveats.includes('utcBreakdowns') && (
+        <Notice tone="warn" action={<Button onClick={() => setParam('tz', 'UTC')}>Show in UTC</Button>}>
+          Older QR scans, bot visits and breakdowns are stored per UTC day, so they include clicks outside this period.
+          In UTC, all figures agree.
+        </Notice>
+      )}
+      {caveats.includes('filterIncomplete') && (
+        <Notice tone="warn">These figures leave out the clicks that were recorded without the filtered detail.</Notice>
+      )}
+    </>
+  );
+}

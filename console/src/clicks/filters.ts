@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// The filters of the statistics. Each is a parameter of the route, so a view can be bookmarked, and Back undoes a step.
+import { capitalize } from '../text/format.ts';
+import { readableUrl } from '../text/readable-url.ts';
+
+interface Filter {
+  readonly title: string;
+  readonly labelOf: (value: string) => string;
+}
+
+const regions = new Intl.DisplayNames('en', { type: 'region' });
+const spellings = new Map(Object.entries({ ios: 'iOS', macos: 'macOS', tv: 'TV' }));
+
+const spelled = (name: string): string => spellings.get(name) ?? capitalize(name);
+const utmLabel = (value: string): string => (value === 'none' ? 'Not set' : value);
+
+export function sourceLabel(name: string): string {
+  return name === 'direct' || name === 'other' ? capitalize(name) : name;
+}
+
+function countryLabel(code: string): string {
+  return /^[a-z]{2}$/i.test(code) ? (regions.of(code.toUpperCase()) ?? code) : capitalize(code);
+}
+
+function ruleLabel(name: string): string {
+  if (name === 'none') return 'Default destination';
+  if (name === 'other') return 'Not recorded';
+  return /^rule-[0-9a-f]{8}$/.test(name) ? 'Former rule' : readableUrl(name).replace(/^https?:\/\//, '');
+}
+
+export const filters = {
+  link: { title: 'Link', labelOf: (code) => `/${code}` },
+  tag: { title: 'Tag', labelOf: String },
+  creator: { title: 'Owner', labelOf: String },
+  domain: { title: 'Domain', labelOf: String },
+  utmSource: { title: 'UTM source', labelOf: utmLabel },
+  utmMedium: { title: 'UTM medium', labelOf: utmLabel },
+  utmCampaign: { title: 'UTM campaign', labelOf: utmLabel },
+  source: { title: 'Source', labelOf: sourceLabel },
+  referrer: { title: 'Referrer', labelOf: sourceLabel },
+  country: { title: 'Country', labelOf: countryLabel },
+  device: { title: 'Device', labelOf: spelled },
+  os: { title: 'System', labelOf: spelled },
+  browser: { title: 'Browser', labelOf: capitalize },
+  rule: { title: 'Destination', labelOf: ruleLabel },
+  scan: { title: 'QR scans', labelOf: (value) => (value === 'true' ? 'Only' : 'Excluded') },
+} as const satisfies Record<string, Filter>;
+
+export type FilterName = keyof typeof filters;
+export type Chosen = Readonly<Partial<Record<FilterName, string>>>;
+
+export const visitFilters = ['source', 'referrer', 'country', 'device', 'os', 'browser', 'scan'] as const;
+export const utmFilters = ['utmSource', 'utmMedium', 'utmCampaign'] as const;
+/** The API accepts either these or a link. */
+const linkSelectors: readonly FilterName[] = ['tag', 'creator', 'domain', ...utmFilters];
+
+/** Returns those of a screen's filters that the route sets. */
+export function chosenIn(params: URLSearchParams, names: readonly FilterName[]): Chosen {
+  const hasLink = names.includes('link') && Boolean(params.get('link'));
+  const applicable = names.filter((name) => params.get(name) && !(hasLink && linkSelectors.includes(name)));
+  return Object.fromEntries(applicable.map((name) => [name, params.get(name)]));
+}
+
+/** Returns the parameters of the API. Nodes of earlier releases reject unknown ones, so unset filters yield none. */
+export function queryOf({
+  link,
+  creator,
+  scan,
+  source,
+  referrer,
+  country,
+  device,
+  os,
+  browser,
+  rule,
+  ...rest
+}: Chosen) {
+  const list = (value: string | undefined): string[] | undefined => (value === undefined ? undefined : [value]);
+  return {
+    ...rest,
+    codes: list(link),
+    creatorId: creator,
+    scan: scan === undefined ? undefined : scan === 'true',
+    source: list(source),
+    referrer: list(referrer),
+    country: list(country),
+    device: list(device),
+    os: list(os),
+    browser: list(browser),
+    rule: list(rule),
+  };
+}
+
+/** Returns the address of a route with some filters changed. An empty value removes a filter. */
+export function hrefWith(
+  { path, params: current }: { readonly path: string; readonly params: URLSearchParams },
+  changes: Chosen,
+): string {
+  const params = new URLSearchParams(current);
+  if (changes.link) for (const name of linkSelectors) params.delete(name);
+  if (linkSelectors.some((name) => changes[name])) params.delete('link');
+  for (const [name, value] of Object.entries(changes))
+    if (value === '') params.delete(name);
+    else params.set(name, value);
+  return params.size === 0 ? `#${path}` : `#${path}?${params}`;
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
+import type { VNode } from 'preact';
+import { api } from '../state/api.ts';
+import { route } from '../state/route.ts';
+import { useStore } from '../state/store.ts';
+import { destinationBreakdown } from './breakdowns.tsx';
+import { ExportMenu } from './export-menu.tsx';
+import { chosenIn, queryOf, visitFilters } from './filters.ts';
+import { ShareButton } from './share-dialog.tsx';
+import { Statistics, visitCards } from './statistics.tsx';
+import { useClicks } from './use-clicks.ts';
+
+/** The statistics of one link, with its clicks per destination if it has or had rules. */
+export function LinkStatistics({ link, canShare }: { readonly link: Api.Link; readonly canShare: boolean }): VNode {
+  const chosen = chosenIn(useStore(route).params, [...visitFilters, 'rule']);
+  const selection = { ...queryOf(chosen), code: link.code };
+  const query = useClicks(selection, async (period, options) => api.getClicks({ ...period, ...selection }, options));
+  return (
+    <Statistics
+      query={query}
+      chosen={chosen}
+      actions={
+        <>
+          {canShare && <ShareButton subject={{ code: link.code }} />}
+          <ExportMenu selection={selection} />
+        </>
+      }
+      cardsOf={(stats) => {
+        const destinations = destinationBreakdown(stats, link);
+        return [
+          { breakdowns: destinations.rows.length > 1 ? [destinations] : [], isWide: true },
+          ...visitCards(stats, 4),
+        ];
+      }}
+    />
+  );
+}

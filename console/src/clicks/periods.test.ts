@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, test } from 'vitest';
+import { periodOf } from './periods.ts';
+
+/** Sunday evening in Los Angeles, and Monday in Berlin. */
+const nowMs = Date.parse('2030-04-01T03:00:00Z');
+
+test.each([
+  ['days=yesterday&tz=America/Los_Angeles', '2030-03-30', '2030-03-30', 'hour'],
+  ['days=week&tz=America/Los_Angeles', '2030-03-25', '2030-03-31', 'day'],
+  ['days=week&tz=Europe/Berlin', '2030-04-01', '2030-04-01', 'hour'],
+  ['days=last-week&tz=Europe/Berlin', '2030-03-25', '2030-03-31', 'day'],
+  ['days=last-month&tz=America/Los_Angeles', '2030-02-01', '2030-02-28', 'day'],
+  ['days=last-month&tz=Europe/Berlin', '2030-03-01', '2030-03-31', 'day'],
+  ['days=custom&from=2030-03-09&to=2030-03-02&tz=UTC', '2030-03-02', '2030-03-09', 'day'],
+  ['days=custom&from=2020-01-01&to=2030-01-04&tz=UTC', '2027-01-01', '2030-01-04', 'day'],
+  ['days=custom&from=soon&to=2030-13-45&tz=Mars/Olympus', '2030-03-03', '2030-04-01', 'day'],
+])('%s selects %s to %s by %s', (query, from, to, interval) => {
+  expect(periodOf(new URLSearchParams(query), nowMs)).toMatchObject({ from, to, interval });
+});
