@@ -12,7 +12,6 @@ import { foldPartition } from '../../src/services/clicks/fold-partition.ts';
 import { currentMap, shardOfKey } from '../../src/services/shared/find-shard.ts';
 import { linkSeries } from '../../src/services/shared/link-series.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
-import { noMetrics } from '../../src/telemetry/sink.ts';
 import { ClickLedger } from '../checkers/click-ledger.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
@@ -114,7 +113,7 @@ export class ClickUsers {
     const { violations } = this.#options;
     let process = this.#processes.find((one) => one.gateway === gateway);
     if (process === undefined) {
-      const tools = { ...gateway.tools, ...times, metrics: noMetrics };
+      const tools = { ...gateway.tools, ...times, metrics: { add() {}, set() {} } };
       const onError = (error: unknown): void => violations.add('responses', `a fold failed: ${String(error)}`);
       const [recorder, folder] = [new ClickRecorder(tools), new ClickFolder({ ...tools, onError })];
       this.#processes.push((process = { gateway, recorder, folder }));
