@@ -7,7 +7,7 @@ import { MemoryChunkFiles } from './memory-chunk-files.ts';
 
 describeChunkFiles('MemoryChunkFiles', () => {
   const files = new MemoryChunkFiles();
-  return { open: async () => files, crash: async () => files, dispose: async () => {} };
+  return { open: async () => files, crash: async () => files, blocking: files.blocking, dispose: async () => {} };
 });
 
 it('reports a full disk', async () => {

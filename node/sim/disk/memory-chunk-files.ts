@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { ChunkDiskFullError } from '../../src/ports/chunk-files.ts';
-import type { ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
+import type { BlockingChunkReader, ChunkFile, ChunkFileWriter, ChunkFiles } from '../../src/ports/chunk-files.ts';
 
 /**
  * Keeps a node's copies of chunks in memory, and simulates a full disk and bit rot. Complete copies survive a process
@@ -11,6 +11,13 @@ export class MemoryChunkFiles implements ChunkFiles {
   readonly files = new Map<string, Uint8Array>();
   /** The maximum total size of the copies. */
   maxBytes = Number.POSITIVE_INFINITY;
+  readonly blocking: BlockingChunkReader = {
+    read: (name, offset, length) => {
+      const bytes = this.files.get(name);
+      return bytes && rangeOf(bytes, offset, length);
+    },
+    closeFiles: () => {},
+  };
 
   async list(): Promise<readonly ChunkFile[]> {
     return [...this.files].map(([name, { length: sizeBytes }]) => ({ name, sizeBytes }));
@@ -36,8 +43,7 @@ export class MemoryChunkFiles implements ChunkFiles {
   }
 
   async read(name: string, offset: number, length: number): Promise<Uint8Array | undefined> {
-    const bytes = this.files.get(name);
-    return bytes && rangeOf(bytes, offset, length);
+    return this.blocking.read(name, offset, length);
   }
 
   async remove(name: string): Promise<void> {

@@ -2,7 +2,7 @@
 // Each of these mutants breaks one rule of read leases (docs/spec/read-leases.md).
 import type { Mutant, SourceChange } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
-import { busyShard, popularLinks } from './base/profiles.ts';
+import { busyShard, popularLinks, quietChunks } from './base/profiles.ts';
 
 const engine = 'engine/host/replica-leases.ts';
 const holder = 'core/lease/lease-holder.ts';
@@ -82,6 +82,25 @@ export const leaseMutants: readonly Mutant[] = [
       },
     ],
   }),
+  {
+    name: 'a redirect skips a chunk that has no local copy',
+    knownFrom: 'invariant L-I10: an older chunk may hold a previous destination',
+    breaks: 'linearizability',
+    source: [
+      {
+        file: 'engine/client/link-cache/local-chunk-reader.ts',
+        from: "if (row === 'unknown') return undefined;",
+        to: "if (row === 'unknown') continue;",
+      },
+    ],
+    // The links are updated so rarely that they move to chunks in between.
+    mutation: {
+      profile: quietChunks({
+        hasLargeCaches: false,
+        popularity: { links: 40, editEveryUs: 15_000_000, visitEveryUs: 50_000 },
+      }),
+    },
+  },
   broken({
     name: 'a leader extends its lease without a quorum',
     knownFrom: 'invariant L-I8: a lease expires 2 s after the newest round that a quorum has confirmed',

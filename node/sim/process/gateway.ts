@@ -10,6 +10,7 @@ import type { FromEngine, ToEngine } from '../../src/engine/client/channel.ts';
 import { serveEngine } from '../../src/engine/client/engine-server.ts';
 import { LeasedResolver } from '../../src/engine/client/link-cache/leased-resolver.ts';
 import { LinkCache } from '../../src/engine/client/link-cache/link-cache.ts';
+import type { LocalChunkReader } from '../../src/engine/client/link-cache/local-chunk-reader.ts';
 import { RemoteEngine } from '../../src/engine/client/remote-engine.ts';
 import { ShardsClient } from '../../src/engine/client/shards-client.ts';
 import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
@@ -93,6 +94,7 @@ export class Gateway {
   readonly #shards: ShardsClient;
   readonly #kv: KvService;
   readonly #redirects: Resolver;
+  readonly #localChunks: LocalChunkReader | undefined;
   /** Number of redirects served from memory under a read lease. */
   leasedCount = 0;
   #reads = 0;
@@ -117,6 +119,16 @@ export class Gateway {
     // Some caches are so small that links are evicted all the time.
     const cacheBytes = random.pick([1_000, 3_000, 1_000_000]);
     const linkCache = new LinkCache(process.linkVersions, hasLargeCaches ? 1_000_000 : cacheBytes);
+    this.#localChunks = process.localChunks(this.#thread);
+    const { leaseBoard: leases, linkVersions: versions } = process;
+    const known = new LeasedResolver({
+      leases,
+      versions,
+      cache: linkCache,
+      clock,
+      reader: store,
+      chunks: this.#localChunks,
+    });
     const engineThread = new RemoteEngine(near, soon);
     this.#shards = new ShardsClient({
       engine: engineThread,
@@ -129,19 +141,13 @@ export class Gateway {
       pulse: process.pulse,
       leaseBoard: process.leaseBoard,
       linkCache,
+      knownLinks: known,
     });
-    const known = {
-      leases: process.leaseBoard,
-      versions: process.linkVersions,
-      cache: linkCache,
-      clock,
-      reader: process.store,
-    };
     const policy = { timeoutMs, consistency: linearizable } as const;
-    this.#redirects = newRedirectService(this.#shards, policy, new LeasedResolver(known));
+    this.#redirects = newRedirectService(this.#shards, policy, known);
     const [afterMs, maxMs] = [options['redirect.staleAfterMs'].default, options['redirect.staleMaxMs'].default];
     const stale = new StaleLinks({ afterMs, maxMs, clock, timers });
-    this.staleRedirects = newRedirectService(this.#shards, policy, new LeasedResolver(known), stale);
+    this.staleRedirects = newRedirectService(this.#shards, policy, known, stale);
     const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
     const dependencies = { shards: this.#shards, clock, random, sha256, region };
     const destinations = { schemes: new Set(['https']), ownHosts: new Set<string>() };
@@ -231,6 +237,7 @@ export class Gateway {
   }
 
   async redirect(code: string): Promise<string> {
+    this.#localChunks?.sweep();
     const known = this.#redirects.now?.(code);
     if (known !== undefined) this.leasedCount++;
     const resolution = known ?? (await (await this.#redirects.resolve([code]))[0]);

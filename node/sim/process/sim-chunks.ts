@@ -4,6 +4,7 @@ import type { Call, Reply } from '../../src/engine/client/calls.ts';
 import type { FromEngine, ToEngine } from '../../src/engine/client/channel.ts';
 import { EngineChunkPeers } from '../../src/engine/client/engine-chunk-peers.ts';
 import { serveEngine } from '../../src/engine/client/engine-server.ts';
+import { LocalChunkReader } from '../../src/engine/client/link-cache/local-chunk-reader.ts';
 import { RemoteColdTier } from '../../src/engine/client/remote-cold-tier.ts';
 import { RemoteEngine } from '../../src/engine/client/remote-engine.ts';
 import { ShardsClient } from '../../src/engine/client/shards-client.ts';
@@ -16,10 +17,10 @@ import { DiskCache } from '../../src/engine/cold/read/disk-cache.ts';
 import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
 import type { BackupPorts } from '../../src/engine/recovery/backup/jobs/backup-ports.ts';
 import type { Backups } from '../../src/ports/backups.ts';
-import type { ChunkFiles } from '../../src/ports/chunk-files.ts';
+import type { BlockingChunkReader, ChunkFiles } from '../../src/ports/chunk-files.ts';
 import type { ChunkMaintenance } from '../../src/ports/chunk-maintenance.ts';
 import type { Timers } from '../../src/ports/clock.ts';
-import type { ColdTier } from '../../src/ports/cold-tier.ts';
+import type { ColdTier, TailSharing } from '../../src/ports/cold-tier.ts';
 import type { ObjectStore } from '../../src/ports/object-store.ts';
 import { newBackupRecord } from '../../src/services/admin/backup-record.ts';
 import { damagedCacheFiles } from '../disk/damaged-cache-files.ts';
@@ -42,6 +43,10 @@ const diskCacheSizes = [0, 200_000, 10_000_000];
 
 /** The delay between two steps of chunk work. Other events, such as a crash, can happen in between. */
 const stepDelayMs = 3;
+
+/** How often a blocking read is slow enough to make its thread read asynchronously. */
+const slowReadChance = 0.003;
+const slowReadMs = 10;
 
 /** A notification about a local chunk copy. It is sent between the worker thread and the reader thread. */
 interface CopyNotice {
@@ -100,11 +105,32 @@ export class SimChunks {
   }
 
   /** Returns a cold tier client for `user`, another thread of the process. */
-  connect(user: Owner): ColdTier {
+  connect(user: Owner): RemoteColdTier {
     const ends = { near: user, far: this.#reader };
     const [near, far] = connectThreads<Call, Reply>(this.#world, ends);
-    serveCalls<ColdTier>(this.#cold, far, this.#soon(this.#reader), (error) => this.#process.failed(error));
+    serveCalls<ColdTier & TailSharing>(this.#cold, far, this.#soon(this.#reader), (error) =>
+      this.#process.failed(error),
+    );
     return new RemoteColdTier(near, this.#soon(user));
+  }
+
+  /** Returns a reader with which `user`, a serving thread, reads the local copies synchronously. */
+  localReader(user: Owner, copies: BlockingChunkReader): LocalChunkReader {
+    const random = this.#random.split('blocking reads');
+    let blockedMs = 0;
+    const read: BlockingChunkReader['read'] = (...range) => {
+      if (random.chance(slowReadChance)) blockedMs += slowReadMs;
+      return copies.read(...range);
+    };
+    return new LocalChunkReader({
+      reader: this.#shared.coldReader(this.#process.store),
+      files: { read, closeFiles: () => copies.closeFiles() },
+      tails: this.connect(user),
+      codec: simCodec,
+      clock: { monotonicMs: () => this.#process.clock.monotonicMs() + blockedMs },
+      onRead: (bytes) => this.#note(`reads ${bytes} bytes, blocking`),
+      onSlowRead: () => this.#note('a blocking read is slow'),
+    });
   }
 
   /** Runs garbage collection and scrubs on request. */
@@ -173,6 +199,7 @@ export class SimChunks {
       self: this.#process.engine.nodeId,
       objects: this.#objects('reads', this.#reader.timers),
       codec: simCodec,
+      clock: this.#process.clock,
       ...this.#shared.caches,
       diskCache: this.#diskCache(),
       onRead: (tier, bytes) => this.#note(`reads ${bytes} bytes, ${tier}`),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
+import type { LocalChunkReader } from '../../src/engine/client/link-cache/local-chunk-reader.ts';
 import type { EngineConfig } from '../../src/engine/contract/engine-config.ts';
 import { silentObserver } from '../../src/engine/contract/engine-observer.ts';
 import { LeaseBoard } from '../../src/engine/contract/lease-board.ts';
@@ -195,6 +196,11 @@ export class SimProcess implements Endpoint, ProcessParts {
   connectColdTier(user: Owner = this): ColdTier {
     const { coldTier } = this.#options.hooks;
     return this.#chunks === undefined ? noColdTier : coldTier(this.#chunks.connect(user), this);
+  }
+
+  /** Returns a synchronous reader of the local chunk copies for `user`, or undefined without an object store. */
+  localChunks(user: Owner): LocalChunkReader | undefined {
+    return this.#chunks?.localReader(user, this.#options.copies.blocking);
   }
 
   /** Pauses the machine: nothing runs, and everything that arrives meanwhile is handled afterwards. */

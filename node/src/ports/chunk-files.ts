@@ -39,3 +39,11 @@ export interface ChunkFiles {
   /** Does nothing if the copy does not exist. */
   remove(name: string): Promise<void>;
 }
+
+/** Reads chunk copies on the calling thread, which is blocked meanwhile. */
+export interface BlockingChunkReader {
+  /** Like `ChunkFiles.read`. The bytes are for short-term use; see `newBytes`. */
+  read(name: string, offset: number, length: number): Uint8Array | undefined;
+  /** Until this is called, reads may not notice that a copy has been added, replaced or removed. */
+  closeFiles(): void;
+}

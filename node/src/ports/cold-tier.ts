@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import type { TailData } from '../core/chunk/tail/chunk-tail.ts';
+import type { HeldObject } from '../core/lifecycle/plan-holdings.ts';
 import type { ColdFound, ColdNeed } from '../core/statemachine/reads/cold-overlay.ts';
 
 /** A query for rows in one shard's chunks, at a specific version of its chunk set. */
@@ -22,6 +24,19 @@ export type ColdResponse =
 export interface ColdTier {
   /** Resolves within `timeoutMs`. Storage and network failures are returned as `unavailable`, not thrown. */
   query(query: ColdQuery, timeoutMs: number): Promise<ColdResponse>;
+}
+
+/** A chunk's tail, with its filter and index in shared memory. */
+export interface SharedTail {
+  readonly data: TailData;
+  /** Its only element becomes 1 when the cold thread drops the tail. The data stays valid, but should be released. */
+  readonly isRevoked: Int32Array<SharedArrayBuffer>;
+}
+
+/** Lets other threads use the filters and indexes that the cold thread has cached. */
+export interface TailSharing {
+  /** Resolves with undefined if the tail cannot be read or cached. */
+  shareTail(chunk: HeldObject): Promise<SharedTail | undefined>;
 }
 
 /** For nodes without an object store. */

@@ -37,6 +37,7 @@ export interface ReadOptions extends CallOptions {
 
 /**
  * The pending resolution of a code that needs a chunk lookup. Resolves with undefined if the chunks are unavailable.
+ * Rejects with a ServiceError if the result needs a quorum's confirmation, and the shard is unavailable.
  */
 export type DeferredResolution = Promise<LinkResolution | undefined>;
 

@@ -196,6 +196,10 @@ export const nodeMetrics = {
     labels: { tier: tiers },
     help: 'Chunk bytes read, by source (see shortlink_node_chunk_reads_total).',
   },
+  shortlink_node_chunk_slow_reads_total: {
+    type: 'counter',
+    help: 'Reads of a local chunk copy that blocked a redirect thread for over 5 ms. The thread then reads asynchronously for up to 30 seconds.',
+  },
   shortlink_node_chunk_cache_bytes: {
     type: 'gauge',
     merge: 'max',

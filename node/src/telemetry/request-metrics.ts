@@ -11,7 +11,7 @@ export const requestMetrics = {
   },
   shortlink_node_leased_redirects_total: {
     type: 'counter',
-    help: 'Redirects served from memory under a read lease.',
+    help: 'Redirects served from memory or the local disk under a read lease, without waiting for another thread.',
   },
   shortlink_node_redirect_seconds: {
     type: 'histogram',

@@ -8,8 +8,8 @@ import { FileHandles } from './file-handles.ts';
 import { isDiskFull, readFully, writeFully } from './file-io.ts';
 
 const unfinishedPrefix = '.unfinished-';
-/** The maximum number of open read handles, on each of the three threads that read chunks. */
-const openFilesMax = 64;
+/** The maximum number of open read handles, on each thread that reads chunks. */
+export const openFilesMax = 64;
 
 /** Read-only access to the chunk copies in a directory, for threads that do not modify them. */
 export class DiskChunkReader implements ChunkCopies {
@@ -119,7 +119,7 @@ export class DiskChunkFiles implements ChunkFiles {
 }
 
 /** Escapes the slashes in object names, so that all files are in one directory. */
-function pathOf(directory: string, name: string): string {
+export function pathOf(directory: string, name: string): string {
   return join(directory, encodeURIComponent(name));
 }
 

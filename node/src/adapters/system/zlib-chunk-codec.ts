@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { ZstdOptions } from 'node:zlib';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkCodec, CompressOptions, Sha256 } from '../../core/chunk/format/chunk-codec.ts';
 import { sha256 as sha256Of } from './sha256.ts';
 
@@ -37,7 +38,8 @@ function decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array
   const raw = decompressOrThrow(bytes, withDictionary(options, dictionary));
   if (raw.length !== rawLength)
     throw new DecodeError(`a zstd frame decompressed to ${raw.length} bytes, expected ${rawLength}`);
-  return raw;
+  // A small result is part of Node.js's buffer pool, which a cached block must not keep in memory.
+  return raw.buffer.byteLength > 2 * raw.length ? copyBytes(raw) : raw;
 }
 
 function decompressOrThrow(bytes: Uint8Array, options: ZstdOptions): Uint8Array {

@@ -2,6 +2,7 @@
 import { InvariantError } from '@shortlink/common/assert.ts';
 import { equalBytes } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
+import { namespaces } from '../statemachine/rows/keys.ts';
 import { ChunkWriter } from './chunk-writer.ts';
 import type { Block } from './format/block.ts';
 import { defaultChunkParameters } from './format/chunk-parameters.ts';
@@ -109,8 +110,28 @@ describe('reading a chunk', () => {
       expect(await reader.scan({ gte: Uint8Array.of(0x10) }, { limit: 1000 })).toEqual(rows.slice(0, 1000));
       expect(await reader.get(rows[500]?.key ?? Uint8Array.of(0))).toEqual(rows[500]?.value);
     }
-    expect(source.reads).toHaveLength(kept.size);
+    // Link blocks are small, and are read eight at a time.
+    expect(kept.size).toBeGreaterThan(16);
+    expect(source.reads).toHaveLength(Math.ceil(kept.size / 8));
     expect([...kept.values()].every((block) => block.memoryBytes > 0 && block.rowCount > 0)).toBe(true);
+  });
+});
+
+describe('the memory estimate of a link block', () => {
+  it('includes its objects and its decompressed URLs, however well they compress', async () => {
+    const alike = links
+      .slice(0, 100)
+      .map((link) => ({ ...link, url: `https://${link.code}.example/${'a'.repeat(900)}` }));
+    const blocks: Block[] = [];
+    const loadBlock = async (_block: number, read: () => Promise<Block>): Promise<Block> => {
+      const block = await read();
+      blocks.push(block);
+      return block;
+    };
+    const reader = await openBytes(buildChunk(rowsOfLinks(alike), parameters).bytes, { loadBlock });
+    expect(await reader.scan({ gte: Uint8Array.of(0x10), lt: Uint8Array.of(0x11) }, { limit: 200 })).toHaveLength(100);
+    for (const { memoryBytes, heapBytes, rowCount } of blocks)
+      expect(memoryBytes).toBeGreaterThan(heapBytes + 900 * rowCount);
   });
 });
 
@@ -158,6 +179,27 @@ describe('writing a chunk', () => {
     }
     await verifyBytes(built.bytes);
   });
+
+  it.each([
+    [{}, 4096],
+    [{ blockMaxBytes: 128 * 1024 }, 16 * 1024],
+    [{ isScanOnly: true }, 32 * 1024],
+  ])(
+    'with the parameters %o, writes link blocks of %i bytes and other blocks of the full size',
+    async (more, linkBytes) => {
+      const pairs = Array.from({ length: 200 }, (_, i) => kvRow(Uint8Array.of(i), noise(1000, i), i + 1));
+      const chosen = { ...defaultChunkParameters, compressionLevel: 1, ...more };
+      const { tail } = await openBytes(buildChunk([...rowsOfLinks(plausibleLinks(500)), ...pairs], chosen).bytes);
+      const largest = (namespace: number | undefined): number =>
+        Math.max(
+          ...Array.from({ length: tail.index.blockCount }, (_, block) =>
+            tail.namespaceOf(block) === namespace ? tail.index.entry(block).rawBytes : 0,
+          ),
+        );
+      expect(largest(namespaces.link) / linkBytes).toBeCloseTo(0.95, 1);
+      expect(largest(namespaces.kv) / chosen.blockMaxBytes).toBeGreaterThan(0.9);
+    },
+  );
 
   it('accepts a value that is larger than a block', async () => {
     const large = [kvRow(Uint8Array.of(1), noise(5, 1), 1), kvRow(Uint8Array.of(2), noise(1_000_000, 2), 2)];

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { compareBytes } from '@shortlink/common/bytes.ts';
-import { decodeBlock } from './blocks/decode-block.ts';
+import { compareBytes, copyBytes } from '@shortlink/common/bytes.ts';
+import { checkStoredBlock, decodeStoredBlock } from './blocks/stored-block.ts';
 import { readExactly } from './chunk-source.ts';
 import type { ChunkSource } from './chunk-source.ts';
 import type { Block } from './format/block.ts';
@@ -35,10 +34,19 @@ export interface ChunkReaderOptions {
   readonly loadBlock?: BlockLoader | undefined;
 }
 
+/** The reads that one call has started, by offset. */
+type Reads = Map<number, Promise<Uint8Array>>;
+
 /** The read size for sequential block reads. */
 const readAheadBytes = 1024 * 1024;
 /** Number of blocks that one call of `getMany` reads in parallel. */
 const parallelReads = 8;
+/**
+ * Small blocks are read in aligned groups of this many, if their rows take at most `groupMaxRawBytes`. Scans and caches
+ * of a remote chunk then need no more requests than with large blocks. Only the requested block is decoded.
+ */
+const groupBlocks = 8;
+const groupMaxRawBytes = 32 * 1024;
 const everything: ChunkRange = { gte: new Uint8Array(0) };
 
 /**
@@ -66,10 +74,10 @@ export class ChunkReader {
     return this.tail.candidateBlock(key) !== undefined;
   }
 
-  /** Returns the value of a key, or undefined if there is no row. Reads at most one block. */
+  /** Returns the value of a key, or undefined if there is no row. Makes at most one read. */
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
     const block = this.tail.candidateBlock(key);
-    return block === undefined ? undefined : this.#getFrom(block, key, await this.#load(block));
+    return block === undefined ? undefined : this.#getFrom(block, key, await this.#load(block, new Map()));
   }
 
   /** Returns the values in the order of the keys. Reads no block twice. */
@@ -81,10 +89,11 @@ export class ChunkReader {
     }
     const values = keys.map((): Uint8Array | undefined => undefined);
     const wanted = [...keyIndexesByBlock];
+    const reads: Reads = new Map();
     for (let i = 0; i < wanted.length; i += parallelReads) {
       await Promise.all(
         wanted.slice(i, i + parallelReads).map(async ([block, ofBlock]) => {
-          const loaded = await this.#load(block);
+          const loaded = await this.#load(block, reads);
           for (const keyIndex of ofBlock)
             values[keyIndex] = this.#getFrom(block, keys[keyIndex] ?? everything.gte, loaded);
         }),
@@ -97,9 +106,10 @@ export class ChunkReader {
   async scan(range: ChunkRange, { limit, reverse = false }: ChunkScanOptions): Promise<ChunkRow[]> {
     const { first, end } = this.#blocksOf(range);
     const found: ChunkRow[] = [];
+    const reads: Reads = new Map();
     for (let i = first; i < end && found.length < limit; i++) {
       const block = reverse ? end - 1 - (i - first) : i;
-      const rows = within(this.#rowsOf(block, await this.#load(block)), range);
+      const rows = within(this.#rowsOf(block, await this.#load(block, reads)), range);
       if (reverse) rows.reverse();
       found.push(...rows.slice(0, limit - found.length));
     }
@@ -115,7 +125,7 @@ export class ChunkReader {
   /** Compares every block with its checksum, without decoding it. */
   async checkBlocks(): Promise<void> {
     for await (const { block, bytes } of this.#storedBlocks(everything))
-      decoding(`block ${block}`, () => this.#checkCrc(block, bytes));
+      decoding(`block ${block}`, () => checkStoredBlock(this.tail, block, bytes, this.#codec));
   }
 
   async *#storedBlocks(range: ChunkRange): AsyncGenerator<{ readonly block: number; readonly bytes: Uint8Array }> {
@@ -133,26 +143,34 @@ export class ChunkReader {
     }
   }
 
-  async #load(block: number): Promise<Block> {
+  async #load(block: number, reads: Reads): Promise<Block> {
     return this.#loadBlock(block, async () => {
       const { offset, storedBytes } = this.tail.index.entry(block);
-      return this.#decode(block, await readExactly(this.#source, offset, storedBytes));
+      const group = this.#groupOf(block);
+      if (group === undefined) return this.#decode(block, await readExactly(this.#source, offset, storedBytes));
+      const read = reads.get(group.offset) ?? readExactly(this.#source, group.offset, group.length);
+      reads.set(group.offset, read);
+      const start = offset - group.offset;
+      // The copy prevents a cached block from keeping its whole group in memory.
+      return this.#decode(block, copyBytes((await read).subarray(start, start + storedBytes)));
     });
+  }
+
+  /** Returns the bytes of a block's group, or undefined if the block is read alone. */
+  #groupOf(block: number): { readonly offset: number; readonly length: number } | undefined {
+    const { index } = this.tail;
+    const first = block - (block % groupBlocks);
+    let [length, rawBytes] = [0, 0];
+    for (let one = first; one < Math.min(first + groupBlocks, index.blockCount); one++) {
+      const entry = index.entry(one);
+      length += entry.storedBytes;
+      rawBytes += entry.rawBytes;
+    }
+    return rawBytes > groupMaxRawBytes ? undefined : { offset: index.entry(first).offset, length };
   }
 
   #decode(block: number, bytes: Uint8Array): Block {
-    const { rowCount, rawBytes } = this.tail.index.entry(block);
-    return decoding(`block ${block}`, () => {
-      this.#checkCrc(block, bytes);
-      const namespace = this.tail.namespaceOf(block);
-      return decodeBlock(bytes, { codec: this.#codec, model: this.tail.model, namespace, rowCount, rawBytes });
-    });
-  }
-
-  #checkCrc(block: number, bytes: Uint8Array): void {
-    const { crc } = this.tail.index.entry(block);
-    const actual = this.#codec.crc32(bytes);
-    if (actual !== crc) throw new DecodeError(`its checksum is ${actual} instead of ${crc}`);
+    return decoding(`block ${block}`, () => decodeStoredBlock(this.tail, block, bytes, this.#codec));
   }
 
   #getFrom(block: number, key: Uint8Array, decoded: Block): Uint8Array | undefined {

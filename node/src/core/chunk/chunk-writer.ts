@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import { pointNamespaces } from '../statemachine/rows/keys.ts';
+import { namespaces, pointNamespaces } from '../statemachine/rows/keys.ts';
 import { BlockCutter } from './blocks/block-cutter.ts';
 import type { BlockRows } from './blocks/block-cutter.ts';
 import { BlockEncoder } from './blocks/block-encoder.ts';
 import type { ChunkCodec } from './format/chunk-codec.ts';
 import { chunkLimits } from './format/chunk-limits.ts';
-import { defaultChunkParameters } from './format/chunk-parameters.ts';
+import { defaultChunkParameters, linkBlockMaxBytes } from './format/chunk-parameters.ts';
 import type { ChunkParameters } from './format/chunk-parameters.ts';
 import type { ChunkRow, DescribeRow } from './format/chunk-row.ts';
 import type { Compression } from './format/frame.ts';
@@ -70,12 +70,12 @@ export class ChunkWriter {
   readonly #parameters: ChunkParameters;
   readonly #digest: ContentDigest;
   readonly #sum: RowSum;
-  readonly #cutter: BlockCutter;
   readonly #encoder: BlockEncoder;
   readonly #filter = new FilterBuilder();
   readonly #index: BlockIndexEntry[] = [];
   readonly #totals: NamespaceTotals[] = [];
   readonly #revisions = new RevisionSpan();
+  #cutter: BlockCutter;
   /** The blocks collected for training. Undefined once training is done. */
   #sample: BlockRows[] | undefined;
   #sampleBytes = 0;
@@ -211,6 +211,8 @@ export class ChunkWriter {
     this.#endNamespace();
     const namespace = firstKey[0] ?? 0;
     this.#totals.push(new NamespaceTotals(namespace, filtered.has(namespace), firstKey));
+    const isLinks = namespace === namespaces.link;
+    this.#cutter = new BlockCutter(isLinks ? linkBlockMaxBytes(this.#parameters) : this.#parameters.blockMaxBytes);
     this.#sample = BlockEncoder.needsTraining(namespace) ? [] : undefined;
     this.#sampleBytes = 0;
   }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServiceError } from '@shortlink/common/errors.ts';
-import type { ColdResponse, ColdQuery, ColdTier } from '../../ports/cold-tier.ts';
+import type { HeldObject } from '../../core/lifecycle/plan-holdings.ts';
+import type { ColdResponse, ColdQuery, ColdTier, SharedTail, TailSharing } from '../../ports/cold-tier.ts';
 import { connectCalls } from './calls.ts';
 import type { Call, Caller, Reply } from './calls.ts';
 import type { Channel } from './channel.ts';
 
 /** Passes chunk reads to the cold thread, which responds to every query by its deadline. */
-export class RemoteColdTier implements ColdTier {
-  readonly #caller: Caller<ColdTier>;
+export class RemoteColdTier implements ColdTier, TailSharing {
+  readonly #caller: Caller<ColdTier & TailSharing>;
 
   constructor(channel: Channel<Call, Reply>, soon: (run: () => void) => void) {
     this.#caller = connectCalls(channel, soon, { name: 'cold data', maxPending: 50_000 });
@@ -19,5 +20,9 @@ export class RemoteColdTier implements ColdTier {
     } catch (error) {
       return { kind: 'unavailable', message: (error as ServiceError).message };
     }
+  }
+
+  async shareTail(chunk: HeldObject): Promise<SharedTail | undefined> {
+    return this.#caller.call('shareTail', chunk).catch(() => undefined);
   }
 }

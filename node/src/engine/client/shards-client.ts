@@ -29,11 +29,12 @@ import type { LeaseBoard } from '../contract/lease-board.ts';
 import type { LinkVersions } from '../contract/link-versions.ts';
 import type { ShardSignal } from '../contract/shard-signal.ts';
 import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
+import { ColdResolver } from './link-cache/cold-resolver.ts';
+import type { ColdResolverOptions, Resolutions } from './link-cache/cold-resolver.ts';
 import { ConfirmedResolver } from './link-cache/confirmed-resolver.ts';
 import { LeasedLinkReader } from './link-cache/leased-link-reader.ts';
 import type { LinkCache } from './link-cache/link-cache.ts';
 import { RegionalResolver } from './link-cache/regional-resolver.ts';
-import type { Resolutions } from './link-cache/regional-resolver.ts';
 import { LocalChanges } from './local-changes.ts';
 import { isSeparable, isUnapplied, movedError, ownersOfCommands, ownersOfReads, sendToOwners } from './new-owners.ts';
 import { TieredReader } from './tiered-reader.ts';
@@ -54,6 +55,8 @@ export interface ShardsClientOptions {
   readonly coldTier: ColdTier;
   /** This thread's cache of resolved links. */
   readonly linkCache?: LinkCache | undefined;
+  /** Selects the codes that `resolve` reads from chunks under the lease. */
+  readonly knownLinks?: ColdResolverOptions['known'];
 }
 
 interface Reply {
@@ -92,6 +95,7 @@ export class ShardsClient implements Shards {
   /** Undefined if this thread cannot use the node's read leases. */
   readonly #leased: LeasedLinkReader | undefined;
   readonly #changes: LocalChanges | undefined;
+  readonly #cold: ColdResolver;
   readonly #regional: RegionalResolver;
   #map: ClusterMap | undefined;
 
@@ -103,7 +107,8 @@ export class ShardsClient implements Shards {
     this.#changes = reader && pulse && new LocalChanges(reader, pulse, clock);
     this.#leased =
       reader && tiers && leases && versions && new LeasedLinkReader({ reader, tiers, leases, versions, clock });
-    this.#regional = new RegionalResolver({ engine: options.engine, leased: this.#leased, cache: options.linkCache });
+    this.#cold = new ColdResolver({ leased: this.#leased, known: options.knownLinks, cache: options.linkCache });
+    this.#regional = new RegionalResolver({ engine: options.engine, leased: this.#leased, cold: this.#cold });
     options.engine.onMap((map) => {
       this.#map = map;
     });
@@ -225,12 +230,13 @@ export class ShardsClient implements Shards {
   }
 
   async resolve(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<Resolutions> {
-    if (this.#map?.regions === undefined || options.consistency !== 'linearizable' || isReplaced(this.#map, shard))
+    if (options.consistency !== 'linearizable' || isReplaced(this.#map, shard))
       return this.#resolve(shard, codes, options);
     const deadlineMs = this.#deadline(options);
     const confirm = async (some: readonly string[]): Promise<Resolutions> =>
       this.#resolve(shard, some, { ...options, timeoutMs: deadlineMs - this.#options.clock.monotonicMs() });
-    return this.#regional.resolve(codes, { shard, deadlineMs, confirm });
+    const resolver = this.#map?.regions === undefined ? this.#cold : this.#regional;
+    return resolver.resolve(codes, { shard, deadlineMs, confirm });
   }
 
   async #resolve(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<Resolutions> {
@@ -390,6 +396,5 @@ export class ShardsClient implements Shards {
 }
 
 function kindOf(status: ForwardStatus): ErrorKind {
-  if (status === 'timeout') return 'timeout';
-  return status === 'overloaded' ? 'overloaded' : 'unavailable';
+  return status === 'timeout' || status === 'overloaded' ? status : 'unavailable';
 }

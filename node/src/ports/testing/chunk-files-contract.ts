@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { ChunkFiles } from '../chunk-files.ts';
+import type { BlockingChunkReader, ChunkFiles } from '../chunk-files.ts';
 
 export interface ChunkFilesFixture {
   open(): Promise<ChunkFiles>;
   /** Simulates a crash, and reopens the remaining files as the next process would. */
   crash(): Promise<ChunkFiles>;
+  /** A blocking reader of the same copies. */
+  readonly blocking: BlockingChunkReader;
   dispose(): Promise<void>;
 }
 
@@ -27,6 +30,23 @@ export function describeChunkFiles(title: string, fixtureOf: () => ChunkFilesFix
       for (const character of text) await file.append(utf8(character));
       await file.finish();
     }
+
+    it('lets a blocking reader read exact ranges, and see changes once it has closed its files', async () => {
+      const files = await open();
+      const { blocking } = defined(fixture, 'a fixture');
+      const readAgain = (offset: number, length: number): Uint8Array | undefined => {
+        blocking.closeFiles();
+        return blocking.read(name, offset, length);
+      };
+      expect(blocking.read(name, 0, 1)).toBeUndefined();
+      await write(files, name, 'abcdef');
+      expect(readAgain(2, 3)).toEqual(utf8('cde'));
+      expect(blocking.read(name, 4, 3)).toBeUndefined();
+      await write(files, name, 'ABCDEF');
+      expect(readAgain(2, 3)).toEqual(utf8('CDE'));
+      await files.remove(name);
+      expect(readAgain(2, 3)).toBeUndefined();
+    });
 
     it('lists a finished copy and reads exact ranges of it', async () => {
       const files = await open();

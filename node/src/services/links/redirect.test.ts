@@ -164,6 +164,11 @@ describe('without quorum', () => {
     },
   );
 
+  test('serves a stale redirect if the quorum is lost during a chunk lookup, but not if a chunk is unreadable', async () => {
+    expect(await outage(async () => [reject()]).follow('a')).toEqual([stale]);
+    expect(await outage(async () => [Promise.resolve(undefined)]).follow('a')).toEqual([unavailable]);
+  });
+
   test('if a lookup is slow but the shard has a quorum, reports an unknown code as unavailable, not as missing', async () => {
     const responded = outage(async () => [never]).follow('none');
     await vi.advanceTimersByTimeAsync(3000);

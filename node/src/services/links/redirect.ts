@@ -56,6 +56,8 @@ const noShard: ShardId = -1;
 
 const impossibleCode: Resolution = { kind: 'impossibleCode' };
 const unavailable: Resolution = { kind: 'unavailable' };
+/** Like `unavailable`, but distinguishes a shard without a quorum from an unreadable chunk. */
+const unconfirmed: Resolution = { kind: 'unavailable' };
 
 export function newRedirectService(
   shards: Shards,
@@ -123,12 +125,13 @@ async function resolveOrStale(
   const deadlineMs = stale.deadlineMs();
   const confirmed = await stale.confirm(shard, read);
   if (confirmed === undefined) return resolveStale(shards, shard, codes, { ...limits, reportsMisses: true });
-  // A link that is being updated resolves only after the update has finished. The shard may lose its quorum during that
+  // A link that is being updated or read from a chunk resolves later. The shard may lose its quorum during that
   // wait, so the stale fallback applies here too. It reports no misses, because the shard may also still have a quorum.
   return confirmed.map((resolution, i) => {
     if (!(resolution instanceof Promise)) return resolution;
     const fallback = async () => (await resolveStale(shards, shard, codes.slice(i, i + 1), limits))?.[0] ?? resolution;
-    return stale.until<Resolution>(deadlineMs, resolution, fallback);
+    const settled = resolution.then(async (later) => (later === unconfirmed ? fallback() : later));
+    return stale.until<Resolution>(deadlineMs, settled, fallback);
   });
 }
 
@@ -167,16 +170,20 @@ async function resolveCodes(
   codes: readonly string[],
   { onUnavailable, ...policy }: ReadOptions & Pick<RedirectPolicy, 'onUnavailable'>,
 ) {
-  try {
-    const resolutions = await shards.resolve(shard, codes, policy);
-    return resolutions.map((resolution) =>
-      resolution instanceof Promise ? resolution.then((later) => later ?? unavailable) : resolution,
-    );
-  } catch (error) {
+  const failed = (error: unknown): undefined => {
     if (!(error instanceof ServiceError)) throw error;
     onUnavailable?.(shard, error);
     return undefined;
-  }
+  };
+  const resolutions = await shards.resolve(shard, codes, policy).catch(failed);
+  return resolutions?.map((resolution) =>
+    resolution instanceof Promise
+      ? resolution.then(
+          (later) => later ?? unavailable,
+          (error: unknown) => failed(error) ?? unconfirmed,
+        )
+      : resolution,
+  );
 }
 
 function splitIntoReads(indexes: readonly number[]): readonly (readonly number[])[] {

@@ -22,6 +22,7 @@ import { spaceForStreams } from '../shared/disk-shortage.ts';
 import type { ChunkThreadData, ColdThreadCommand, CopyNotice, CorruptCopy } from '../shared/messages.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
+import { SharedGarbage } from '../shared/shared-garbage.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
 import { meteredReads } from './cold-metrics.ts';
 import type { ColdMeters } from './cold-metrics.ts';
@@ -71,18 +72,21 @@ root.run(async () => {
   parts.defer(() => copiesPort.close());
   const engine = new RemoteEngine(portChannel(enginePort), soon);
   parts.defer(() => enginePort.close());
+  const garbage = new SharedGarbage();
   const library = new ChunkLibrary({
     files,
     peers: new EngineChunkPeers(engine, nodeId),
     self: nodeId,
     objects,
     codec: zlibChunkCodec,
+    clock: systemClock,
     tailCacheBytes: config.chunks.tailCacheBytes,
     blockCacheBytes: config.chunks.blockCacheBytes,
     blockHeapBytes: heapCacheBytes(getHeapStatistics().heap_size_limit),
     diskCache,
     onRead: meters.onRead,
     onCorruptObject: meters.onCorruptObject,
+    onTailReleased: (bytes) => garbage.add(bytes),
     onCorruptCopy: (name, isLocal) => {
       meters.onCorruptCopy(name, isLocal);
       copies.post([{ name }]);
@@ -96,6 +100,9 @@ root.run(async () => {
     onMissing: meters.onMissing,
     onFatal: root.fatal,
   });
-  root.reportMetrics(reportIntervalMs, () => void diskCache.releaseIfDiskLow().catch(root.fatal));
+  root.reportMetrics(reportIntervalMs, () => {
+    garbage.poll();
+    void diskCache.releaseIfDiskLow().catch(root.fatal);
+  });
   return ({ port, received }) => serveCalls(cold, portChannel<Reply, Call>(port, received), soon, root.fatal);
 });

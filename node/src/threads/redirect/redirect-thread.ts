@@ -38,6 +38,7 @@ import { limitConnections } from '../shared/connection-budget.ts';
 import type { DrainThreadCommand, DrainReport, RedirectThreadData } from '../shared/messages.ts';
 import { atOnce, portChannel } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
+import { openLocalChunks } from './open-local-chunks.ts';
 import { outageLog } from './outage-log.ts';
 
 const root = new ThreadRoot<RedirectThreadData, DrainThreadCommand, DrainReport>('redirect');
@@ -100,31 +101,43 @@ for (const line of pageTextsOf(config.redirect.texts).ignored)
     'ignored a line of redirect.texts that is not LANGUAGE.NAME: TEXT with a known language and name',
   );
 
-root.run(async () => {
+/** Connects to the link cache, the local disk and the shards. */
+function openReaders(engine: RemoteEngine) {
   const { cacheBytes } = config.redirect;
   const versions = new LinkVersions(shares.linkVersions);
   const cache = cacheBytes === 0 ? undefined : new LinkCache(versions, cacheBytes);
   const leases = new LeaseBoard(shares.leases);
   const reader = attachReader(shares.handle);
-  const known = cache && new LeasedResolver({ leases, versions, cache, clock: systemClock, reader });
-  const maxMs = staleMaxMsOf(config);
-  const engine = new RemoteEngine(portChannel(enginePort), atOnce, systemTimers);
+  const cold = coldPort && new RemoteColdTier(portChannel(coldPort), atOnce);
+  const local = cold && parts.use(openLocalChunks(config.data.dir, reader, cold, metrics));
+  const known =
+    cache && new LeasedResolver({ leases, versions, cache, clock: systemClock, reader, chunks: local?.chunks });
   const shards = new ShardsClient({
     engine,
     clock: systemClock,
     timers: systemTimers,
     random: new SystemRandom(),
     reader,
-    coldTier: coldPort === undefined ? noColdTier : new RemoteColdTier(portChannel(coldPort), atOnce),
+    coldTier: cold ?? noColdTier,
     linkVersions: versions,
     leaseBoard: leases,
     linkCache: cache,
+    knownLinks: known,
   });
+  const poll = (): void => {
+    if (cache !== undefined) publishCache(cache, metrics);
+    local?.poll();
+  };
+  return { shards, known, poll };
+}
+
+root.run(async () => {
+  const maxMs = staleMaxMsOf(config);
+  const engine = new RemoteEngine(portChannel(enginePort), atOnce, systemTimers);
+  const { shards, known, poll } = openReaders(engine);
   // Start metrics reporting before starting the server. Reporting then stops after the server has stopped, so the final
   // report includes the server's last responses.
-  root.reportMetrics(reportIntervalMs, () => {
-    if (cache !== undefined) publishCache(cache, metrics);
-  });
+  root.reportMetrics(reportIntervalMs, poll);
   let isCounting = false;
   engine.onMap((map) => (isCounting = queuesVisits(config.clicks.enabled, map)));
   const domains = new DomainTable();

@@ -37,7 +37,7 @@ export class RowBlock implements Block {
     }
     if (at !== payload.length) throw new DecodeError('the row group sizes do not add up to the block size');
     this.#starts[groups] = at;
-    this.memoryBytes = payload.length + this.#starts.byteLength;
+    this.memoryBytes = this.heapBytes + payload.length + this.#starts.byteLength;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

@@ -14,6 +14,19 @@ export interface ChunkParameters {
   readonly dictionaryMaxBytes: number;
   /** The number of key and value bytes to sample for training, counted separately for links and for key-value pairs. */
   readonly sampleBytes: number;
+  /** True if the chunk is only ever read from start to end, so that links need no small blocks. It is not stored. */
+  readonly isScanOnly?: boolean | undefined;
+}
+
+const smallBlockBytes = 4096;
+
+/**
+ * Returns the block size for links. A redirect decodes a whole block for one link, so these blocks are an eighth of the
+ * usual size. Each block is decoded according to its entry in the index, so readers do not depend on this rule.
+ */
+export function linkBlockMaxBytes({ blockMaxBytes, isScanOnly }: ChunkParameters): number {
+  if (isScanOnly === true || blockMaxBytes <= smallBlockBytes) return blockMaxBytes;
+  return Math.max(smallBlockBytes, Math.floor(blockMaxBytes / 8));
 }
 
 /**

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compresses the contents of a chunk with zstd, and decompresses them.
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
+import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { ChunkCodec } from './chunk-codec.ts';
 
@@ -55,4 +54,13 @@ export function readFrame(reader: ByteReader, { codec, maxBytes, dictionary }: F
   if (method === zstd) return codec.decompress(bytes, length, undefined);
   if (dictionary === undefined) throw new DecodeError('a frame needs a dictionary that the chunk does not have');
   return codec.decompress(bytes, length, dictionary);
+}
+
+/**
+ * Returns how much memory `readFrame` allocates for a frame.
+ * @throws DecodeError
+ */
+export function decompressedBytes(frame: Uint8Array): number {
+  const reader = new ByteReader(frame);
+  return reader.uint8() === stored ? 0 : reader.varint();
 }

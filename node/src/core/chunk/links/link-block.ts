@@ -5,7 +5,7 @@ import type { Block } from '../format/block.ts';
 import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
-import { readFrame } from '../format/frame.ts';
+import { decompressedBytes, readFrame } from '../format/frame.ts';
 import { unzigzag } from '../format/number-column.ts';
 import { codeCount, codeMaxDigits, codeNumber, writeCode } from './code-numbers.ts';
 import { unlistedCreator } from './creator-table.ts';
@@ -21,8 +21,6 @@ export interface LinkBlockContext {
   readonly model: ReadableLinkModel;
   /** The first byte of all keys. */
   readonly namespace: number;
-  /** Size of the keys and values of all rows. */
-  readonly rawBytes: number;
 }
 
 /** A lazily decoded block of links. The input is the output of `encodeLinkBlock` without its first byte. */
@@ -48,13 +46,11 @@ export class LinkBlock implements Block {
     this.#columns = new LinkColumns(reader, rowCount);
     this.#urlBytes = reader.varint();
     this.#frame = reader.raw(reader.remaining);
-    // The estimate assumes five numbers per row, and a compression ratio of about three for the text section. Repeated
-    // attributes compress far better, so the raw size is used if the block has attributes.
-    const textBytes = this.#columns.hasKind(linkKinds.hasAttributes) ? context.rawBytes : this.#frame.length * 3;
-    this.memoryBytes = rowCount * 5 * 8 + this.#frame.length + textBytes;
     // This estimate is based on measurements. It covers the columns and the strings stored outside them, such as custom
     // codes.
     this.heapBytes = 6000 + 200 * this.#rowsWithTexts();
+    // Lookups add the decompressed text, and about five decoded numbers per row, to the stored bytes.
+    this.memoryBytes = this.heapBytes + reader.offset + decompressedBytes(this.#frame) + rowCount * 5 * 8;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

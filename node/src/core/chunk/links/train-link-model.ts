@@ -3,6 +3,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { copyBytes } from '@shortlink/common/bytes.ts';
 import { chooseDictionary } from '../format/choose-dictionary.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
+import { linkBlockMaxBytes } from '../format/chunk-parameters.ts';
 import type { ChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import type { Compression } from '../format/frame.ts';
@@ -43,7 +44,7 @@ export function trainLinkModel(
     if (isPrefixEncodable(parts.url)) urls.push(parts.url);
   }
   const prefixes = chooseUrlPrefixes(urls);
-  const texts = textsOf(urls, prefixes, parameters.blockMaxBytes / rowBytesPerTextByte);
+  const texts = textsOf(urls, prefixes, linkBlockMaxBytes(parameters) / rowBytesPerTextByte);
   return {
     prefixes,
     timeline: chooseTimeline(points),

@@ -69,65 +69,75 @@ export function encodeBlockIndex(blocks: readonly BlockIndexEntry[], filters: re
   return writer.finish();
 }
 
-/**
- * Finds the only block of a chunk that may contain a key. It uses typed arrays, because a node may have millions of
- * blocks.
- */
+/** A decoded index as plain data. It uses typed arrays, because a node may have millions of blocks. */
+export interface BlockIndexData {
+  readonly separators: Uint8Array;
+  /** The offset of each separator. One extra element holds the offset at which the last separator ends. */
+  readonly starts: Uint32Array;
+  /** The offset of each block. One extra element holds the offset at which the last block ends. */
+  readonly offsets: Float64Array;
+  readonly crcs: Uint32Array;
+  readonly rowCounts: Uint32Array;
+  readonly rawBytes: Uint32Array;
+  /** The latest expiry time of each block's rows, or Infinity if any row in the block never expires. */
+  readonly expiries: Float64Array;
+  readonly filters: readonly FilterEntry[];
+}
+
+/** Returns zeroed memory of the given size. */
+export type Allocate = (bytes: number) => ArrayBufferLike;
+
+/** Finds the only block of a chunk that may contain a key. */
 export class BlockIndex {
   readonly blockCount: number;
   readonly filters: readonly FilterEntry[];
   /** Size of all blocks. */
   readonly dataBytes: number;
   readonly memoryBytes: number;
-  readonly #separators: Uint8Array;
-  /**
-   * The offset of each separator in `#separators`. One extra element holds the offset at which the last separator ends.
-   */
-  readonly #starts: Uint32Array;
-  readonly #offsets: Float64Array;
-  readonly #crcs: Uint32Array;
-  readonly #rowCounts: Uint32Array;
-  readonly #rawBytes: Uint32Array;
-  /** The latest expiry time of each block's rows, or Infinity if any row in the block never expires. */
-  readonly #expiries: Float64Array;
+  readonly #data: BlockIndexData;
 
   /**
-   * Decodes an index.
+   * Decodes a stored index, or uses the result of `copyData` without copying it.
    * @throws DecodeError
    */
-  constructor(bytes: Uint8Array) {
-    const reader = new ByteReader(bytes);
-    const count = reader.varint();
-    // A block needs at least ten bytes in the index, so a wrong count is detected before large arrays are allocated.
-    if (count > chunkLimits.blocksMax || count * 10 > bytes.length)
-      throw new DecodeError(`invalid index block count ${count}`);
-    this.blockCount = count;
-    this.#starts = new Uint32Array(count + 1);
-    this.#offsets = new Float64Array(count + 1);
-    this.#crcs = new Uint32Array(count);
-    this.#rowCounts = new Uint32Array(count);
-    this.#rawBytes = new Uint32Array(count);
-    this.#expiries = new Float64Array(count);
-    this.#separators = this.#readBlocks(reader);
-    this.dataBytes = this.#offsets[count] ?? 0;
-    this.filters = readFilters(reader);
-    reader.end();
-    this.memoryBytes = this.#separators.length + count * (4 + 8 + 4 + 4 + 4 + 8);
+  constructor(source: Uint8Array | BlockIndexData) {
+    const data = 'offsets' in source ? source : decodeBlockIndex(source);
+    this.#data = data;
+    this.blockCount = data.crcs.length;
+    this.dataBytes = data.offsets[this.blockCount] ?? 0;
+    this.filters = data.filters;
+    this.memoryBytes = data.separators.length + this.blockCount * (4 + 8 + 4 + 4 + 4 + 8);
+  }
+
+  copyData(allocate: Allocate): BlockIndexData {
+    const { separators, starts, offsets, crcs, rowCounts, rawBytes, expiries, filters } = this.#data;
+    return {
+      separators: new Uint8Array(copyBuffer(separators, allocate)),
+      starts: new Uint32Array(copyBuffer(starts, allocate)),
+      offsets: new Float64Array(copyBuffer(offsets, allocate)),
+      crcs: new Uint32Array(copyBuffer(crcs, allocate)),
+      rowCounts: new Uint32Array(copyBuffer(rowCounts, allocate)),
+      rawBytes: new Uint32Array(copyBuffer(rawBytes, allocate)),
+      expiries: new Float64Array(copyBuffer(expiries, allocate)),
+      filters,
+    };
   }
 
   separator(block: number): Uint8Array {
-    return this.#separators.subarray(this.#starts[block], this.#starts[block + 1]);
+    const { separators, starts } = this.#data;
+    return separators.subarray(starts[block], starts[block + 1]);
   }
 
   entry(block: number): BlockEntry {
-    const offset = this.#offsets[block] ?? 0;
-    const expiry = this.#expiries[block] ?? Infinity;
+    const { offsets, crcs, rowCounts, rawBytes, expiries } = this.#data;
+    const offset = offsets[block] ?? 0;
+    const expiry = expiries[block] ?? Infinity;
     return {
       offset,
-      storedBytes: (this.#offsets[block + 1] ?? 0) - offset,
-      crc: this.#crcs[block] ?? 0,
-      rowCount: this.#rowCounts[block] ?? 0,
-      rawBytes: this.#rawBytes[block] ?? 0,
+      storedBytes: (offsets[block + 1] ?? 0) - offset,
+      crc: crcs[block] ?? 0,
+      rowCount: rowCounts[block] ?? 0,
+      rawBytes: rawBytes[block] ?? 0,
       latestExpiryMs: expiry === Infinity ? undefined : expiry,
     };
   }
@@ -146,49 +156,77 @@ export class BlockIndex {
     }
     return low - 1;
   }
+}
 
-  #readBlocks(reader: ByteReader): Uint8Array {
-    const separators = new ByteWriter();
-    let previous: Uint8Array = new Uint8Array(0);
-    for (let block = 0; block < this.blockCount; block++) {
-      const shared = reader.varint();
-      const rest = reader.bytes();
-      if (shared > previous.length || shared + rest.length > chunkLimits.keyMaxBytes)
-        throw new DecodeError(`invalid separator for block ${block}`);
-      const separator = new Uint8Array(shared + rest.length);
-      separator.set(previous.subarray(0, shared));
-      separator.set(rest, shared);
-      if (block > 0 && compareBytes(previous, separator) >= 0)
-        throw new DecodeError(`the separator of block ${block} is out of order`);
-      separators.raw(separator);
-      if (separators.length > chunkLimits.separatorsMaxBytes) throw new DecodeError('the separators are too long');
-      this.#starts[block + 1] = separators.length;
-      this.#readEntry(reader, block);
-      previous = separator;
-    }
-    return separators.finishOwned();
-  }
+/** Copies the contents of an array into new memory. */
+export function copyBuffer({ buffer, byteOffset, byteLength }: ArrayBufferView, allocate: Allocate): ArrayBufferLike {
+  const copy = allocate(byteLength);
+  new Uint8Array(copy).set(new Uint8Array(buffer, byteOffset, byteLength));
+  return copy;
+}
 
-  #readEntry(reader: ByteReader, block: number): void {
-    const storedBytes = reader.varint();
-    this.#crcs[block] = reader.uint32();
-    const rowCount = reader.varint();
-    const rawBytes = reader.varint();
-    const hasExpiry = reader.uint8();
-    if (hasExpiry > 1) throw new DecodeError(`invalid expiry for block ${block}`);
-    this.#expiries[block] = hasExpiry === 1 ? reader.varint() : Infinity;
-    const isPossible =
-      storedBytes > 0 &&
-      storedBytes <= chunkLimits.blockMaxStoredBytes &&
-      rowCount > 0 &&
-      rowCount <= chunkLimits.blockMaxRows &&
-      rawBytes <= chunkLimits.blockMaxRawBytes;
-    if (!isPossible)
-      throw new DecodeError(`block ${block} has an invalid size: ${storedBytes} bytes, ${rowCount} rows`);
-    this.#offsets[block + 1] = (this.#offsets[block] ?? 0) + storedBytes;
-    this.#rowCounts[block] = rowCount;
-    this.#rawBytes[block] = rawBytes;
+type BlockColumns = Omit<BlockIndexData, 'separators' | 'filters'>;
+
+function decodeBlockIndex(bytes: Uint8Array): BlockIndexData {
+  const reader = new ByteReader(bytes);
+  const count = reader.varint();
+  // A block needs at least ten bytes in the index, so a wrong count is detected before large arrays are allocated.
+  if (count > chunkLimits.blocksMax || count * 10 > bytes.length)
+    throw new DecodeError(`invalid index block count ${count}`);
+  const columns = {
+    starts: new Uint32Array(count + 1),
+    offsets: new Float64Array(count + 1),
+    crcs: new Uint32Array(count),
+    rowCounts: new Uint32Array(count),
+    rawBytes: new Uint32Array(count),
+    expiries: new Float64Array(count),
+  };
+  const data = { ...columns, separators: readBlocks(reader, columns), filters: readFilters(reader) };
+  reader.end();
+  return data;
+}
+
+/** Fills the columns, and returns the separators. */
+function readBlocks(reader: ByteReader, columns: BlockColumns): Uint8Array {
+  const separators = new ByteWriter();
+  let previous: Uint8Array = new Uint8Array(0);
+  for (let block = 0; block < columns.crcs.length; block++) {
+    const shared = reader.varint();
+    const rest = reader.bytes();
+    if (shared > previous.length || shared + rest.length > chunkLimits.keyMaxBytes)
+      throw new DecodeError(`invalid separator for block ${block}`);
+    const separator = new Uint8Array(shared + rest.length);
+    separator.set(previous.subarray(0, shared));
+    separator.set(rest, shared);
+    if (block > 0 && compareBytes(previous, separator) >= 0)
+      throw new DecodeError(`the separator of block ${block} is out of order`);
+    separators.raw(separator);
+    if (separators.length > chunkLimits.separatorsMaxBytes) throw new DecodeError('the separators are too long');
+    columns.starts[block + 1] = separators.length;
+    readEntry(reader, columns, block);
+    previous = separator;
   }
+  return separators.finishOwned();
+}
+
+function readEntry(reader: ByteReader, columns: BlockColumns, block: number): void {
+  const storedBytes = reader.varint();
+  columns.crcs[block] = reader.uint32();
+  const rowCount = reader.varint();
+  const rawBytes = reader.varint();
+  const hasExpiry = reader.uint8();
+  if (hasExpiry > 1) throw new DecodeError(`invalid expiry for block ${block}`);
+  columns.expiries[block] = hasExpiry === 1 ? reader.varint() : Infinity;
+  const isPossible =
+    storedBytes > 0 &&
+    storedBytes <= chunkLimits.blockMaxStoredBytes &&
+    rowCount > 0 &&
+    rowCount <= chunkLimits.blockMaxRows &&
+    rawBytes <= chunkLimits.blockMaxRawBytes;
+  if (!isPossible) throw new DecodeError(`block ${block} has an invalid size: ${storedBytes} bytes, ${rowCount} rows`);
+  columns.offsets[block + 1] = (columns.offsets[block] ?? 0) + storedBytes;
+  columns.rowCounts[block] = rowCount;
+  columns.rawBytes[block] = rawBytes;
 }
 
 function readFilters(reader: ByteReader): FilterEntry[] {

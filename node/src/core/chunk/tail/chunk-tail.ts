@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import { hashKey } from '../format/key-hash.ts';
 import { decodeChunkModel } from '../links/chunk-model.ts';
 import type { ChunkModel } from '../links/chunk-model.ts';
-import { BlockIndex } from './block-index.ts';
-import type { FilterEntry } from './block-index.ts';
+import { BlockIndex, copyBuffer } from './block-index.ts';
+import type { Allocate, BlockIndexData, FilterEntry } from './block-index.ts';
 import { decodeFooter, footerBytes, tailBytesOf } from './chunk-footer.ts';
 import type { ChunkFooter, SectionEntry } from './chunk-footer.ts';
 import { decodeChunkProperties } from './chunk-properties.ts';
@@ -29,6 +30,17 @@ interface FilterPart {
   readonly endFiltered: number;
 }
 
+/** The verified sections of a tail. It is plain data, so it can be sent to another thread. */
+export interface TailData {
+  readonly footer: ChunkFooter;
+  readonly model: Uint8Array;
+  readonly filter: Uint8Array;
+  readonly index: BlockIndexData;
+  readonly properties: ChunkProperties;
+}
+
+type TailSections = Omit<TailData, 'index'> & { readonly index: BlockIndex };
+
 /**
  * The decoded tail of a chunk, which is everything except the blocks. The tail's index and filter determine whether the
  * chunk may contain a key, and in which block. A tail is immutable, so it can be shared and cached.
@@ -46,40 +58,42 @@ export class ChunkTail {
   readonly memoryBytes: number;
   readonly #runs: readonly BlockRun[];
   readonly #filter: readonly FilterPart[];
+  readonly #sections: TailSections;
 
   /**
-   * Decodes the last `tailBytes` bytes of a chunk.
+   * Decodes the last `tailBytes` bytes of a chunk, or uses the result of `copyData` without copying its filter and
+   * index.
    * @throws DecodeError
    */
-  constructor(bytes: Uint8Array, codec: ChunkCodec) {
-    const footer = decodeFooter(bytes.subarray(Math.max(0, bytes.length - footerBytes)), codec);
-    this.tailBytes = checkLengths(footer);
-    if (bytes.length !== this.tailBytes)
-      throw new DecodeError(`the tail is ${bytes.length} bytes, expected ${this.tailBytes}`);
+  constructor(source: Uint8Array | TailData, codec: ChunkCodec) {
+    this.#sections =
+      'footer' in source ? { ...source, index: new BlockIndex(source.index) } : readSections(source, codec);
+    const { footer, model, filter, index, properties } = this.#sections;
+    this.tailBytes = tailBytesOf(footer);
     this.chunkBytes = footer.chunkBytes;
     this.filterBytes = footer.filterBytes;
     this.indexBytes = footer.index.bytes;
     this.modelBytes = footer.model.bytes;
-    let offset = 0;
-    const take = (length: number): Uint8Array => bytes.subarray(offset, (offset += length));
-    const section = (what: string, entry: SectionEntry): Uint8Array =>
-      checked(what, take(entry.bytes), entry.crc, codec);
-    this.model = decodeChunkModel(section('model', footer.model), codec);
-    const filter = take(footer.filterBytes);
-    this.index = new BlockIndex(section('index', footer.index));
-    this.properties = decodeChunkProperties(section('properties', footer.properties));
+    this.model = decodeChunkModel(model, codec);
+    this.index = index;
+    this.properties = properties;
     if (this.index.dataBytes !== this.chunkBytes - this.tailBytes)
       throw new DecodeError('the block sizes do not add up to the chunk size');
     this.#runs = runsOf(this.properties.namespaces, this.index.blockCount);
-    this.#filter = readFilter(filter, this.index.filters, codec);
+    this.#filter = readFilter(filter, index.filters);
     const filtered = this.#runs.reduce(
       (sum, run) => sum + (run.properties.hasFilter ? run.properties.blockCount : 0),
       0,
     );
     if ((this.#filter.at(-1)?.endFiltered ?? 0) !== filtered)
       throw new DecodeError('the filter does not cover its blocks');
-    // The filter references the tail's buffer instead of copying from it, so the whole tail stays in memory.
-    this.memoryBytes = this.tailBytes + this.index.memoryBytes + this.model.memoryBytes;
+    this.memoryBytes = this.tailBytes - this.indexBytes + index.memoryBytes + this.model.memoryBytes;
+  }
+
+  /** Returns the tail as plain data, with the parts that grow with the number of rows in memory from `allocate`. */
+  copyData(allocate: Allocate): TailData {
+    const { filter, index } = this.#sections;
+    return { ...this.#sections, filter: new Uint8Array(copyBuffer(filter, allocate)), index: index.copyData(allocate) };
   }
 
   /**
@@ -112,6 +126,23 @@ export class ChunkTail {
     }
     return defined(this.#filter[low], 'filter of a block').filter;
   }
+}
+
+/** Verifies the sections, and copies those that are retained, so that the stored index does not stay in memory. */
+function readSections(bytes: Uint8Array, codec: ChunkCodec): TailSections {
+  const footer = decodeFooter(bytes.subarray(Math.max(0, bytes.length - footerBytes)), codec);
+  const tailBytes = checkLengths(footer);
+  if (bytes.length !== tailBytes) throw new DecodeError(`the tail is ${bytes.length} bytes, expected ${tailBytes}`);
+  let end = 0;
+  const take = (length: number): Uint8Array => bytes.subarray(end, (end += length));
+  const section = (what: string, entry: SectionEntry): Uint8Array => checked(what, take(entry.bytes), entry.crc, codec);
+  const model = copyBytes(section('model', footer.model));
+  const filter = copyBytes(take(footer.filterBytes));
+  const index = new BlockIndex(section('index', footer.index));
+  const properties = decodeChunkProperties(section('properties', footer.properties));
+  for (const { offset, storedBytes, crc } of index.filters)
+    checked('filter', filter.subarray(offset, offset + storedBytes), crc, codec);
+  return { footer, model, filter, index, properties };
 }
 
 function checked(what: string, bytes: Uint8Array, crc: number, codec: ChunkCodec): Uint8Array {
@@ -149,16 +180,13 @@ function runsOf(namespaces: readonly NamespaceProperties[], blockCount: number):
   return runs;
 }
 
-function readFilter(bytes: Uint8Array, entries: readonly FilterEntry[], codec: ChunkCodec): FilterPart[] {
+function readFilter(bytes: Uint8Array, entries: readonly FilterEntry[]): FilterPart[] {
   let endFiltered = 0;
   let end = 0;
-  const parts = entries.map(({ offset, storedBytes, crc, blockCount }) => {
+  const parts = entries.map(({ offset, storedBytes, blockCount }) => {
     endFiltered += blockCount;
     end = offset + storedBytes;
-    return {
-      filter: FuseFilter.decode(checked('filter', bytes.subarray(offset, end), crc, codec)),
-      endFiltered,
-    };
+    return { filter: FuseFilter.decode(bytes.subarray(offset, end)), endFiltered };
   });
   if (end !== bytes.length) throw new DecodeError('the filter part sizes do not add up to the filter size');
   return parts;

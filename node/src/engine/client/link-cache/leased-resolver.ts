@@ -2,13 +2,15 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { isLive, resolutionAt } from '../../../core/statemachine/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
+import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { expiryClockMs } from '../../contract/lease-board.ts';
 import type { LeaseBoard } from '../../contract/lease-board.ts';
 import type { LinkVersions } from '../../contract/link-versions.ts';
-import { HotTierReader } from './hot-tier-reader.ts';
 import type { LinkCache } from './link-cache.ts';
+import type { LocalChunkReader } from './local-chunk-reader.ts';
+import { LocalLinkReader } from './local-link-reader.ts';
 
 export interface LeasedResolverOptions {
   readonly leases: LeaseBoard;
@@ -17,18 +19,20 @@ export interface LeasedResolverOptions {
   readonly clock: Clock;
   /** The local database. */
   readonly reader: KvReader;
+  /** The local copies of chunks. Undefined if the node has no object store. */
+  readonly chunks?: LocalChunkReader | undefined;
 }
 
 /**
- * Resolves redirects from a serving thread's cache or the local database while this node holds the shard's read lease.
+ * Resolves redirects from a serving thread's cache or the local disk while this node holds the shard's read lease.
  */
 export class LeasedResolver {
   readonly #options: LeasedResolverOptions;
-  readonly #rows: HotTierReader;
+  readonly #rows: LocalLinkReader;
 
   constructor(options: LeasedResolverOptions) {
     this.#options = options;
-    this.#rows = new HotTierReader(options.reader);
+    this.#rows = new LocalLinkReader(options.reader, options.chunks);
   }
 
   /**
@@ -47,12 +51,21 @@ export class LeasedResolver {
     return resolutionAt(resolution, expiryClockMs(lease, nowMs));
   }
 
+  /** Returns whether a code for which `find` has no result is worth reading from chunks under the lease. */
+  mayBeCold(scope: ShardScope, code: string): boolean {
+    const { versions, cache } = this.#options;
+    if (versions.isChanging(versions.bucketOf(scope.shard, code))) return false;
+    return !cache.has(code, scope) && this.#rows.mayBeCold(scope, code);
+  }
+
   /**
    * Reads a link on a cache miss. Returns undefined if the link has a change that other lease holders may not have seen
    * yet (L-I6).
    */
   #read(shard: ShardId, code: string, slot: number): LinkResolution | undefined {
     const { versions, cache } = this.#options;
+    // A code that is known not to exist needs a confirmed read anyway.
+    if (cache.has(code, { slot })) return undefined;
     const stamp = cache.stamp(shard, code);
     const resolution = this.#rows.find({ shard, slot }, code);
     if (resolution === undefined || versions.isChanging(stamp.bucket)) return undefined;

@@ -2,9 +2,9 @@
 // A redirect thread resolves a code in this order, and each step stores what it reads in the `LinkCache`:
 //
 // 1. `LeasedResolver` responds synchronously while this node holds the shard's read lease. It tries the cache, and then
-//    the local hot tier (`HotTierReader`).
-// 2. In a cluster with regions, `RegionalResolver` reads under this node's lease, including cold links
-//    (`LeasedLinkReader`), or asks a node of the same region that holds a lease.
+//    RocksDB and this node's copies of chunks (`LocalLinkReader`).
+// 2. `ColdResolver` reads other links in chunks asynchronously, still under the lease (`LeasedLinkReader`). In a cluster
+//    with regions, `RegionalResolver` can also ask a node of the same region that holds a lease.
 // 3. `ConfirmedResolver` runs after a quorum has confirmed the read. It tries the cache, RocksDB, and then the chunks.
 //    Only this step can establish that a code does not exist.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
@@ -85,6 +85,14 @@ export class LinkCache {
     if (entry === undefined || !this.#readIsValid(entry, view)) return undefined;
     this.#hits++;
     return resolutionAt(readResolution(entry), view.timeMs);
+  }
+
+  /** Returns whether the code has a valid entry of any kind, for any chunk set. It counts neither hits nor misses. */
+  has(code: string, view: Pick<ReadView, 'slot'>): boolean {
+    return [this.#links, this.#absent].some((entries) => {
+      const entry = entries.get(code);
+      return entry !== undefined && this.#readIsValid(entry, view);
+    });
   }
 
   /** Counts a miss for a code that `findLink` did not find, but that was then read from storage. */

@@ -9,26 +9,16 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { decodeReadResult, encodeReadOp } from '../../../core/statemachine/reads/read-codec.ts';
 import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
 import { resolutionOf } from '../../../core/statemachine/reads/resolution.ts';
-import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
 import type { DeferredResolution } from '../../../ports/shards.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
 import { decodeList, encodeList, readModes } from '../../wire/shard-payload.ts';
+import type { ColdResolver, Resolutions, ShardRead } from './cold-resolver.ts';
 import type { LeasedLinkReader } from './leased-link-reader.ts';
-import type { LinkCache } from './link-cache.ts';
-
-export type Resolutions = readonly (LinkResolution | DeferredResolution)[];
 
 export interface RegionalResolverOptions {
   readonly engine: Pick<EngineApi, 'submit'>;
   readonly leased: LeasedLinkReader | undefined;
-  readonly cache: LinkCache | undefined;
-}
-
-export interface RegionalRead {
-  readonly shard: ShardId;
-  readonly deadlineMs: number;
-  /** Resolves codes linearizably. */
-  readonly confirm: (codes: readonly string[]) => Promise<Resolutions>;
+  readonly cold: ColdResolver;
 }
 
 /**
@@ -48,9 +38,9 @@ export class RegionalResolver {
    * Resolves the codes under a lease if possible. If no lease is available, this method awaits the leader's response
    * instead of returning deferred resolutions, so that the caller detects an unavailable shard.
    */
-  async resolve(codes: readonly string[], read: RegionalRead): Promise<Resolutions> {
+  async resolve(codes: readonly string[], read: ShardRead): Promise<Resolutions> {
     const slot = this.#options.leased?.heldSlot(read.shard);
-    if (slot !== undefined) return codes.map(async (code) => orUndefined(this.#resolveLocally(code, slot, read)));
+    if (slot !== undefined) return codes.map(async (code) => this.#options.cold.resolveOne(code, slot, read));
     const results = await this.#readInRegion(read.shard, codes);
     if (results === undefined) return read.confirm(codes);
     const missing = codes.filter((_, i) => results[i]?.kind !== 'link');
@@ -67,16 +57,6 @@ export class RegionalResolver {
     if (this.#options.leased?.heldSlot(shard) !== undefined) return undefined;
     const [result] = (await this.#readInRegion(shard, [code])) ?? [];
     return result?.kind === 'link' ? result : undefined;
-  }
-
-  async #resolveLocally(code: string, slot: number, { shard, deadlineMs, confirm }: RegionalRead): DeferredResolution {
-    const { leased, cache } = this.#options;
-    const stamp = cache?.stamp(shard, code);
-    const link = await leased?.find(shard, code, deadlineMs);
-    if (link === undefined) return (await confirm([code]))[0];
-    const resolution = resolutionOf(link);
-    if (stamp !== undefined) cache?.put(code, stamp, { slot, resolution });
-    return resolution;
   }
 
   async #readInRegion(shard: ShardId, codes: readonly string[]): Promise<readonly ReadResult[] | undefined> {

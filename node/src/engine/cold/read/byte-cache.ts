@@ -26,6 +26,8 @@ export class ByteCache<T> {
   #heapBytes = 0;
   hits = 0;
   misses = 0;
+  /** Called for each value that leaves the cache. `isEviction` is true if its memory was needed for another value. */
+  onDrop: ((value: T, isEviction: boolean) => void) | undefined;
 
   constructor(maxBytes: number, sizeOf: (value: T) => number, heap?: HeapLimit<T>) {
     this.#maxBytes = maxBytes;
@@ -35,6 +37,11 @@ export class ByteCache<T> {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** Returns a cached value without marking it as used. */
+  peek(key: string): T | undefined {
+    return this.#entries.get(key)?.value;
   }
 
   async get(key: string, load: () => Promise<T>): Promise<T> {
@@ -63,7 +70,7 @@ export class ByteCache<T> {
   /** Drops all keys with this prefix, including those that are still loading. */
   dropPrefix(prefix: string): void {
     for (const [key, entry] of this.#entries) {
-      if (key.startsWith(prefix)) this.#drop(key, entry);
+      if (key.startsWith(prefix)) this.#drop(key, entry, false);
     }
     for (const key of this.#inFlight.keys()) if (key.startsWith(prefix)) this.#inFlight.delete(key);
   }
@@ -78,13 +85,14 @@ export class ByteCache<T> {
     this.#heapBytes += heapBytes;
     for (const [oldest, entry] of this.#entries) {
       if (this.#bytes <= this.#maxBytes && this.#heapBytes <= heapMaxBytes) return;
-      this.#drop(oldest, entry);
+      this.#drop(oldest, entry, true);
     }
   }
 
-  #drop(key: string, { bytes, heapBytes }: Entry<T>): void {
+  #drop(key: string, { value, bytes, heapBytes }: Entry<T>, isEviction: boolean): void {
     this.#entries.delete(key);
     this.#bytes -= bytes;
     this.#heapBytes -= heapBytes;
+    this.onDrop?.(value, isEviction);
   }
 }

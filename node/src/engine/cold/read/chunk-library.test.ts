@@ -64,6 +64,7 @@ function newLibrary({ tailCacheBytes = 1 << 20, diskCacheBytes = 1 << 24, holder
     self: 'self',
     objects,
     codec,
+    clock,
     tailCacheBytes,
     blockCacheBytes: 0,
     diskCache,

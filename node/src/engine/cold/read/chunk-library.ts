@@ -7,15 +7,17 @@ import type { ChunkSource } from '../../../core/chunk/chunk-source.ts';
 import type { Block } from '../../../core/chunk/format/block.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
-import type { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
 import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkCopies, ChunkPeers } from '../../../ports/chunk-peers.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { SharedTail } from '../../../ports/cold-tier.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import { nearHolders, readFromHolders } from '../copies/read-from-holders.ts';
 import { ObjectMissingError, objectSource } from '../object-store/object-source.ts';
 import { ByteCache } from './byte-cache.ts';
 import type { DiskCache } from './disk-cache.ts';
+import { TailCache } from './tail-cache.ts';
 
 /** The tier that served a read. */
 export type ReadTier = 'local' | 'cache' | 'holder' | 'store';
@@ -26,6 +28,7 @@ export interface ChunkLibraryOptions {
   readonly self: NodeId;
   readonly objects: ObjectStore;
   readonly codec: ChunkCodec;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   /** The memory for filters and indexes. It is separate from the block cache, so that scans never evict them. */
   readonly tailCacheBytes: number;
   readonly blockCacheBytes: number;
@@ -38,6 +41,8 @@ export interface ChunkLibraryOptions {
   readonly onCorruptCopy: (name: string, isLocal: boolean) => void;
   /** Called once for each damaged object in the object store. */
   readonly onCorruptObject?: (name: string) => void;
+  /** Called when a tail in shared memory has left the cache. */
+  readonly onTailReleased?: (bytes: number) => void;
 }
 
 /**
@@ -46,7 +51,7 @@ export interface ChunkLibraryOptions {
  */
 export class ChunkLibrary {
   readonly #options: ChunkLibraryOptions;
-  readonly #tails: ByteCache<ChunkTail>;
+  readonly #tails: TailCache;
   readonly #blocks: ByteCache<Block>;
   /**
    * The chunks that have a damaged copy on this or another node. An entry remains until this node has a new copy. The
@@ -58,7 +63,8 @@ export class ChunkLibrary {
 
   constructor(options: ChunkLibraryOptions) {
     this.#options = options;
-    this.#tails = new ByteCache<ChunkTail>(options.tailCacheBytes, (tail) => tail.memoryBytes);
+    const { tailCacheBytes: maxBytes, codec, clock, onTailReleased: onReleased } = options;
+    this.#tails = new TailCache({ maxBytes, codec, clock, onReleased });
     this.#blocks = new ByteCache<Block>(options.blockCacheBytes, (block) => block.memoryBytes, {
       maxBytes: options.blockHeapBytes ?? Number.POSITIVE_INFINITY,
       sizeOf: (block) => block.heapBytes,
@@ -84,9 +90,14 @@ export class ChunkLibrary {
     }
   }
 
+  /** Loads a chunk's tail, and returns it for use on another thread if it fits in the cache. Throws like `with`. */
+  async shareTail(chunk: HeldObject): Promise<SharedTail | undefined> {
+    return this.with(chunk, async () => this.#tails.share(chunk.object.name));
+  }
+
   /** Evicts a chunk from all caches. */
   forget(name: string): void {
-    this.#tails.dropPrefix(`${name} `);
+    this.#tails.forget(name);
     this.#blocks.dropPrefix(`${name} `);
     this.#options.diskCache?.forget(name);
   }
@@ -118,7 +129,7 @@ export class ChunkLibrary {
     const { codec } = this.#options;
     const { name, sizeBytes: chunkBytes, tailBytes } = chunk.object;
     const source = this.#source(chunk, usedTiers);
-    const tail = await this.#tails.get(`${name} `, async () => openTail(source, { codec, chunkBytes, tailBytes }));
+    const tail = await this.#tails.get(name, async () => openTail(source, { codec, chunkBytes, tailBytes }));
     const loadBlock = async (block: number, read: () => Promise<Block>): Promise<Block> =>
       this.#blocks.get(`${name} ${block}`, read);
     return new ChunkReader({ tail, source, codec, loadBlock });

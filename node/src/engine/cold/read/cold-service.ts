@@ -2,31 +2,26 @@
 import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
-import { candidateOf, runsOf } from '../../../core/lifecycle/chunk-set.ts';
+import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
+import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { ColdFound, ColdNeed } from '../../../core/statemachine/reads/cold-overlay.ts';
-import { readChunks } from '../../../core/statemachine/reads/read-lifecycle.ts';
-import { shardStateKey } from '../../../core/statemachine/rows/keys.ts';
 import { mergePages } from '../../../core/statemachine/state/generations.ts';
 import type { HotPage } from '../../../core/statemachine/state/generations.ts';
-import { decodeShardState } from '../../../core/statemachine/state/shard-state.ts';
 import type { StateRow } from '../../../core/statemachine/state/state-reader.ts';
 import type { Timers } from '../../../ports/clock.ts';
-import type { ColdResponse, ColdQuery, ColdTier } from '../../../ports/cold-tier.ts';
+import type { ColdResponse, ColdQuery, ColdTier, SharedTail, TailSharing } from '../../../ports/cold-tier.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
-import { stateReader } from '../../storage/state-reader.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
 import type { ChunkLibrary } from './chunk-library.ts';
+import { ChunkSets } from './chunk-sets.ts';
 
 type KeyNeed = Extract<ColdNeed, { readonly kind: 'row' | 'free' }>;
 /** Looks up keys in one chunk. Returns one result per key; undefined means that the next run must be searched. */
 type Lookup = (reader: ChunkReader, keys: readonly Uint8Array[]) => Promise<(Uint8Array | undefined)[]>;
 type PageNeed = Extract<ColdNeed, { readonly kind: 'page' }>;
 type SampleNeed = Extract<ColdNeed, { readonly kind: 'sample' }>;
-
-/** The maximum number of cached chunk sets. Each local shard has one current set, and possibly a few old ones. */
-const setsMax = 4096;
 
 export interface ColdServiceOptions {
   readonly reader: KvReader;
@@ -42,12 +37,13 @@ export interface ColdServiceOptions {
  * Looks up links and keys in the chunks of the shards that have a replica on this node. It searches each shard's runs
  * from newest to oldest, and reads at most one chunk per run for each key.
  */
-export class ColdService implements ColdTier {
+export class ColdService implements ColdTier, TailSharing {
   readonly #options: ColdServiceOptions;
-  readonly #sets = new Map<string, readonly ChunkRun[]>();
+  readonly #sets: ChunkSets;
 
   constructor(options: ColdServiceOptions) {
     this.#options = options;
+    this.#sets = new ChunkSets(options.reader);
   }
 
   async query(query: ColdQuery, timeoutMs: number): Promise<ColdResponse> {
@@ -60,8 +56,18 @@ export class ColdService implements ColdTier {
     return promise.finally(cancel);
   }
 
+  async shareTail(chunk: HeldObject): Promise<SharedTail | undefined> {
+    try {
+      return await this.#options.library.shareTail(chunk);
+    } catch (error) {
+      // The query for the same link fails too, and reports the cause.
+      if (error instanceof ServiceError || error instanceof ObjectMissingError) return undefined;
+      throw error;
+    }
+  }
+
   async #execute(query: ColdQuery): Promise<ColdResponse> {
-    const runs = this.#runs(query);
+    const runs = this.#sets.runs(query, query.version);
     if (runs === undefined) return { kind: 'stale' };
     const rowNeeds = query.needs.filter((need) => need.kind === 'row');
     const rows = await this.#lookUp(runs, rowNeeds, async (reader, keys) => reader.getMany(keys));
@@ -77,29 +83,6 @@ export class ColdService implements ColdTier {
       else found.push({ kind: 'page', page: await this.#page(runs, need) });
     }
     return { kind: 'found', found };
-  }
-
-  /**
-   * Returns the runs of a chunk set, newest first, or undefined if the replica's chunk set version no longer matches
-   * the query.
-   */
-  #runs({ shard, slot, version }: ColdQuery): readonly ChunkRun[] | undefined {
-    const name = `${shard} ${slot} ${version}`;
-    const known = this.#sets.get(name);
-    if (known !== undefined) return known;
-    const chunks = readChunks(stateReader(this.#options.reader), { shard, slot });
-    // Read the version after the rows, to detect a concurrent change.
-    if (this.#version(shard, slot) !== version) return undefined;
-    const runs = runsOf(chunks);
-    this.#sets.set(name, runs);
-    const oldest = this.#sets.keys().next().value;
-    if (this.#sets.size > setsMax && oldest !== undefined) this.#sets.delete(oldest);
-    return runs;
-  }
-
-  #version(shard: number, slot: number): number | undefined {
-    const row = this.#options.reader.get('state', shardStateKey({ shard, slot }));
-    return row === undefined ? undefined : decodeShardState(row).chunkSetVersion;
   }
 
   /** Searches the runs from newest to oldest. The first row found is the newest (CL-I9). */
@@ -174,7 +157,7 @@ export class ColdService implements ColdTier {
     if (error instanceof ServiceError) return { kind: 'unavailable', message: error.message };
     if (!(error instanceof ObjectMissingError)) throw error;
     // Objects are deleted only after they leave the chunk set, so either the set has changed or the object is lost.
-    if (this.#version(query.shard, query.slot) !== query.version) return { kind: 'stale' };
+    if (this.#sets.version(query) !== query.version) return { kind: 'stale' };
     this.#options.onMissing(error.message);
     return { kind: 'unavailable', message: `${error.message}, and no copy of it can be read` };
   }

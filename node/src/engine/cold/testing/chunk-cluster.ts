@@ -230,6 +230,7 @@ export class ChunkCluster {
       self: engine.nodeId,
       objects,
       codec: zlibChunkCodec,
+      clock,
       tailCacheBytes: 1 << 20,
       blockCacheBytes: 1 << 20,
       onRead: (tier) => void tiers.push(tier),

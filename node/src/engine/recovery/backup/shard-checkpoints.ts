@@ -40,7 +40,7 @@ export interface Published {
 }
 
 /** These objects are replaced often, so a faster compression level costs little space. */
-const parameters = { ...defaultChunkParameters, compressionLevel: 3 };
+const parameters = { ...defaultChunkParameters, compressionLevel: 3, isScanOnly: true };
 const randomBytes = 8;
 /** Limits how many objects from consecutive failed attempts are tracked. The orphan scan finds any others. */
 const abandonedMax = 100;

@@ -46,7 +46,7 @@ export interface ExportContext extends SalvageStore {
 }
 
 /** Use fast compression, because the data is read only once, soon after it is written. */
-const parameters = { ...defaultChunkParameters, compressionLevel: 1 };
+const parameters = { ...defaultChunkParameters, compressionLevel: 1, isScanOnly: true };
 const randomBytes = 8;
 const deleteTimeoutMs = 20_000;
 

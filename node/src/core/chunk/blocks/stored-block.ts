@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies and decodes the stored bytes of one block, using the chunk's tail.
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { Block } from '../format/block.ts';
+import type { ChunkCodec } from '../format/chunk-codec.ts';
+import type { ChunkTail } from '../tail/chunk-tail.ts';
+import { decodeBlock } from './decode-block.ts';
+
+/** @throws DecodeError if the bytes do not have the checksum that the index records. */
+export function checkStoredBlock(tail: ChunkTail, block: number, bytes: Uint8Array, codec: ChunkCodec): void {
+  const { crc } = tail.index.entry(block);
+  const actual = codec.crc32(bytes);
+  if (actual !== crc) throw new DecodeError(`its checksum is ${actual} instead of ${crc}`);
+}
+
+/** @throws DecodeError, which the methods of the returned block may also throw. */
+export function decodeStoredBlock(tail: ChunkTail, block: number, bytes: Uint8Array, codec: ChunkCodec): Block {
+  checkStoredBlock(tail, block, bytes, codec);
+  const { rowCount, rawBytes } = tail.index.entry(block);
+  return decodeBlock(bytes, { codec, model: tail.model, namespace: tail.namespaceOf(block), rowCount, rawBytes });
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { concatBytes } from '@shortlink/common/bytes.ts';
+import { decodeStoredBlock } from '../../../core/chunk/blocks/stored-block.ts';
+import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
+import type { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
+import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
+import { namespaces } from '../../../core/statemachine/rows/keys.ts';
+import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
+import type { BlockingChunkReader } from '../../../ports/chunk-files.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { TailSharing } from '../../../ports/cold-tier.ts';
+import type { KvReader } from '../../../ports/kv-engine.ts';
+import { ChunkSets } from '../../cold/read/chunk-sets.ts';
+import { BorrowedTails } from './borrowed-tails.ts';
+import { SlowDiskGuard } from './slow-disk-guard.ts';
+
+export interface LocalChunkReaderOptions {
+  readonly reader: KvReader;
+  readonly files: BlockingChunkReader;
+  readonly tails: TailSharing;
+  readonly codec: ChunkCodec;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly onRead: (bytes: number) => void;
+  /** Called for each read that suspends blocking reads. */
+  readonly onSlowRead: () => void;
+}
+
+/** A block that may contain a key, or `unknown` if this thread cannot tell. */
+type Candidate = { readonly name: string; readonly tail: ChunkTail; readonly block: number } | 'unknown';
+
+/** Decoding a larger block would delay other visitors. Only a chunk whose index overflowed has such blocks. */
+const blockMaxRawBytes = 32 * 1024;
+const linkNamespace = Uint8Array.of(namespaces.link);
+
+/**
+ * Reads links synchronously from this node's copies of chunks. Whenever it cannot search a chunk, it gives up instead
+ * of trying older chunks, which may hold a previous destination (L-I10). The caller then asks the cold thread, which
+ * has other sources, and which reports and replaces a damaged copy.
+ */
+export class LocalChunkReader {
+  readonly #options: LocalChunkReaderOptions;
+  readonly #sets: ChunkSets;
+  readonly #tails: BorrowedTails;
+  readonly #disk: SlowDiskGuard;
+
+  constructor(options: LocalChunkReaderOptions) {
+    this.#options = options;
+    this.#sets = new ChunkSets(options.reader);
+    this.#tails = new BorrowedTails(options.tails, options.codec);
+    this.#disk = new SlowDiskGuard(options.clock, options.onSlowRead);
+  }
+
+  /** Returns a link's newest row in a version of the chunk set, or undefined if it has none or cannot be read here. */
+  find(scope: ShardScope, version: number, suffix: Uint8Array): Uint8Array | undefined {
+    const key = concatBytes(linkNamespace, suffix);
+    for (const candidate of this.#candidates(scope, version, key)) {
+      const row = candidate === 'unknown' ? candidate : this.#read(candidate, key);
+      if (row === 'unknown') return undefined;
+      if (row !== undefined) return row;
+    }
+    return undefined;
+  }
+
+  /** Returns false if the filters show that no chunk has the link. */
+  mayContain(scope: ShardScope, version: number, suffix: Uint8Array): boolean {
+    return this.#candidates(scope, version, concatBytes(linkNamespace, suffix)).next().done !== true;
+  }
+
+  /**
+   * Call about once per second, so that this thread notices new and replaced copies, and does not keep deleted copies
+   * or evicted tails alive. Returns the number of bytes of shared memory that were released.
+   */
+  sweep(): number {
+    this.#options.files.closeFiles();
+    return this.#tails.sweep();
+  }
+
+  /** Yields the blocks that may contain the key, newest first. */
+  *#candidates(scope: ShardScope, version: number, key: Uint8Array): Generator<Candidate> {
+    const runs = this.#sets.runs(scope, version);
+    if (runs === undefined) yield 'unknown';
+    for (const run of runs ?? []) {
+      const chunk = candidateOf(run, key);
+      if (chunk === undefined) continue;
+      const tail = this.#tails.get(chunk);
+      const block = tail?.candidateBlock(key);
+      if (tail === undefined) yield 'unknown';
+      else if (block !== undefined) yield { name: chunk.object.name, tail, block };
+    }
+  }
+
+  #read({ name, tail, block }: Exclude<Candidate, 'unknown'>, key: Uint8Array): Uint8Array | 'unknown' | undefined {
+    const { files, codec, onRead } = this.#options;
+    const { offset, storedBytes, rawBytes } = tail.index.entry(block);
+    const bytes = rawBytes > blockMaxRawBytes ? undefined : this.#disk.run(() => files.read(name, offset, storedBytes));
+    if (bytes === undefined) return 'unknown';
+    onRead(storedBytes);
+    try {
+      return decodeStoredBlock(tail, block, bytes, codec).get(key);
+    } catch (error) {
+      if (error instanceof DecodeError) return 'unknown';
+      throw error;
+    }
+  }
+}

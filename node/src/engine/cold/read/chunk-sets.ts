@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
+import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
+import { readChunks } from '../../../core/statemachine/reads/read-lifecycle.ts';
+import { shardStateKey } from '../../../core/statemachine/rows/keys.ts';
+import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
+import { decodeShardState } from '../../../core/statemachine/state/shard-state.ts';
+import type { KvReader } from '../../../ports/kv-engine.ts';
+import { stateReader } from '../../storage/state-reader.ts';
+
+/** Reads the list of chunks of each local replica, and caches the latest one. */
+export class ChunkSets {
+  readonly #reader: KvReader;
+  readonly #latest = new Map<ShardScope['shard'], { slot: number; version: number; runs: readonly ChunkRun[] }>();
+
+  constructor(reader: KvReader) {
+    this.#reader = reader;
+  }
+
+  /** Returns the runs of a chunk set, newest first, or undefined if the replica no longer has that version. */
+  runs({ shard, slot }: ShardScope, version: number): readonly ChunkRun[] | undefined {
+    const known = this.#latest.get(shard);
+    if (known?.slot === slot && known.version === version) return known.runs;
+    const chunks = readChunks(stateReader(this.#reader), { shard, slot });
+    // Read the version after the rows, to detect a concurrent change.
+    if (this.version({ shard, slot }) !== version) return undefined;
+    const runs = runsOf(chunks);
+    this.#latest.set(shard, { slot, version, runs });
+    return runs;
+  }
+
+  /** Returns the current version, or undefined if the slot no longer exists. */
+  version(scope: ShardScope): number | undefined {
+    const row = this.#reader.get('state', shardStateKey(scope));
+    return row === undefined ? undefined : decodeShardState(row).chunkSetVersion;
+  }
+}
