@@ -21,6 +21,7 @@ import { benchFailover } from './workloads/failover.ts';
 import { benchIdleStreams } from './workloads/idle-streams.ts';
 import { benchIdle } from './workloads/idle.ts';
 import { benchImport } from './workloads/import.ts';
+import { benchLinkReads } from './workloads/link-reads.ts';
 import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
@@ -95,15 +96,14 @@ async function reportOf(
   plan: BenchPlan,
   processes: Processes,
 ): Promise<Report | undefined> {
-  const packages = join(resolve(flags.data), 'packages');
-  const sized = { ...plan, links: flags.links };
+  const sized = { ...plan, links: flags.links, packages: join(resolve(flags.data), 'packages') };
   switch (workload) {
     case 'profile':
       return profileNode(plan, processes);
     case 'chunk':
-      return benchChunk({ ...sized, packages }, processes);
+      return benchChunk(sized, processes);
     case 'cold':
-      return benchCold({ ...sized, packages }, processes);
+      return benchCold(sized, processes);
     case 'seal':
       return benchSeal({ ...plan, settings: flags.set }, processes);
     case 'caches':
@@ -115,9 +115,9 @@ async function reportOf(
     case 'stopped-follower':
       return benchStoppedFollower(plan, processes);
     case 'size':
-      return size({ ...sized, packages, hasRealUrls: flags['real-urls'], sealBytes: flags['seal-bytes'] }, processes);
+      return size({ ...sized, hasRealUrls: flags['real-urls'], sealBytes: flags['seal-bytes'] }, processes);
     case 'search':
-      return benchSearch({ ...sized, packages, urlFile: flags.urls, settings: flags.set }, processes);
+      return benchSearch({ ...sized, urlFile: flags.urls, settings: flags.set }, processes);
     case 'series':
       return benchSeries();
     case 'import':
@@ -128,6 +128,8 @@ async function reportOf(
       return benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes);
     case 'tiers':
       return benchTiers(plan, processes);
+    case 'link-reads':
+      return benchLinkReads(sized, processes);
     case 'zipf':
       return benchZipf(plan, processes);
     case 'events':

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { defined } from '@shortlink/common/assert.ts';
+import { releasedTree } from '../../../compat/tools/released-tree.ts';
+import { commitOf, releasedVersions } from '../../../compat/tools/releases.ts';
 import { buildBundledProgram } from '../../../e2e/harness/bundled-program.ts';
 import { root, shortlink } from '../../../e2e/harness/program.ts';
 
@@ -24,6 +28,20 @@ let current: Build | undefined;
 export function defaultBuild(): Build {
   current ??= process.env['E2E_PROGRAM'] === undefined ? bundledBuild() : { program: shortlink, name: shortlink };
   return current;
+}
+
+export const latestRelease = defined(releasedVersions.at(-1), 'a release');
+
+/** Returns the bundled build of the latest release, which is built on first use. */
+export async function releaseBuild(): Promise<Build> {
+  const into = join(root, '.data', `bench-package-${latestRelease}`);
+  // The build writes this file last.
+  if (!existsSync(join(into, 'package.json'))) {
+    const tree = await releasedTree(commitOf(latestRelease));
+    if ('missing' in tree) throw new Error(tree.missing);
+    execFileSync(process.execPath, [join(tree.path, 'tools', 'package.ts'), '--into', into], { stdio: 'inherit' });
+  }
+  return { program: join(into, 'bin', 'shortlink'), name: `bundled build of release ${latestRelease}` };
 }
 
 function bundledBuild(): Build {

@@ -46,7 +46,7 @@ const chunksMax = 12;
 /** Minimum number of chunks to read from each holder. */
 const chunksOfEach = 2;
 const creators = 10_000;
-/** One block of 32,512 bytes holds fewer rows than this. */
+/** One read covers fewer links than this. */
 const blockRows = 500;
 
 const settings = [
