@@ -68,10 +68,14 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkPurge>;
   }, options?: CallOptions) => Promise<PurgedLink>;
+  /** Get how long expired links are kept. */
+  readonly getExpiryPolicy: (input?: Record<string, never>, options?: CallOptions) => Promise<ExpiryPolicy>;
   /** List deleted and expired links. */
   readonly listTrash: (input?: {
     /** Only the links of this creator. */
     readonly creatorId?: string | undefined;
+    /** Only the links that were removed in this way. */
+    readonly reason?: "deleted" | "expired" | undefined;
     /** Also list the links that expired more than `links.historyDays` ago. */
     readonly includeRetained?: boolean | undefined;
     /** Maximum page size. Any page may be shorter. */
@@ -157,6 +161,26 @@ export interface Methods {
   readonly deleteDomain: (input: {
     /** A host name, or default for the domain of all other hosts. */
     readonly domain: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** List UTM presets. */
+  readonly listUtmPresets: (input?: Record<string, never>, options?: CallOptions) => Promise<UtmPresetList>;
+  /** Create or replace a UTM preset. Applies to the team that the request acts for. Without a team it applies to everyone, which requires permission to change all links. */
+  readonly setUtmPreset: (input: {
+    /** The name of the preset. Case is ignored. */
+    readonly name: string;
+    readonly ifRevision?: HeaderOptions['ifRevision'];
+    readonly body: Loose<UtmValues>;
+  }, options?: CallOptions) => Promise<UtmPreset>;
+  /** Delete a UTM preset. Applies to the team that the request acts for. Without a team it applies to everyone, which requires permission to change all links. */
+  readonly deleteUtmPreset: (input: {
+    /** The name of the preset. Case is ignored. */
+    readonly name: string;
+  }, options?: CallOptions) => Promise<void>;
+  /** Get the shared design of QR codes. */
+  readonly getQrDesign: (input?: Record<string, never>, options?: CallOptions) => Promise<SharedQrDesign>;
+  /** Share a design of QR codes. Applies to the team that the request acts for. Without a team it applies to everyone, which requires permission to change all links. */
+  readonly setQrDesign: (input: {
+    readonly body: Loose<NewQrDesign>;
   }, options?: CallOptions) => Promise<void>;
   /** Search or list all links. A link must match every parameter that is given. Members see only their own links. */
   readonly searchLinks: (input?: {
@@ -1665,6 +1689,11 @@ export interface ExcludedLinks {
   readonly complete: boolean;
 }
 
+export interface ExpiryPolicy {
+  /** Omitted if they are kept until they are deleted. */
+  readonly keepDays?: number;
+}
+
 export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
   /** The URL under which the default domain's links are served, if the node knows it. */
@@ -2326,6 +2355,19 @@ export interface NewPersonalKey {
   readonly expiresAt?: string | null;
 }
 
+export interface NewQrDesign {
+  readonly color: string;
+  readonly background: string;
+  /** Whether the background is omitted. */
+  readonly transparent: boolean;
+  readonly pixels: number;
+  /** The printed width, or 0 to leave it unspecified. */
+  readonly millimeters: number;
+  readonly correction: "L" | "M" | "Q" | "H";
+  /** A square PNG image in base64, or empty. */
+  readonly logo: string;
+}
+
 export interface NewSession {
   /** An API key or a static token. */
   readonly token: string;
@@ -2453,6 +2495,19 @@ export interface PurgedLink {
   readonly objectStoreUntil?: string;
   /** When the last backup with the data expires, provided that there is a newer one. */
   readonly backupsUntil?: string;
+}
+
+export interface QrDesign {
+  readonly color: string;
+  readonly background: string;
+  /** Whether the background is omitted. */
+  readonly transparent: boolean;
+  readonly pixels: number;
+  /** The printed width, or 0 to leave it unspecified. */
+  readonly millimeters: number;
+  readonly correction: "L" | "M" | "Q" | "H";
+  /** A square PNG image in base64, or empty. */
+  readonly logo: string;
 }
 
 export interface RaiseLevel {
@@ -2773,6 +2828,12 @@ export interface ShardUsage {
   readonly hotKeys: ReadonlyArray<HotKey>;
   /** The key that divides recent writes evenly. Quoted if it is text, and otherwise in hexadecimal. */
   readonly medianKey?: string;
+}
+
+export interface SharedQrDesign {
+  readonly design?: QrDesign;
+  /** The team that shares it. Omitted if everyone does. */
+  readonly team?: string;
 }
 
 export interface SharedReport {
@@ -3132,6 +3193,32 @@ export interface UserNames {
 export interface UserPage {
   readonly users: ReadonlyArray<User>;
   readonly nextCursor?: string;
+}
+
+export interface UtmPreset {
+  /** The name of the preset. Case is ignored. */
+  readonly name: string;
+  readonly source?: string;
+  readonly medium?: string;
+  readonly campaign?: string;
+  readonly term?: string;
+  readonly content?: string;
+  /** The team that shares it. Omitted if everyone does. */
+  readonly team?: string;
+  /** Increases with every change. The ETag contains it. */
+  readonly revision: number;
+}
+
+export interface UtmPresetList {
+  readonly presets: ReadonlyArray<UtmPreset>;
+}
+
+export interface UtmValues {
+  readonly source?: string;
+  readonly medium?: string;
+  readonly campaign?: string;
+  readonly term?: string;
+  readonly content?: string;
 }
 
 export interface Webhook {

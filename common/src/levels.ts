@@ -117,6 +117,9 @@ export const auditLevel = 6;
 /** From this level on, the cluster map records bans, and the creators and reserved codes of domains. */
 export const banLevel = 6;
 
+/** From this level on, shards store UTM presets and QR code designs. */
+export const presetLevel = 6;
+
 /** From this level on, a read can tell whether the tombstone of a link is blocked. */
 export const blockReadLevel = 6;
 

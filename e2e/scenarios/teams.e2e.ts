@@ -45,6 +45,7 @@ it(
     await api.importClicks({ body: { code: 'zoo', visits: [{ at: new Date().toISOString() }] } });
     expect(await runManualExample(lost)).toMatch(/\nsale .*\nplan .*\nlogo .*\n$/);
     await links.create({ url, code: 'scam' });
+    await api.setUtmPreset({ name: 'Podcast', body: { source: 'podcast' } });
     await run('shard', 'split', '1', '--at', 'm', '--force', '--wait', '--token', token);
     await run('shard', 'upload', '--all', '--wait', '--token', token);
 
@@ -89,6 +90,7 @@ it(
     expect(await codesOf('cy')).toEqual([]);
     expect((await codesOf(team)).toSorted()).toEqual(['logo', 'plan', 'sale', 'zoo']);
     expect((await api.listTeams()).teams).toMatchObject([{ name: 'marketing', members: ['ann'] }]);
+    expect((await api.listUtmPresets()).presets).toMatchObject([{ name: 'Podcast', source: 'podcast' }]);
     expect((await api.getClicks({ code: 'zoo' })).total).toBe(1);
     expect((await links.restore('zoo')).creatorId).toBe(team);
     expect((await visit(cluster.node(0), 'scam')).status).toBe(404);

@@ -19,6 +19,7 @@ import { linkHistoryOperations } from './link-history.ts';
 import { linkOperations } from './links.ts';
 import { liveOperations } from './live.ts';
 import { personalKeyOperations, signInOperations, userOperations } from './people.ts';
+import { presetOperations } from './presets.ts';
 import { searchOperations } from './search.ts';
 import { seriesOperations } from './series.ts';
 import { shardOperations } from './shards.ts';
@@ -40,6 +41,7 @@ export const operations = {
   ...destinationPolicyOperations,
   ...titleOperations,
   ...domainOperations,
+  ...presetOperations,
   ...searchOperations,
   ...clickOperations,
   ...sharedReportOperations,

@@ -98,6 +98,21 @@ export const linkHistoryOperations = {
     errors: ['notFound', 'preconditionFailed'],
     access: 'admin',
   }),
+  getExpiryPolicy: operation({
+    method: 'GET',
+    path: '/api/v1/expiry-policy',
+    tag: 'links',
+    summary: 'Get how long expired links are kept',
+    response: {
+      status: 200,
+      description: 'The retention of expired links without `expiredUrl`, according to the responding node.',
+      schema: z
+        .object({ keepDays: z.number().optional().describe('Omitted if they are kept until they are deleted.') })
+        .meta({ id: 'ExpiryPolicy' }),
+    },
+    access: 'api',
+    permissions: () => [read('links', 'all')],
+  }),
   listTrash: operation({
     method: 'GET',
     path: '/api/v1/links:trash',
@@ -105,6 +120,7 @@ export const linkHistoryOperations = {
     summary: 'List deleted and expired links',
     parameters: {
       creatorId: z.string().optional().describe('Only the links of this creator.'),
+      reason: z.enum(['deleted', 'expired']).optional().describe('Only the links that were removed in this way.'),
       includeRetained: z
         .boolean()
         .optional()

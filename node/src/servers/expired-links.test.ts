@@ -201,3 +201,23 @@ it('after an upgrade, recovers the expired links that have a history or still re
   await runJanitor();
   expect(api.shards.calls.filter(({ type }) => type === 'write')).toEqual([]);
 });
+
+it('lists the deleted links of the trash without the expired ones, across pages', async () => {
+  for (const code of ['a', 'b']) {
+    await admin.createLink({ body: { code, url } });
+    await admin.deleteLink({ code });
+    await expire(`${code}-over`);
+  }
+  const first = await admin.listTrash({ reason: 'deleted', limit: 1 });
+  const second = await admin.listTrash({ reason: 'deleted', limit: 1, cursor: first.nextCursor });
+  expect([first, second]).toMatchObject([{ links: [{ code: 'b' }] }, { links: [{ code: 'a' }] }]);
+  expect(second).not.toHaveProperty('nextCursor');
+  expect((await admin.listTrash({ reason: 'expired' })).links).toMatchObject([{ code: 'b-over' }, { code: 'a-over' }]);
+});
+
+it('reports how long expired links are kept', async () => {
+  const ann = await member('ann');
+  expect(await ann.getExpiryPolicy()).toEqual({});
+  api.shards.level = 5;
+  expect(await ann.getExpiryPolicy()).toEqual({ keepDays: 30 });
+});

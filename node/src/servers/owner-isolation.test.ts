@@ -37,6 +37,7 @@ async function start(owner: string) {
     ['ops', 'bob'],
   ] as const)
     await live.teams.put({ name, groups: [], members: [member] }, { ...options, checkNew: async () => undefined });
+  await live.presets.put('hr', { name: 'hidden-preset', source: 'hidden-source' }, options);
   const fields = { creatorId: owner, url: 'https://example.com/hidden-former', tags: ['known', 'hidden-tag'] };
   for (const code of ['known', 'hidden-code', 'known-gone']) await links.create({ ...fields, code }, options);
   await links.update(

@@ -3,6 +3,8 @@
 import { status } from '@grpc/grpc-js';
 import type { Operation } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
+import { presetOperations } from '@shortlink/api/resources/presets.ts';
+import { connect, ShortlinkError } from '@shortlink/client';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -74,6 +76,13 @@ async function start(role: Role) {
   return { api, services, links, caller, newTarget };
 }
 
+async function outcomeOf(request: Promise<unknown>): Promise<unknown> {
+  return request.then(
+    () => true,
+    (error: unknown) => (error instanceof ShortlinkError ? error.status : error),
+  );
+}
+
 describe.each(roles)('a caller with the %s role', { tags: ['slow'] }, (role) => {
   test('can access exactly the permitted links, and a denied operation changes nothing', async () => {
     const { links, caller, newTarget } = await start(role);
@@ -89,10 +98,30 @@ describe.each(roles)('a caller with the %s role', { tags: ['slow'] }, (role) => 
     }
   });
 
+  test('can read the presets of everyone and of their team, and change those whose links they can change', async () => {
+    const { caller } = await start(role);
+    const design = { color: '#000000', background: '#ffffff', transparent: false, pixels: 512, millimeters: 0 };
+    for (const [team, mayRead, mayWrite] of [
+      [undefined, true, role === 'editor' || role === 'admin'],
+      ['ops', true, allowed[role].write !== undefined],
+      ['hr', false, false],
+    ] as const) {
+      const { api } = connect({ nodes: [caller.origin], token: caller.token, team });
+      const outcomes = [
+        await outcomeOf(api.listUtmPresets()),
+        await outcomeOf(api.getQrDesign()),
+        await outcomeOf(api.setUtmPreset({ name: 'a', body: { source: 'a' } })),
+        await outcomeOf(api.deleteUtmPreset({ name: 'a' })),
+        await outcomeOf(api.setQrDesign({ body: { ...design, correction: 'M', logo: '' } })),
+      ];
+      expect.soft(outcomes, team).toEqual([mayRead, mayRead, mayWrite, mayWrite, mayWrite].map((may) => may || 403));
+    }
+  });
+
   test('cannot use HTTP and gRPC operations that are unrelated to links, unless the role includes them', async () => {
     const { api, caller } = await start(role);
     const isCovered = (name: string): boolean =>
-      forEveryone.has(name) || linkOperations.some((one) => one.name === name);
+      forEveryone.has(name) || name in presetOperations || linkOperations.some((one) => one.name === name);
     for (const [id, { method, path, body, access }] of Object.entries<Operation>(operations)) {
       if (isCovered(id) || access === 'public' || access === 'authenticated') continue;
       const filled = path.replaceAll(/\{\w+\}/g, '1') + (id === 'trimStream' ? '?before=1' : '');
@@ -159,7 +188,7 @@ const forAuditors = new Set([
   'listBans',
   'getCluster',
 ]);
-const forEveryone = new Set(['getDestinationPolicy', 'LinksService.GetRoutingHint']);
+const forEveryone = new Set(['getDestinationPolicy', 'getExpiryPolicy', 'LinksService.GetRoutingHint']);
 
 /**
  * Valid request bodies for the operations that validate the request and identify its resource before they check

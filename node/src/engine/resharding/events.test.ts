@@ -27,7 +27,17 @@ async function list(cluster: ReshardingCluster, query: Partial<EventQuery> = {})
   return cluster.chunks.atRest(service.list({ limit: 1000, ...query }, timeout));
 }
 
-const kinds = ['user', 'team', 'webhook', 'webhookCursor', 'scimUser', 'deactivation', 'sharedReport'] as const;
+const kinds = [
+  'user',
+  'team',
+  'webhook',
+  'webhookCursor',
+  'scimUser',
+  'deactivation',
+  'sharedReport',
+  'utmPreset',
+  'qrDesign',
+] as const;
 
 function storesOf({ dependencies }: ReshardingCluster) {
   return kinds.map((kind) => ({ kind, store: newRecordStore(dependencies, jsonRecords(kind, isText)) }));

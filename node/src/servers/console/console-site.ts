@@ -41,7 +41,8 @@ const assetHeaders = {
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self'",
-    "img-src 'self'",
+    // An SVG logo for a QR code can be decoded only as an image, in which it runs no script and loads nothing.
+    "img-src 'self' blob:",
     "connect-src 'self'",
     "base-uri 'none'",
     "form-action 'none'",

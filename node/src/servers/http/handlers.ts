@@ -18,6 +18,7 @@ import type { FailedSignIns } from '../../services/events/failed-sign-ins.ts';
 import type { ImportExportService } from '../../services/import-export/import-export.ts';
 import type { KvService } from '../../services/kv/kv.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import type { Presets } from '../../services/presets/presets.ts';
 import type { SearchService } from '../../services/search/search.ts';
 import type { SeriesService } from '../../services/series/series.ts';
 import type { StreamService } from '../../services/streams/streams.ts';
@@ -53,6 +54,7 @@ import { linkHistoryHandlers } from './link-history-handlers.ts';
 import { liveLocation } from './live-location.ts';
 import type { LiveTarget } from './live-location.ts';
 import { personalKeyHandlers } from './personal-key-handlers.ts';
+import { presetHandlers } from './preset-handlers.ts';
 import { searchHandlers } from './search-handlers.ts';
 import { seriesHandlers } from './series-handlers.ts';
 import { sessionHandlers } from './session-handlers.ts';
@@ -80,6 +82,7 @@ export interface ApiServices extends StoredCredentials {
   readonly titles?: Titles | undefined;
   readonly domains: DomainService;
   readonly bans: BanService;
+  readonly presets: Presets;
   readonly events: EventService;
   readonly failedSignIns: FailedSignIns;
   readonly importExport: ImportExportService;
@@ -126,6 +129,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...titleHandlers(services.titles),
     ...domainHandlers(services.domains),
     ...banHandlers(services.bans),
+    ...presetHandlers(services.presets, services.teams),
     ...searchHandlers(services.search, services.clicks),
     ...clickHandlers(services.clicks, services.shortUrlBase),
     ...sharedReportHandlers(services),

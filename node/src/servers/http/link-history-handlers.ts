@@ -7,6 +7,8 @@ import type { LinksService } from '../../services/links/links.ts';
 import type { Handlers } from './handler.ts';
 import { linkJson } from './link-json.ts';
 
+const dayMs = 86_400_000;
+
 export function linkHistoryHandlers(links: LinksService): Handlers<typeof linkHistoryOperations> {
   const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
     const timeMs = latest && links.keptUntilMs(latest);
@@ -32,6 +34,10 @@ export function linkHistoryHandlers(links: LinksService): Handlers<typeof linkHi
         objectStoreUntil: objectStoreUntilMs === undefined ? undefined : formatTimestamp(objectStoreUntilMs),
         backupsUntil: backupsUntilMs === undefined ? undefined : formatTimestamp(backupsUntilMs),
       };
+    },
+    getExpiryPolicy: async () => {
+      const keepMs = links.expiredKeepMs();
+      return { keepDays: keepMs === undefined ? undefined : keepMs / dayMs };
     },
     listTrash: async (query, { options }) => {
       const { removals, cursor } = await links.trash(query, options);

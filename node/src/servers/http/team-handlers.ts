@@ -14,6 +14,7 @@ import type { Team, Teams } from '../../services/access/teams.ts';
 import type { Users } from '../../services/access/users.ts';
 import { missingFrom } from '../../services/events/event-details.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import type { Presets } from '../../services/presets/presets.ts';
 import type { QueryOptions } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { parseGrant } from '../auth/grants.ts';
@@ -23,6 +24,7 @@ import type { Context, Handlers } from './handler.ts';
 
 interface Services {
   readonly teams: Teams;
+  readonly presets: Presets;
   readonly users: Users;
   readonly links: LinksService;
   readonly apiKeys: ApiKeys;
@@ -59,6 +61,8 @@ export function teamHandlers(services: Services): Handlers<typeof teamOperations
     },
     deleteTeam: async ({ name }, context) => {
       await describeTeam(teams, { name, groups: [], members: [] }, context);
+      // The team goes last, so that repeating a failed request removes the rest.
+      await services.presets.deleteAll(name, context.options);
       await teams.delete(name, context.options);
     },
   };

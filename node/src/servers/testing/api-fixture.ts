@@ -30,6 +30,7 @@ import { newKvService } from '../../services/kv/kv.ts';
 import { withBannedHosts } from '../../services/links/brand-rules.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import { Presets } from '../../services/presets/presets.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
 import { newCountBuffer } from '../../services/series/count-buffer.ts';
 import { SeriesReader } from '../../services/series/series-reader.ts';
@@ -145,6 +146,7 @@ export function servicesOver(dependencies: ServiceDependencies, jobs?: ChunkMain
   };
   return {
     ...stored,
+    presets: new Presets(dependencies),
     scimUsers: new ScimUsers(dependencies, stored),
     authenticator: newAuthenticator(
       () => testTokens,

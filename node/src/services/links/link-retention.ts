@@ -27,6 +27,11 @@ export function expiredKeepMs(map: ClusterMap, { historyMs, keepExpiredMs }: Lin
   return keepMs === Infinity ? undefined : keepMs;
 }
 
+/** Like `expiredKeepMs`, but below `expiredLinkLevel` an expired link lasts only as long as its history. */
+export function currentExpiredKeepMs(map: ClusterMap, retention: LinkRetention): number | undefined {
+  return levelOf(map) >= expiredLinkLevel ? expiredKeepMs(map, retention) : retention.historyMs;
+}
+
 /** Returns when the link with this latest version is discarded, or undefined if it is live or kept indefinitely. */
 export function keptUntilMs(
   map: ClusterMap,

@@ -32,7 +32,7 @@ import { linkHistory, restoreLink } from './link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './link-history.ts';
 import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
-import { keptUntilMs } from './link-retention.ts';
+import { currentExpiredKeepMs, keptUntilMs } from './link-retention.ts';
 import { withWarnings } from './link-warnings.ts';
 import { withPasswordHash } from './passwords.ts';
 import { newCreateMany } from './propose-links.ts';
@@ -84,6 +84,8 @@ export interface LinksService {
   trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
   /** Returns when the link with this latest version is discarded, or undefined if it is live or kept indefinitely. */
   keptUntilMs(latest: LinkVersion): number | undefined;
+  /** Returns how long an expired link without `expiredUrl` is kept, or undefined if there is no limit. */
+  expiredKeepMs(): number | undefined;
 }
 
 /**
@@ -151,6 +153,7 @@ export function newLinksService(
     purge: (code, options) => purgeLink(context, code, options),
     trash: (query, options) => listTrash(context, query, options),
     keptUntilMs: (latest) => keptUntilMs(currentMap(shards), policy, latest),
+    expiredKeepMs: () => currentExpiredKeepMs(currentMap(shards), policy),
   };
 }
 

@@ -21,6 +21,8 @@ import type { CreateContext } from './new-links.ts';
 export interface TrashQuery {
   /** If undefined, the links of all creators are listed. */
   readonly creatorId?: string | undefined;
+  /** If undefined, both deleted and expired links are listed. */
+  readonly reason?: 'deleted' | 'expired' | undefined;
   /** Whether to include the expired links that are older than the history period. */
   readonly includeRetained?: boolean | undefined;
   readonly limit: number;
@@ -44,7 +46,7 @@ export async function listTrash(
   options: QueryOptions & OwnerRestriction,
 ): Promise<TrashPage> {
   const { ifCreator } = options;
-  const { creatorId = ifCreator, limit, cursor } = query;
+  const { creatorId = ifCreator, reason, limit, cursor } = query;
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkLimit(limit);
   const start = cursor === undefined ? undefined : positionOf(cursor);
@@ -58,7 +60,7 @@ export async function listTrash(
   for (let round = 0; removals.length <= limit; round++) {
     const operation = { type: 'trash', creatorId, sinceMs, before, limit: Math.max(limit + 1, readMinLinks) } as const;
     const page = await retryMoved(async () => readRound(context, operation, left()));
-    removals.push(...page.removals);
+    removals.push(...page.removals.filter(({ action }) => action === (reason ?? action)));
     before = page.next;
     if (before === undefined) break;
     // The position may contain another creator's code, so the cursor includes only the position's timestamp.

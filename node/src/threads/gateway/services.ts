@@ -53,6 +53,7 @@ import type { LinkPolicy } from '../../services/links/link-fields.ts';
 import { retentionOf } from '../../services/links/link-retention.ts';
 import { newLinksService } from '../../services/links/links.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import { Presets } from '../../services/presets/presets.ts';
 import { newIndexRouter } from '../../services/search/index-router.ts';
 import type { IndexLocations } from '../../services/search/index-router.ts';
 import { newSearchService } from '../../services/search/search.ts';
@@ -109,6 +110,7 @@ export interface Services extends WebhookServices {
   readonly scimUsers: ScimUsers;
   readonly singleSignOn: SingleSignOn | undefined;
   readonly teams: Teams;
+  readonly presets: Presets;
   readonly kv: KvService;
   readonly changes: ChangeService;
   readonly counts: CountBuffer;
@@ -249,6 +251,7 @@ function accessServices(dependencies: ServiceDependencies, config: Config, event
     sessions: new Sessions(dependencies, events),
     users: new Users(dependencies, config.oidc, events),
     teams: new Teams(dependencies),
+    presets: new Presets(dependencies),
   };
   return { ...stores, scimUsers: new ScimUsers(dependencies, stores), singleSignOn: singleSignOnOf(config) };
 }

@@ -8,6 +8,7 @@ import {
   clickLevel,
   eventLevel,
   expiredLinkLevel,
+  presetLevel,
   recordLevel,
   scimLevel,
   sharedReportLevel,
@@ -46,6 +47,8 @@ export const recordKinds = {
   scimUser: 70,
   deactivation: 71,
   sharedReport: 80,
+  utmPreset: 90,
+  qrDesign: 91,
 } as const;
 export type RecordKind = keyof typeof recordKinds;
 
@@ -75,6 +78,8 @@ export const recordKindLevels: Readonly<Record<RecordKind, number>> = {
   scimUser: scimLevel,
   deactivation: scimLevel,
   sharedReport: sharedReportLevel,
+  utmPreset: presetLevel,
+  qrDesign: presetLevel,
 };
 
 export interface RecordRow {
