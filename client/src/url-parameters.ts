@@ -2,17 +2,21 @@
 // Reads and writes query parameters. Everything else in a URL stays byte for byte, which `URLSearchParams` would not.
 import { percentDecoded } from './codes.ts';
 
-function partsOf(url: string): { readonly path: string; readonly pairs: readonly string[]; readonly fragment: string } {
+export function partsOf(url: string): {
+  readonly path: string;
+  readonly pairs: readonly string[];
+  readonly fragment: string;
+} {
   const [, path = '', query = '', fragment = ''] = /^([^?#]*)\??([^#]*)(.*)$/s.exec(url) ?? [];
   return { path, pairs: query === '' ? [] : query.split('&'), fragment };
 }
 
-function withPairs(url: string, pairs: readonly string[]): string {
+export function withPairs(url: string, pairs: readonly string[]): string {
   const { path, fragment } = partsOf(url);
   return `${path}${pairs.length > 0 ? '?' : ''}${pairs.join('&')}${fragment}`;
 }
 
-function nameOf(pair: string): string {
+export function nameOf(pair: string): string {
   return pair.replace(/=.*/s, '').toLowerCase();
 }
 

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { userAgents } from '../harness/user-agents.ts';
 import { eventually } from '../harness/wait.ts';
 import { useSite } from './testing/site.ts';
-import { expectAccessible, expectCodes, expectText, field, press } from './testing/steps.ts';
+import { expectAccessible, expectCodes, expectText, field, navigate, press } from './testing/steps.ts';
 
 const site = useSite({ authentication: false });
 const url = 'https://example.com/';
@@ -30,7 +30,7 @@ async function downloaded(page: Page, item: string): Promise<string> {
   return readFileSync(await download.path(), 'utf8');
 }
 
-test('an expired link in the cold tier can be listed, exported and restored', async () => {
+test('an expired link in the cold tier can be listed, exported and revived, and is not in the trash', async () => {
   const expiresAt = new Date(Date.now() + 8000).toISOString();
   await create('sale', { title: 'Spring sale', tags: ['spring'], expiresAt });
   const visits = [{ at: new Date().toISOString(), count: 37, userAgent: userAgents.chrome }];
@@ -45,13 +45,16 @@ test('an expired link in the cold tier can be listed, exported and restored', as
   await expectCodes(page, ['sale']);
   const [, row, end] = (await downloaded(page, 'CSV')).split('\r\n');
   expect([row, end]).toEqual([expect.stringMatching(`^sale,,${url},Spring sale,spring,.*,37,.*${expiresAt}`), '']);
+  await navigate(page, 'Trash');
+  await expectText(page, 'The trash is empty');
+  await page.goBack();
   await page.getByRole('link', { name: '/sale' }).click();
-  await expectText(page, 'kept until it is deleted');
+  await expectText(page, 'It keeps its statistics and settings');
   await expectText(page, /^37$/);
-  await press(page, 'Restore');
+  await press(page, 'Change expiry');
   await field(page, 'New expiry').fill('2090-01-01');
-  await press(page, 'Restore with this expiry');
-  await expectText(page, 'Restored /sale');
+  await press(page, 'Save expiry');
+  await expectText(page, 'Changed the expiry of /sale');
   expect((await site.api.getLink({ code: 'sale' })).expiresAt).toMatch(/^2090-01-0/);
 });
 
@@ -178,6 +181,37 @@ test('filters by owner, transfers the matching links and undoes the transfer', a
   await expectText(page, 'No matching links');
   await press(page, 'Undo');
   await expectCodes(page, ['left2', 'left1']);
+});
+
+test('sets and removes the expiry of the selected links, including an expired one', async () => {
+  await create('e1', { tags: ['ending'] });
+  const expired = { url, code: 'e2', tags: ['ending'], expiresAt: '2020-01-01T00:00:00Z', expiredUrl: `${url}over` };
+  await site.api.importLinks({ body: { links: [expired] } });
+  const page = await site.open('/?tag=ending', { timezoneId: 'UTC' });
+  expect(await page.getByRole('link', { name: 'View analytics' }).getAttribute('href')).toBe('#/overview?tag=ending');
+  await expectText(page, '1–2 of 2');
+  await field(page, 'Select all').check();
+  for (const name of ['Expiry', 'Never expire', 'Remove expiry']) await press(page, name);
+  await expectText(page, 'Changed the expiry of 2 links');
+  expect(await site.visit('e2')).toBe(url);
+  await page.reload();
+  await field(page, 'Select all').check();
+  await press(page, 'Expiry');
+  await field(page, 'New expiry').fill('2090-03-31');
+  await field(page, 'New expiry at').fill('18:00');
+  await press(page, 'Save expiry');
+  await expectText(page, 'Changed the expiry of 2 links');
+  for (const code of ['e1', 'e2'])
+    expect((await site.api.getLink({ code })).expiresAt).toBe('2090-03-31T18:00:00.000Z');
+});
+
+test('on a phone-sized screen, the first link is in the upper half, and the filters open on request', async () => {
+  await create('high');
+  const page = await site.open('/', { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  expect((await page.getByRole('link', { name: '/high' }).boundingBox())?.y).toBeLessThan(422);
+  await press(page, 'Filters');
+  await field(page, 'Status').selectOption('Scheduled');
+  await expectText(page, 'No matching links');
 });
 
 test('on a phone-sized screen, a link can be deleted from its row menu', async () => {

@@ -20,14 +20,16 @@ test('sets and removes the options of a link', async () => {
   await site.api.createLink({ body: { url, code: 'a' } });
   const page = await site.open('/links/a?tab=settings', { timezoneId: 'Asia/Kolkata' });
   await signIn(page, adminToken);
-  await page.getByText('Access and routing').click();
+  await page.getByText('Access and schedule').click();
   await field(page, 'Password').fill('sésame');
   await field(page, 'Visit limit').fill('5');
   await field(page, 'Starts').fill('2020-01-01');
   await field(page, 'Starts at').fill('12:00');
   await field(page, 'Fallback URL').fill('example.com/over');
   await page.getByRole('checkbox', { name: 'Forward query' }).check();
+  await page.getByText('Rules and A/B tests').click();
   await press(page, 'Add rule');
+  await field(page, 'Share (%)').fill('30');
   await field(page, 'Device').selectOption('iOS');
   expect(await page.getByText('no country database').count()).toBe(0);
   await field(page, 'Countries').fill('Austria');
@@ -44,7 +46,7 @@ test('sets and removes the options of a link', async () => {
     validFrom: '2020-01-01T06:30:00.000Z',
     expiredUrl: `${url}over`,
     forwardQuery: true,
-    rules: [{ devices: ['ios'], countries: ['AT', 'CH'], url: `${url}ios` }],
+    rules: [{ devices: ['ios'], countries: ['AT', 'CH'], percent: 30, url: `${url}ios` }],
   });
   await expectAccessible(page);
 
@@ -62,7 +64,7 @@ test('creates a link with a password and a visit limit in one step', async () =>
   await field(page, 'Long URL').fill(url);
   await press(page, 'Options');
   await field(page, 'Custom code').fill('invite');
-  await page.getByText('Access and routing').click();
+  await page.getByText('Access and schedule').click();
   await field(page, 'Password').fill('sésame');
   await field(page, 'Visit limit').fill('1');
   await expectAccessible(page);
@@ -83,7 +85,7 @@ test.each(['cleared', 'unsupported'])(
     await field(page, 'Long URL').fill(url);
     await press(page, 'Options');
     await field(page, 'Custom code').fill(code);
-    await page.getByText('Access and routing').click();
+    await page.getByText('Access and schedule').click();
     await field(page, 'Visit limit').fill('1');
     if (code === 'cleared') await page.getByRole('checkbox', { name: 'Confirm visits' }).uncheck();
     else await page.route('**/api/v1/links', async (route) => route.fulfill({ status: 412, json: {} }), { times: 1 });

@@ -57,21 +57,21 @@ test('previewing a link does not count toward its visit limit, and the page show
   await expectText(page, 'Used up');
 });
 
-test('an expired link keeps its statistics, and can be edited and restored with a new expiry', async () => {
+test('an expired link keeps its statistics, and can be edited and revived with a new expiry', async () => {
   const { revision } = await create('over', { expiresAt: new Date(Date.now() + 3000).toISOString() });
   await site.api.importClicks({ body: { code: 'over', visits: [{ at: new Date().toISOString(), count: 7 }] } });
   await expect.poll(async () => site.visit('over'), { timeout: 30_000 }).toBe(410);
   const page = await site.open('/links/over');
-  await expectText(page, /This link expired on .* Its statistics and settings are kept until/);
+  await expectText(page, /This link expired on .* It keeps its statistics and settings/);
   await expectText(page, 'Referrers');
   await openTab(page, 'Settings');
   await field(page, 'Title').fill('Autumn fair');
   await press(page, 'Save changes');
   await expectText(page, 'Saved /over');
   expect(await site.visit('over')).toBe(410);
-  await press(page, 'Restore');
+  await press(page, 'Change expiry');
   await field(page, 'New expiry').fill('2090-01-01');
-  await press(page, 'Restore with this expiry');
+  await press(page, 'Save expiry');
   await expectText(page, 'Active');
   expect((await site.api.getLink({ code: 'over' })).expiresAt).toMatch(/^2090/);
 

@@ -51,9 +51,9 @@ test('a keyboard user can create, find, delete and restore a link, even if the C
   for (const key of ['/', 'ControlOrMeta+v']) await page.keyboard.press(key);
   expect(await field(page, 'Search links').inputValue()).toBe(`https://go.example.com/${code}`);
   await expectCodes(page, [code]);
-  const focused = field(page, `Delete /${code}`).and(page.locator(':focus'));
-  for (let i = 0; i < 30 && !(await focused.isVisible()); i++) await page.keyboard.press('Tab');
-  await page.keyboard.press('Enter');
+  for (const key of ['ArrowDown', 'Tab', 'Enter']) await page.keyboard.press(key);
+  await page.locator('[role=menuitem]:focus').waitFor();
+  for (const key of ['End', 'Enter']) await page.keyboard.press(key);
   await expectText(page, 'No matching links');
   await page.keyboard.press('ControlOrMeta+z');
   await expectCodes(page, [code]);
@@ -140,15 +140,22 @@ test('merges concurrent edits, and asks which value to keep if both users change
   });
 });
 
-test('a double click deletes only one row', async () => {
-  for (const code of ['twice1', 'twice2']) await create(code);
-  const page = await site.open('/?q=twice');
-  await press(page, 'Delete /twice2');
-  await expectCodes(page, ['twice1']);
-  await page.mouse.down({ clickCount: 2 });
-  await page.mouse.up({ clickCount: 2 });
-  await press(page, 'Undo');
-  await expectCodes(page, ['twice2', 'twice1']);
+test('arrow keys move between the rows and within a row', async () => {
+  await create('arrow1', { title: 'First' });
+  await create('arrow2', { tags: ['arrows'] });
+  const page = await site.open('/?q=arrow');
+  await page.getByRole('link', { name: '/arrow1' }).waitFor();
+  const [top, bottom] = (await page.locator('.link-address bdi').allTextContents()) as [string, string];
+  await field(page, `Actions for /${top}`).first().focus();
+  for (const [key, label] of [
+    ['ArrowLeft', `Edit /${top}`],
+    ['ArrowDown', `Edit /${bottom}`],
+    ['ArrowLeft', `QR code for /${bottom}`],
+    ['ArrowUp', `QR code for /${top}`],
+  ] as const) {
+    await page.keyboard.press(key);
+    expect(await page.locator(':focus').getAttribute('aria-label')).toBe(label);
+  }
 });
 
 test('restores a version from the history', async () => {

@@ -15,7 +15,8 @@ test('creates a link for each pasted URL, and keeps the rejected URLs in the inp
   await press(page, 'Shorten 3 URLs');
   await expectText(page, '2 links are copied to your clipboard');
   await expectText(page, 'Could not shorten “ftp://example.com/');
-  expect(await field(page, 'Long URL').inputValue()).toBe('ftp://example.com/?utm_source=r%26d%20mail');
+  expect(await field(page, 'Long URL').inputValue()).toBe('ftp://example.com/');
+  expect(await field(page, 'Source').inputValue()).toBe('r&d mail');
   const copied = (await page.evaluate<string>('navigator.clipboard.readText()')).split('\n');
   expect(await Promise.all(copied.map(async (shortUrl) => site.visit(new URL(shortUrl).pathname.slice(1))))).toEqual([
     `${url}c?utm_source=r%26d%20mail`,
@@ -55,7 +56,7 @@ test('if a field in a collapsed section is invalid, the form expands the section
   const page = await site.open();
   await field(page, 'Long URL').fill(url);
   await press(page, 'Options');
-  await page.getByText('Access and routing').click();
+  await page.getByText('Access and schedule').click();
   await field(page, 'Fallback URL').fill('ftp://example.com/');
   await press(page, 'Options');
   await press(page, 'Shorten');
@@ -69,22 +70,19 @@ test('if a field in a collapsed section is invalid, the form expands the section
   expect(await page.getByRole('alert').count()).toBe(0);
 });
 
-test('if a short URL has a loopback address, a warning appears wherever the URL can be copied or downloaded', async () => {
+test('if a short URL has a loopback address, the setup checklist and the QR dialog say so', async () => {
   const page = await site.open();
   const warning = 'This address works only on the server itself';
   await field(page, 'Custom code').fill('local');
-  const shortUrl = await shorten(page, url);
-  await page.getByRole('form').getByText(warning).waitFor();
+  await shorten(page, url);
+  await expectText(page, 'Short URLs have no public address yet');
+  expect(await page.getByText(warning).count()).toBe(0);
   await press(page, 'QR code');
   await page.getByRole('dialog').getByText(warning).waitFor();
-  await press(page, 'Done');
-  await press(page, `Copy ${shortUrl}`);
-  await field(page, 'Notification').getByText(warning).waitFor();
-  await expectText(await site.open('/links/local'), warning);
 });
 
 test('if the user enters the code of a deleted link, the form offers to restore the link with the new destination', async () => {
-  await site.api.createLink({ body: { url: `${url}old`, code: 'offer', title: 'Kept', maxVisits: 9 } });
+  await site.api.createLink({ body: { url: `${url}old?utm_source=a`, code: 'offer', title: 'Kept', maxVisits: 9 } });
   await site.api.deleteLink({ code: 'offer' });
   const page = await site.open();
   await field(page, 'Custom code').fill('offer');
@@ -94,7 +92,11 @@ test('if the user enters the code of a deleted link, the form offers to restore 
   await expectAccessible(page);
   await press(page, 'Restore with this destination');
   await expectText(page, '/offer is copied');
-  expect(await site.api.getLink({ code: 'offer' })).toMatchObject({ url: `${url}new`, title: 'Kept', maxVisits: 9 });
+  expect(await site.api.getLink({ code: 'offer' })).toMatchObject({
+    url: `${url}new?utm_source=a`,
+    title: 'Kept',
+    maxVisits: 9,
+  });
 });
 
 test('if the user enters the code of an expired link, the form asks for a new expiry before restoring the link', async () => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { crc32 } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';
@@ -103,7 +104,7 @@ test.each([1, 60, 255])(
     const code = 'q'.repeat(length);
     const page = await openDesigner(code);
     await field(page, 'Logo').setInputFiles({ name: 'logo.png', mimeType: 'image/png', buffer: Buffer.from('text') });
-    await expectText(page, 'The file logo.png is not a PNG, JPEG or WebP image.');
+    await expectText(page, 'The file logo.png is not an SVG, PNG, JPEG or WebP image.');
     const logo = await page.evaluate<string>(`{
     const canvas = document.createElement('canvas').getContext('2d');
     canvas.fillStyle = '#d00000';
@@ -115,10 +116,41 @@ test.each([1, 60, 255])(
       mimeType: 'image/png',
       buffer: Buffer.from(logo, 'base64'),
     });
-    await expectText(page, 'Replace logo');
+    await field(page, 'Replace logo').waitFor();
     await page.reload();
     await press(page, 'QR code');
     const scan = { text: `https://go.example.com/${code}?qr`, correction: 'H', center: '#d00000' };
     expect(await scanDownloads(page)).toMatchObject([scan, scan]);
   },
 );
+
+test('a design with an SVG logo, no background and a print width can be shared with another browser', async () => {
+  const page = await openDesigner('printed');
+  await page.getByRole('dialog').getByText('go.example.com/printed').waitFor();
+  const svg = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 2 1"><path d="M0 0h2v1H0z" fill="#d00000"/></svg>';
+  await field(page, 'Logo').setInputFiles({ name: 'logo.svg', mimeType: 'image/svg+xml', buffer: Buffer.from(svg) });
+  await field(page, 'Replace logo').waitFor();
+  const scan = { text: 'https://go.example.com/printed?qr', center: '#d00000' };
+  expect(await scanDownloads(page)).toMatchObject([scan, scan]);
+  await field(page, 'Transparent').check();
+  await field(page, 'Print width (mm)').fill('5');
+  await expectText(page, /Print this code at least \d+ mm wide/);
+  await field(page, 'Print width (mm)').fill('32');
+  await press(page, 'Share with everyone');
+  await expectText(page, 'This design is shared with everyone');
+
+  const other = await site.open('/links/printed');
+  await press(other, 'QR code');
+  const fileOf = async (format: string): Promise<Buffer> => {
+    const [download] = await Promise.all([other.waitForEvent('download'), press(other, `Download ${format}`)]);
+    return readFileSync(await download.path());
+  };
+  const [vector, png] = [(await fileOf('SVG')).toString(), await fileOf('PNG')];
+  expect([vector.includes('width="32mm"'), vector.includes('<image'), vector.includes('<rect')]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  const chunk = png.subarray(png.indexOf('pHYs'));
+  expect([chunk.readUInt32BE(4), chunk.readUInt32BE(13)]).toEqual([32_000, crc32(chunk.subarray(0, 13))]);
+});

@@ -3,7 +3,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { adminToken, useSite } from './testing/site.ts';
-import { expectText, field, press, signIn } from './testing/steps.ts';
+import { choose, expectText, field, press, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true });
 const url = 'https://example.com/';
@@ -18,7 +18,7 @@ test('Undo does not restore a deleted link whose expiry has passed', async () =>
   const expiresAtMs = Date.now() + 3_600_000;
   await site.api.createLink({ body: { url, code: 'flash', expiresAt: new Date(expiresAtMs).toISOString() } });
   const page = await open('/?q=flash');
-  await press(page, 'Delete /flash');
+  await choose(page, 'Actions for /flash', 'Delete');
   await page.getByRole('button', { name: 'Undo' }).hover();
   await page.clock.setFixedTime(expiresAtMs + 1);
   await press(page, 'Undo');

@@ -96,8 +96,9 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await field(page, 'Source').fill('newsletter');
   await field(page, 'Campaign').fill('launch');
   await saveForManual(page, 'link-desktop-dark', 1060);
-  await page.getByText('Access and routing').click();
+  await page.getByText('Access and schedule').click();
   await page.getByText('Paths and templates').click();
+  await page.getByText('Rules and A/B tests').click();
   await field(page, 'Visit limit').fill('500');
   await press(page, 'Add rule');
   await field(page, 'Countries').fill('DE');
@@ -118,9 +119,13 @@ test('the screens that a member sees on their first visit pass the accessibility
   await capture(page, 'empty', 'No links yet');
   await press(page, 'UTM');
   await press(page, 'Options');
-  await capture(page, 'new-link', 'Access and routing');
+  await capture(page, 'new-link', 'Access and schedule');
   await shorten(page, 'https://example.com/pricing');
   await capture(page, 'created', '1–1 of 1');
+  await field(page, 'Long URL').fill('https://example.com/sale?utm_campaign=spring');
+  await field(page, 'Custom code').fill('sale');
+  for (const name of ['UTM', 'Newsletter', 'Facebook']) await press(page, name);
+  await capture(page, 'channels', 'sale-facebook');
   await navigate(page, 'Personal keys');
   await press(page, 'New key');
   await field(page, 'Name').fill('laptop');
@@ -157,6 +162,11 @@ test('the administration screens pass the accessibility checks and show no raw u
   }
   await press(page, 'New key');
   await capture(page, 'new-key', 'New API key');
+  await press(page, 'Cancel');
+  await navigate(page, 'Webhooks');
+  await page.getByRole('button', { name: /^Actions for/ }).click();
+  await page.getByRole('menuitem', { name: 'Rotate secret' }).click();
+  await capture(page, 'rotate-secret', 'Rotate the signing secret?');
   await press(page, 'Cancel');
   await navigate(page, 'Bans');
   await capture(page, 'bans', 'phishing.example');

@@ -7,10 +7,11 @@ const site = useSite({ authentication: false, set: ['links.publicUrl=https://go.
 
 test('the setup checklist follows the state of the cluster, and stays hidden once dismissed', async () => {
   const page = await site.open();
-  await page.getByText('Set up for a team: 4 steps left').click();
+  await expectText(page, 'Set up for a team: 4 steps left');
   await page
     .getByRole('listitem')
-    .filter({ hasText: /^Done.*host of short URLs/ })
+    .filter({ hasText: 'host of short URLs' })
+    .getByRole('img', { name: 'Done' })
     .waitFor();
   await expectAccessible(page);
   await page.screenshot({ path: '.reports/console/setup.png' });

@@ -84,7 +84,7 @@ test(
     await capture(ann, 'transferred', 'by Ann Lee (user:');
     await navigate(ann, 'Links');
     await expectCodes(ann, ['old', 'plan']);
-    await press(ann, 'Delete /old');
+    await choose(ann, 'Actions for /old', 'Delete');
 
     await expectNames(root, `/?creator=${creatorId}`, 'Ann Lee');
     await expectNames(root, '/trash', 'Ann Lee');

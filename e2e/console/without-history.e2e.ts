@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
 import { useSite } from './testing/site.ts';
-import { expectText, press } from './testing/steps.ts';
+import { choose, expectText, press } from './testing/steps.ts';
 
 const site = useSite({ authentication: false, set: ['links.historyDays=0'] });
 
@@ -10,9 +10,9 @@ test('if history is disabled, the console asks for confirmation before deleting 
   for (const code of ['kept', 'deleted']) await site.api.createLink({ body: { url, code } });
   const page = await site.open();
   page.once('dialog', (dialog) => void dialog.dismiss());
-  await press(page, 'Delete /kept');
+  await choose(page, 'Actions for /kept', 'Delete');
   page.once('dialog', (dialog) => void dialog.accept());
-  await press(page, 'Delete /deleted');
+  await choose(page, 'Actions for /deleted', 'Delete');
   await expectText(page, 'Deleted /deleted');
   expect(await page.getByRole('button', { name: 'Undo' }).count()).toBe(0);
   expect([await site.visit('kept'), await site.visit('deleted')]).toEqual([url, 410]);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
 import { expect, test } from 'vitest';
 import { changesOf, conflictingFields, draftOf, parseTags, removedProtections, withEdit } from './draft.ts';
 
-const saved = draftOf({ url: 'https://example.com/', title: 'Old', expiresAt: '2040-07-01T12:30:00.000Z' });
+const link = { url: 'https://example.com/', title: 'Old', expiresAt: '2040-07-01T12:30:00.000Z' } as Api.Link;
+const saved = draftOf(link);
 const edits = withEdit({}, saved, 'title', 'Mine');
 
 test('splits the input at commas and drops empty tags', () => {
@@ -10,8 +12,8 @@ test('splits the input at commas and drops empty tags', () => {
 });
 
 test('sends only the fields that were edited', () => {
-  expect(changesOf(withEdit(edits, saved, 'expiresAt', ''))).toEqual({ title: 'Mine', expiresAt: null });
-  expect(changesOf(withEdit(edits, saved, 'title', 'Old'))).toEqual({});
+  expect(changesOf(withEdit(edits, saved, 'expiresAt', ''), link)).toEqual({ title: 'Mine', expiresAt: null });
+  expect(changesOf(withEdit(edits, saved, 'title', 'Old'), link)).toEqual({});
 });
 
 test('reports a conflict only if the user and someone else changed the same field to different values', () => {

@@ -5,11 +5,13 @@ import { booleanOptionNames, booleanOptions, mapBooleanOptions } from '@shortlin
 import type { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
-import { describeRules, parseRules, rulesText } from './rule-rows.ts';
-import { completeUrl } from './typed-urls.ts';
+import { destinationFields, destinationsOf, withoutOwnCampaign } from './campaign.ts';
+import { describeRules, rulesText } from './rule-rows.ts';
+import { campaignOf } from './utm.ts';
 
 export const fieldLabels = {
   url: 'Destination',
+  utm: 'UTM parameters',
   title: 'Title',
   tags: 'Tags',
   expiresAt: 'Expires',
@@ -35,10 +37,12 @@ export type OptionField = (typeof settableOptionNames)[number];
 /** Stands for a stored password, which the API never returns. It cannot be typed. */
 export const storedPassword = '\n';
 
+/** Shows the destinations whole. Forms use `editableDraft`. */
 export function draftOf(link: Partial<Api.Link>): Draft {
   const { url = '', title = '', tags = [], expiresAt, notes = '', expiredUrl = '' } = link;
   return {
     url: editableUrl(url),
+    utm: '',
     title,
     tags: tags.join(', '),
     expiresAt: toLocalInput(expiresAt),
@@ -51,6 +55,14 @@ export function draftOf(link: Partial<Api.Link>): Draft {
     urlTemplate: link.urlTemplate ?? '',
     rules: rulesText(link.rules ?? []),
   };
+}
+
+export function editableDraft(link: Api.Link): Draft {
+  return { ...draftOf({ ...link, ...withoutOwnCampaign(link) }), utm: campaignOf(link.url) };
+}
+
+export function editedDraft(saved: Draft, edits: Edits): Draft {
+  return { ...saved, ...Object.fromEntries(Object.entries(edits).map(([field, { to }]) => [field, to])) };
 }
 
 /** Decodes a URL only if the server would encode it to the same bytes again. */
@@ -77,6 +89,7 @@ export function removedProtections(before: Draft, after: Draft): string {
 export function displayValue(field: DraftField, value: string): string {
   if (value === '') return '';
   if (field === 'rules') return describeRules(value);
+  if (field === 'utm') return readableUrl(value.slice(1));
   if (field === 'password') return 'Set';
   return field === 'expiresAt' || field === 'validFrom' ? formatTime(value) : value;
 }
@@ -95,43 +108,47 @@ export function conflictingFields(edits: Edits, latest: Draft): readonly DraftFi
   });
 }
 
-/** Includes edited fields only, so that concurrent changes to other fields are kept. */
-export function changesOf({ url, title, tags, expiresAt, notes, ...options }: Edits): Api.LinkChanges {
-  const { validFrom, expiredUrl, password, maxVisits, urlTemplate, rules } = options;
+/** Includes only what the edits change, so that concurrent changes to other fields are kept. */
+export function changesOf(edits: Edits, link: Api.Link): Api.LinkChanges {
+  const { title, tags, expiresAt, notes, validFrom, password, maxVisits } = edits;
   return {
-    ...(url && { url: completeUrl(url.to) }),
+    ...(destinationFields.some((field) => field in edits) && changedDestinations(edits, link)),
     ...(title && { title: title.to.trim() }),
     ...(tags && { tags: parseTags(tags.to) }),
     ...(expiresAt && { expiresAt: fromLocalInput(expiresAt.to) }),
     ...(notes && { notes: notes.to }),
     ...(validFrom && { validFrom: fromLocalInput(validFrom.to) }),
-    ...(expiredUrl && { expiredUrl: completeUrl(expiredUrl.to, 'expiredUrl') || null }),
     ...(password && { password: password.to || null }),
     ...(maxVisits && { maxVisits: maxVisits.to === '' ? null : Number(maxVisits.to) }),
-    ...Object.fromEntries(
-      booleanOptionNames.flatMap((name) => (options[name] ? [[name, options[name].to !== '']] : [])),
-    ),
-    ...(urlTemplate && { urlTemplate: completeUrl(urlTemplate.to, 'urlTemplate') || null }),
-    ...(rules && { rules: rulesOf(rules.to) }),
+    ...Object.fromEntries(booleanOptionNames.flatMap((name) => (edits[name] ? [[name, edits[name].to !== '']] : []))),
   };
 }
 
-/** Returns the options that are set in the form for a new link. */
-export function optionsOf(draft: Pick<Draft, OptionField>): Pick<Api.NewLink, OptionField> {
-  const { validFrom, expiredUrl, password, maxVisits, urlTemplate, rules } = draft;
+function changedDestinations(edits: Edits, link: Api.Link): Api.LinkChanges {
+  const { url, expiredUrl, urlTemplate, rules = [] } = destinationsOf(editedDraft(editableDraft(link), edits));
   return {
+    // The URL is always sent, because an update must change at least one field.
+    url,
+    ...(expiredUrl !== link.expiredUrl && { expiredUrl: expiredUrl ?? null }),
+    ...(urlTemplate !== link.urlTemplate && { urlTemplate: urlTemplate ?? null }),
+    ...(rulesText(rules) !== rulesText(link.rules ?? []) && { rules }),
+  };
+}
+
+/** Returns the fields that are set in the form for a new link with one URL. @throws InputError */
+export function newLinkOf(draft: Draft): Api.NewLink {
+  const { title, tags, expiresAt, notes, validFrom, password, maxVisits } = draft;
+  return {
+    ...destinationsOf(draft),
+    ...(title.trim() && { title: title.trim() }),
+    ...(tags.trim() && { tags: parseTags(tags) }),
+    ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
+    ...(notes && { notes }),
     ...(validFrom && { validFrom: new Date(validFrom).toISOString() }),
-    ...(expiredUrl.trim() && { expiredUrl: completeUrl(expiredUrl, 'expiredUrl') }),
     ...(password && { password }),
     ...(maxVisits && { maxVisits: Number(maxVisits) }),
     ...Object.fromEntries(booleanOptionNames.filter((name) => draft[name]).map((name) => [name, true])),
-    ...(urlTemplate.trim() && { urlTemplate: completeUrl(urlTemplate, 'urlTemplate') }),
-    ...(rules && { rules: rulesOf(rules) }),
   };
-}
-
-function rulesOf(text: string): Api.RedirectRule[] {
-  return parseRules(text).map((rule) => ({ ...rule, url: completeUrl(rule.url, 'rules') }));
 }
 
 export function parseTags(text: string): string[] {

@@ -1,21 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
-import { toLocalInput } from '../text/format.ts';
+import { api } from '../state/api.ts';
+import { useQuery } from '../state/use-query.ts';
+import { plural, toLocalInput } from '../text/format.ts';
 import { DateTimeField } from '../ui/date-time-field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 
 const presetHours = { '1 hour': 1, '1 day': 24, '7 days': 7 * 24, '30 days': 30 * 24 };
 
+function expiryIn(hours: number): string {
+  return toLocalInput(new Date(Date.now() + hours * 3_600_000).toISOString());
+}
+
+export function suggestedExpiry(): string {
+  return expiryIn(presetHours['30 days']);
+}
+
 /** A date without a time lasts until the end of that day. */
 export function ExpiryField(field: FieldProps): VNode {
-  const expireIn = (hours: number): void =>
-    field.onChange(toLocalInput(new Date(Date.now() + hours * 3_600_000).toISOString()));
   return (
     <DateTimeField {...field} defaultTime="23:59">
       {!field.readOnly && (
         <div class="suggestions">
           {Object.entries(presetHours).map(([text, hours]) => (
-            <button key={text} type="button" aria-label={`Expire in ${text}`} onClick={() => expireIn(hours)}>
+            <button
+              key={text}
+              type="button"
+              aria-label={`Expire in ${text}`}
+              onClick={() => field.onChange(expiryIn(hours))}
+            >
               {text}
             </button>
           ))}
@@ -26,4 +39,14 @@ export function ExpiryField(field: FieldProps): VNode {
       )}
     </DateTimeField>
   );
+}
+
+/** Also says what becomes of a link that has expired. */
+export function LinkExpiryField(field: FieldProps): VNode {
+  const { data } = useQuery('expiry', async (options) => api.getExpiryPolicy({}, options));
+  const hint =
+    data?.keepDays === undefined
+      ? 'An expired link stays listed, with its clicks.'
+      : `Expired links are discarded after ${plural(data.keepDays, 'day')}.`;
+  return <ExpiryField {...field} hint={data && hint} />;
 }

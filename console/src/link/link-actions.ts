@@ -4,10 +4,11 @@ import type { Api } from '@shortlink/client';
 import { hasHistory } from '../jobs/has-history.ts';
 import { runSteps, undoAction } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
-import { api } from '../state/api.ts';
+import { api, hasStatus } from '../state/api.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
 import { showToast } from '../ui/toasts.ts';
+import { lastRemoval } from './link-state.ts';
 
 export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
   const canUndo = await hasHistory();
@@ -63,6 +64,25 @@ export async function updateLinks(
 
 export async function setDisabled(links: readonly Api.Link[], disabled: boolean): Promise<void> {
   await updateLinks(disabled ? 'Disabled' : 'Enabled', links, () => ({ disabled }));
+}
+
+export async function setExpiry(links: readonly Api.Link[], expiresAt: string | null): Promise<void> {
+  const steps = links.map((link) => ({
+    code: link.code,
+    run: async () => {
+      const { code, revision } = link;
+      const changed = await api
+        .updateLink({ code, ifRevision: revision, body: { expiresAt } })
+        .catch(async (error: unknown) => {
+          // Below feature level 6, only a restore revives an expired link.
+          if (!hasStatus(error, 410) || (await lastRemoval(code))?.action !== 'expired') throw error;
+          return withNewExpiry(await api.restoreLink({ body: { code, ifRevision: 0 } }), expiresAt);
+        });
+      // Undo cannot make a link expire again.
+      return hasExpired(link) ? undefined : revertStep(link, changed);
+    },
+  }));
+  await runSteps('Changed the expiry of', steps);
 }
 
 /** Unlike `updateLinks`, throws on failure, so that the form can show the error. */

@@ -62,7 +62,7 @@ function removalOf({ action, at, link, keptUntil }: Removal): Obstacle {
       label: 'Deleted',
       explanation: `This link is in the trash and does not redirect. You can restore it until ${until}.`,
     };
-  const explanation = `This link expired on ${formatTime(link.expiresAt ?? at)}${fallbackOf(link)}. Its statistics and settings are kept until ${until}.`;
+  const explanation = `This link expired on ${formatTime(link.expiresAt ?? at)}${fallbackOf(link)}. ${keptUntil === undefined ? 'It keeps its statistics and settings' : `It will be discarded with its statistics on ${until}`}.`;
   return { label: 'Expired', explanation };
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Restores deleted or expired links. A restore drops an expiry that has passed, so it first asks for a new one.
+// Restores deleted links. A restore drops an expiry that has passed, so it first asks for a new one.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { fromLocalInput, plural, toLocalInput } from '../text/format.ts';
+import { fromLocalInput, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
-import { ExpiryField } from './expiry-field.tsx';
+import { LinkExpiryField, suggestedExpiry } from './expiry-field.tsx';
 import { hasExpired, undeleteLinks } from './link-actions.ts';
 
 interface RestoreProps {
@@ -15,8 +15,6 @@ interface RestoreProps {
   readonly label?: string;
   readonly onStart?: () => void;
 }
-
-const suggestedMs = 30 * 86_400_000;
 
 export function RestoreButton({ links, label = 'Restore', onStart }: RestoreProps): VNode {
   // Undefined while the dialog is closed.
@@ -31,7 +29,7 @@ export function RestoreButton({ links, label = 'Restore', onStart }: RestoreProp
     if (hasExpired({ expiresAt })) throw new Error('the new expiry must be in the future');
     void restore(expiresAt);
   };
-  const suggest = (): void => setExpiry(toLocalInput(new Date(Date.now() + suggestedMs).toISOString()));
+  const suggest = (): void => setExpiry(suggestedExpiry());
   const [first] = links;
   return (
     <>
@@ -50,7 +48,7 @@ export function RestoreButton({ links, label = 'Restore', onStart }: RestoreProp
               : `The new expiry applies to ${plural(expired, 'expired link')}`}
             . A restored link redirects again, and keeps its clicks.
           </p>
-          <ExpiryField label="New expiry" value={expiry} onChange={setExpiry} />
+          <LinkExpiryField label="New expiry" value={expiry} onChange={setExpiry} />
         </Dialog>
       )}
     </>

@@ -7,7 +7,7 @@ import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Notice } from '../ui/states.tsx';
 import { draftOf, removedProtections } from './draft.ts';
-import { ExpiryField } from './expiry-field.tsx';
+import { LinkExpiryField } from './expiry-field.tsx';
 import { hasExpired, restoreVersion } from './link-actions.ts';
 
 interface RestoreProps {
@@ -57,7 +57,7 @@ export function RestoreVersion({ link, version, revision, hasOtherPassword }: Re
           {lapsed && (
             <>
               <p class="muted">Its expiry, {formatTime(lapsed)}, has passed.</p>
-              <ExpiryField label="New expiry" value={expiry} onChange={setExpiry} />
+              <LinkExpiryField label="New expiry" value={expiry} onChange={setExpiry} />
             </>
           )}
           {warnings.length > 0 && <Notice tone="warn">{warnings.join(' ')}</Notice>}

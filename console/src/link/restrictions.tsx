@@ -2,9 +2,11 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { plural } from '../text/format.ts';
+import { Icon } from '../ui/icon.tsx';
 import { Time } from '../ui/time.tsx';
+import { hasExpired } from './link-actions.ts';
 
-/** Badges for the options that limit who can follow a live link. */
+/** Badges for the options that limit who can follow a link. */
 export function Restrictions({
   link: { hasPassword, maxVisits, usedVisits = 0, expiresAt },
 }: {
@@ -12,14 +14,20 @@ export function Restrictions({
 }): VNode {
   return (
     <>
-      {hasPassword && <span class="badge outlined">Password</span>}
+      {hasPassword && (
+        <span class="badge outlined">
+          <Icon name="lock" />
+          Password
+        </span>
+      )}
       {maxVisits && (
         <span class="badge outlined">
           {usedVisits.toLocaleString('en')} of {plural(maxVisits, 'visit')}
         </span>
       )}
-      {expiresAt && (
+      {expiresAt && !hasExpired({ expiresAt }) && (
         <span class="badge outlined">
+          <Icon name="clock" />
           Expires <Time value={expiresAt} />
         </span>
       )}

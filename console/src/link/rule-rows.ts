@@ -46,3 +46,16 @@ export function describeRules(text: string): string {
     )
     .join('\n');
 }
+
+/** Returns the percentage of visitors for each rule that has only a share, and last for the link's own destination. */
+export function sharesOf(rows: readonly RuleRow[]): readonly { readonly name: string; readonly percent: number }[] {
+  let rest = 100;
+  const shares = rows.flatMap(({ devices, languages, countries, percent: text }, i) => {
+    const share = Number(text);
+    if (`${devices}${languages}${countries}`.trim() !== '' || !(share > 0 && share <= 100)) return [];
+    const percent = (rest * share) / 100;
+    rest -= percent;
+    return [{ name: `Rule ${i + 1}`, percent }];
+  });
+  return [...shares, { name: 'Destination', percent: rest }];
+}

@@ -1,27 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and writes the UTM parameters of a URL. Everything else stays byte for byte, which `URLSearchParams` would not.
-import { percentDecoded } from '@shortlink/client/codes.ts';
+// Reads and writes the UTM parameters of a URL.
+import { nameOf, parameterOf, partsOf, withPairs, withParameter } from '@shortlink/client/url-parameters.ts';
 
-function partsOf(url: string): { readonly path: string; readonly pairs: readonly string[]; readonly fragment: string } {
-  const [, path = '', query = '', fragment = ''] = /^([^?#]*)\??([^#]*)(.*)$/s.exec(url) ?? [];
-  return { path, pairs: query === '' ? [] : query.split('&'), fragment };
+export const utmNames = ['source', 'medium', 'campaign', 'term', 'content'] as const;
+export type UtmName = (typeof utmNames)[number];
+export type UtmValues = Readonly<Partial<Record<UtmName, string | undefined>>>;
+
+/** Returns the first `name=value` pair of each UTM parameter that has a value, in the order of the URL. */
+export function utmPairsOf(url: string): readonly string[] {
+  return partsOf(url)
+    .pairs.filter((pair) => /=./s.test(pair) && utmNames.some((name) => nameOf(pair) === `utm_${name}`))
+    .filter((pair, i, all) => all.findIndex((other) => nameOf(other) === nameOf(pair)) === i);
 }
 
-function hasName(pair: string, name: string): boolean {
-  return pair.split('=')[0]?.toLowerCase() === name;
+/** Returns the *campaign* of a URL, which is a query such as `?utm_source=a&utm_medium=b`, or empty. */
+export function campaignOf(url: string): string {
+  return withPairs('', utmPairsOf(url));
 }
 
-export function parameterOf(url: string, name: string): string {
-  const pair = partsOf(url).pairs.find((one) => hasName(one, name)) ?? '';
-  return percentDecoded(pair.slice(name.length + 1).replaceAll('+', ' '));
+export function utmValuesOf(url: string): UtmValues {
+  const entries = utmNames.map((name) => [name, parameterOf(url, `utm_${name}`)] as const);
+  return Object.fromEntries(entries.filter(([, value]) => value !== ''));
 }
 
-/** An empty value removes the parameter. Placeholders of advertising platforms, such as `{keyword}`, stay readable. */
-export function withParameter(url: string, name: string, value: string): string {
-  const { path, pairs, fragment } = partsOf(url);
-  const at = pairs.findIndex((pair) => hasName(pair, name));
-  const next = pairs.filter((pair) => !hasName(pair, name));
-  const encoded = value.replaceAll(/[\s%&#+=,;]/g, encodeURIComponent);
-  if (value !== '') next.splice(at === -1 ? next.length : at, 0, `${name}=${encoded}`);
-  return `${path}${next.length > 0 ? '?' : ''}${next.join('&')}${fragment}`;
+/** Appends the parameters of a campaign that the URL lacks. Addresses such as `mailto:` and `tel:` take none. */
+export function withCampaign(url: string, campaign: string): string {
+  const own = new Set(utmPairsOf(url).map(nameOf));
+  const missing = utmPairsOf(campaign).filter((pair) => !own.has(nameOf(pair)));
+  if (url === '' || missing.length === 0 || /^[a-z][a-z\d+-]*:(?!\/\/)/i.test(url)) return url;
+  const names = new Set(missing.map(nameOf));
+  return withPairs(url, [...partsOf(url).pairs.filter((pair) => !names.has(nameOf(pair))), ...missing]);
+}
+
+/** Removes the parameters that `withCampaign` would add again in the same place, so that no byte of the URL changes. */
+export function withoutCampaign(url: string, campaign: string): string {
+  const { pairs } = partsOf(url);
+  const whole = withCampaign(url, campaign);
+  for (let length = Math.max(0, pairs.length - utmNames.length); length < pairs.length; length++) {
+    const shorter = withPairs(url, pairs.slice(0, length));
+    if (withCampaign(shorter, campaign) === whole) return shorter;
+  }
+  return url;
+}
+
+/** Removes all UTM parameters. */
+export function untagged(url: string): string {
+  return utmPairsOf(url).reduce((rest, pair) => withParameter(rest, nameOf(pair), ''), url);
 }

@@ -6,26 +6,27 @@ import { useState } from 'preact/hooks';
 import { comparedMax } from '../clicks/comparison.tsx';
 import { parseTags } from '../link/draft.ts';
 import { isEditable } from '../link/editable.ts';
+import { ExpiryDialog } from '../link/expiry-dialog.tsx';
 import { deleteLinks, setDisabled, updateLinks } from '../link/link-actions.ts';
-import { RestoreButton } from '../link/restore-button.tsx';
+import { TagsField } from '../link/tags-field.tsx';
 import { TransferDialog } from '../owners/transfer-dialog.tsx';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
-import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import type { Selection } from './selection.tsx';
 
 type Links = readonly Api.FoundLink[];
+
+const icons = { Disable: 'block', Enable: 'check', Delete: 'trash' } as const;
 
 export function BulkActions({ selection }: { readonly selection: Selection }): VNode {
   const { links, page, clear } = selection;
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
   const editable = links.filter(isEditable);
-  const expired = editable.filter(({ status }) => status === 'expired');
   /** Asks first if the action reaches beyond the visible rows, or omits some that are selected. */
-  const button = (verb: string, some: Links, act: (links: Links) => Promise<void>): VNode | false => {
+  const button = (verb: keyof typeof icons, some: Links, act: (links: Links) => Promise<void>): VNode | false => {
     const run = async (): Promise<void> => {
       clear();
       await act(some);
@@ -39,14 +40,15 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
     const confirmation = (
       <Dialog title={`${action.label}?`} action={action} onClose={close}>
         <p class="muted">
-          {verb === 'Enable' ? 'They will redirect again, unless they have expired.' : 'They will stop redirecting.'}{' '}
-          <Omitted all={links} editable={editable} />
+          {verb === 'Enable' ? 'They will redirect again, unless they have expired.' : 'They will stop redirecting.'}
         </p>
+        <Omitted all={links} editable={editable} />
       </Dialog>
     );
     return (
       some.length > 0 && (
         <Button
+          icon={icons[verb]}
           variant={action.isDangerous ? 'danger' : undefined}
           onClick={isObvious ? run : () => setDialog(confirmation)}
         >
@@ -58,18 +60,7 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
   return (
     <>
       <CompareButton links={links} />
-      {editable.length > 0 && (
-        <Button
-          onClick={() => setDialog(<TagDialog all={links} editable={editable} onStart={clear} onClose={close} />)}
-        >
-          Edit tags
-        </Button>
-      )}
-      {editable.length > 0 && (
-        <Button onClick={() => setDialog(<TransferDialog links={editable} onStart={clear} onClose={close} />)}>
-          Transfer
-        </Button>
-      )}
+      {editable.length > 0 && <EditButtons all={links} editable={editable} onStart={clear} show={setDialog} />}
       {button(
         'Disable',
         editable.filter((link) => !link.disabled),
@@ -80,7 +71,6 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
         editable.filter((link) => link.disabled),
         async (some) => setDisabled(some, false),
       )}
-      {expired.length > 0 && <RestoreButton links={expired} onStart={clear} />}
       {button('Delete', editable, deleteLinks)}
       {dialog}
     </>
@@ -102,9 +92,35 @@ interface Scope {
   readonly editable: Links;
 }
 
+function EditButtons({
+  show,
+  onStart,
+  ...scope
+}: Scope & { onStart: () => void; show: (dialog?: VNode) => void }): VNode {
+  const events = { onStart, onClose: () => show() };
+  const expiry = (
+    <ExpiryDialog links={scope.editable} {...events}>
+      <Omitted {...scope} />
+    </ExpiryDialog>
+  );
+  return (
+    <>
+      <Button icon="tag" onClick={() => show(<TagDialog {...scope} {...events} />)}>
+        Edit tags
+      </Button>
+      <Button icon="clock" onClick={() => show(expiry)}>
+        Expiry
+      </Button>
+      <Button icon="team" onClick={() => show(<TransferDialog links={scope.editable} {...events} />)}>
+        Transfer
+      </Button>
+    </>
+  );
+}
+
 function Omitted({ all, editable }: Scope): VNode | null {
   const count = all.length - editable.length;
-  return count === 0 ? null : <>This skips {plural(count, 'selected link')} that you cannot change.</>;
+  return count === 0 ? null : <p class="muted">This skips {plural(count, 'selected link')} that you cannot change.</p>;
 }
 
 function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart' | 'onClose', () => void>): VNode {
@@ -129,7 +145,7 @@ function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart'
       action={{ label: 'Save tags', run }}
       onClose={onClose}
     >
-      <Field label="Tags to add" hint="Separate tags with commas." value={added} onChange={setAdded} />
+      <TagsField label="Tags to add" value={added} onChange={setAdded} />
       {present.length > 0 && (
         <div class="field" role="group" aria-label="Tags to remove">
           <strong>Tags to remove</strong>
@@ -149,11 +165,7 @@ function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart'
           </div>
         </div>
       )}
-      {all.length > editable.length && (
-        <p class="muted">
-          <Omitted all={all} editable={editable} />
-        </p>
-      )}
+      <Omitted all={all} editable={editable} />
     </Dialog>
   );
 }

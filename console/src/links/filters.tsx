@@ -49,10 +49,23 @@ export function Filters({ user, domains }: FiltersProps): VNode {
   const owners = useOwners(user, status);
   const nameOf = useOwnerNames();
   const [isManaging, setManaging] = useState(false);
+  // A narrow display shows the filters on request.
+  const [isExpanded, setExpanded] = useState(false);
+  const isNarrowed = params.has('status') || params.has('domain');
   const names = [...new Set([...domains.map(({ name }) => name), ...(domain ? [domain] : [])])];
   return (
-    <search class="filters">
+    <search class="filters" data-expanded={isExpanded}>
       <SearchBox label="Search links" />
+      <button
+        type="button"
+        class="button square narrow-only"
+        aria-label="Filters"
+        aria-expanded={isExpanded}
+        data-active={isNarrowed}
+        onClick={() => setExpanded(!isExpanded)}
+      >
+        <Icon name="funnel" />
+      </button>
       <FilterSelect label="Status" name="status" options={[['', 'Any status'], ...Object.entries(statusLabels)]} />
       <FilterPicker label="Tag" choices={tags} chosen={chosenTags} onToggle={toggleTag}>
         {canEdit() && tags.length > 0 && (
@@ -80,10 +93,21 @@ export function Filters({ user, domains }: FiltersProps): VNode {
         {chosenTags.map((tag) => (
           <Chip key={tag} kind="Tag" text={tag} onRemove={() => toggleTag(tag)} />
         ))}
+        {chosenTags.length === 1 && (
+          <a class="chip" href={`#/overview?${analyticsQuery(params)}`}>
+            <Icon name="chart" />
+            View analytics
+          </a>
+        )}
       </div>
       {isManaging && <TagsDialog onClose={() => setManaging(false)} />}
     </search>
   );
+}
+
+/** Analytics takes the tag, the owner and the domain under the same names as the list. */
+function analyticsQuery(params: URLSearchParams): URLSearchParams {
+  return new URLSearchParams([...params].filter(([name]) => ['tag', 'creator', 'domain'].includes(name)));
 }
 
 function useTags({ creatorId, status }: Pick<Search, 'creatorId' | 'status'>): readonly Choice[] {

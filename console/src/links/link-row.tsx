@@ -1,23 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-// One row of the link list.
+// One row of the link list. Tab stops at its checkbox, its link and its menu, and arrow keys reach the rest.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { addressWarning, shortUrl } from '../addresses/short-url.ts';
+import { useState } from 'preact/hooks';
+import { shortUrl } from '../addresses/short-url.ts';
+import { CampaignChips } from '../link/destination.tsx';
 import { isEditable } from '../link/editable.ts';
+import { ExpiryDialog } from '../link/expiry-dialog.tsx';
 import { deleteLinks, setDisabled } from '../link/link-actions.ts';
 import { ManagedBadge } from '../link/managed.tsx';
-import { RestoreButton } from '../link/restore-button.tsx';
 import { Restrictions } from '../link/restrictions.tsx';
-import { OwnerName } from '../owners/owner-name.tsx';
+import { duplicateLink } from '../new-link/duplicate.ts';
+import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { QrDialog } from '../qr/qr-dialog.tsx';
 import { isDomainRemoved } from '../state/domains.ts';
-import { formatDate, plural } from '../text/format.ts';
+import { canEdit } from '../state/session.ts';
+import { formatDate, formatTime, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
-import { CopyButton } from '../ui/copy-button.tsx';
+import { CopyButton, copyOrThrow } from '../ui/copy-button.tsx';
+import { Icon } from '../ui/icon.tsx';
 import { Menu } from '../ui/menu.tsx';
-import { Time } from '../ui/time.tsx';
+import { tintOf } from '../ui/tint.ts';
+import { showToast } from '../ui/toasts.ts';
 import { toggleOwner, toggleTag } from './filters.tsx';
 import { statusLabels } from './find-links.ts';
-import { LinkSummary, tintOf } from './link-summary.tsx';
+import { LinkSummary } from './link-summary.tsx';
 import { RowCheckbox } from './selection.tsx';
 import type { Selection } from './selection.tsx';
 
@@ -35,102 +42,133 @@ const problems: Partial<Record<Api.LinkStatus, string | undefined>> = {
 };
 
 export function LinkRow({ link, selection, domains }: RowProps & { readonly domains: readonly Api.Domain[] }): VNode {
-  const { code, status, creatorId, tags = [] } = link;
+  const { code, status, creatorId, keptUntil } = link;
   const isOrphan = isDomainRemoved(link, domains);
   const problem = isOrphan ? 'Domain removed' : problems[status];
   const isWorking = problem === undefined;
   return (
     <li data-working={isWorking}>
       <RowCheckbox link={link} selection={selection} />
-      <LinkSummary link={link}>
-        {isWorking && <CopyButton text={shortUrl(code)} warning={addressWarning(code)} isCompact />}
+      <LinkSummary link={link} copyButton={isWorking && <CopyButton text={shortUrl(code)} tabIndex={-1} isCompact />}>
         {problem && <span class={`badge status ${isOrphan || status === 'blocked' ? 'bad' : 'warn'}`}>{problem}</span>}
+        {status === 'scheduled' && <span class="badge outlined">Scheduled</span>}
+        {keptUntil && <span class="badge outlined">Kept until {formatDate(keptUntil)}</span>}
+        <ManagedBadge creatorId={creatorId} />
+        <Restrictions link={link} />
       </LinkSummary>
-      <div class="badges">
-        <Badges link={link} />
-        {tags.slice(0, shownTags).map((tag) => (
-          <button
-            key={tag}
-            type="button"
-            class="badge tinted truncate"
-            style={tintOf(tag)}
-            dir="auto"
-            title={`Filter by ${tag}`}
-            onClick={() => toggleTag(tag)}
-          >
-            {tag}
-          </button>
-        ))}
-        {tags.length > shownTags && (
-          <span class="badge" title={tags.slice(shownTags).join(', ')}>
-            +{tags.length - shownTags}
-          </span>
-        )}
+      <div class="link-labels">
+        <div class="badges">
+          <CampaignChips url={link.url} only={['source', 'campaign']} />
+        </div>
+        <Tags tags={link.tags ?? []} />
       </div>
-      <div class="link-origin">
-        {creatorId && (
-          <button type="button" class="truncate" title="Filter by this owner" onClick={() => toggleOwner(creatorId)}>
-            <OwnerName id={creatorId} />
-          </button>
-        )}
-        <small>
-          <Time value={link.createdAt} />
-        </small>
+      <div class="link-origin wide-only">
+        {creatorId && <Owner id={creatorId} />}
+        <Created at={link.createdAt} />
       </div>
-      <small class="link-clicks">{plural(link.clicks ?? 0, 'click')}</small>
-      <div class="row-actions" onClickCapture={ignoreRepeatedClick}>
-        {isEditable(link) && <RowActions link={link} selection={selection} />}
-      </div>
+      <span class="link-clicks" data-any={(link.clicks ?? 0) > 0}>
+        {plural(link.clicks ?? 0, 'click')}
+      </span>
+      <RowActions link={link} selection={selection} />
     </li>
   );
 }
 
-/** The second click of a double click would hit the row that replaces a deleted one. */
-function ignoreRepeatedClick(event: MouseEvent): void {
-  if (event.detail > 1) event.stopPropagation();
+function Tags({ tags }: { readonly tags: readonly string[] }): VNode {
+  return (
+    <div class="badges">
+      {tags.slice(0, shownTags).map((tag) => (
+        <button
+          key={tag}
+          type="button"
+          class="badge tinted truncate"
+          style={tintOf(tag)}
+          dir="auto"
+          tabIndex={-1}
+          title={`Filter by ${tag}`}
+          onClick={() => toggleTag(tag)}
+        >
+          {tag}
+        </button>
+      ))}
+      {tags.length > shownTags && (
+        <span class="badge more" title={tags.slice(shownTags).join(', ')}>
+          +{tags.length - shownTags}
+        </span>
+      )}
+    </div>
+  );
+}
+
+function Owner({ id }: { readonly id: string }): VNode {
+  const name = useOwnerNames()(id);
+  const initials = Array.from(name.matchAll(/(?:^|\s)(\p{L})/gu), ([, letter]) => letter).slice(0, 2);
+  return (
+    <button
+      type="button"
+      class="avatar tinted"
+      style={tintOf(id)}
+      tabIndex={-1}
+      aria-label={`Owned by ${name}`}
+      title={`Owned by ${name}`}
+      data-initials={teamNameOf(id) === undefined ? initials.join('') : ''}
+      onClick={() => toggleOwner(id)}
+    >
+      {teamNameOf(id) !== undefined && <Icon name="team" />}
+    </button>
+  );
+}
+
+function Created({ at }: { readonly at: string }): VNode {
+  const date = new Date(at);
+  const part = date.getFullYear() === new Date().getFullYear() ? 'day' : 'year';
+  return (
+    <time class="muted" dateTime={at} title={`Created ${formatTime(at)}`}>
+      {date.toLocaleDateString(undefined, { month: 'short', [part]: 'numeric' })}
+    </time>
+  );
 }
 
 function RowActions({ link, selection }: RowProps): VNode {
-  const { code, status, disabled } = link;
-  if (status === 'expired') return <RestoreButton links={[link]} label={`Restore /${code}`} />;
+  const { code, disabled, blocked } = link;
+  const [dialog, setDialog] = useState<VNode>();
+  const close = (): void => setDialog(undefined);
+  const mayEdit = isEditable(link);
+  const showQr = (): void => setDialog(<QrDialog link={link} onClose={close} />);
+  const changeExpiry = (): void => setDialog(<ExpiryDialog links={[link]} onClose={close} />);
   const edit = (): void => location.assign(`#/links/${code}?tab=settings`);
+  const copy = async (): Promise<void> => {
+    await copyOrThrow(shortUrl(code));
+    showToast({ text: `Copied ${shortUrl(code)}` });
+  };
   const remove = async (): Promise<void> => {
     selection.set([link], false);
     await deleteLinks([link]);
   };
   return (
-    <>
+    <div class="row-actions">
       <span class="wide-only">
-        <Button variant="quiet" icon="edit" label={`Edit /${code}`} onClick={edit} />
-        <Button variant="quiet" icon="trash" label={`Delete /${code}`} onClick={remove} />
+        <Button variant="quiet" icon="qr" label={`QR code for /${code}`} tabIndex={-1} onClick={showQr} />
+        {mayEdit && <Button variant="quiet" icon="edit" label={`Edit /${code}`} tabIndex={-1} onClick={edit} />}
       </span>
-      <span class="row-menu">
-        <Menu
-          variant="quiet"
-          label={`Actions for /${code}`}
-          items={[
-            { label: 'Edit', icon: 'edit', onSelect: edit },
-            {
-              label: disabled ? 'Enable' : 'Disable',
-              icon: 'block',
-              onSelect: async () => setDisabled([link], !disabled),
-            },
-            { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: remove },
-          ]}
-        />
-      </span>
-    </>
-  );
-}
-
-function Badges({ link }: { readonly link: Api.FoundLink }): VNode {
-  const { status, keptUntil } = link;
-  if (keptUntil !== undefined) return <span class="badge outlined">Kept until {formatDate(keptUntil)}</span>;
-  return (
-    <>
-      {status === 'scheduled' && <span class="badge outlined">Scheduled</span>}
-      <ManagedBadge creatorId={link.creatorId} />
-      <Restrictions link={link} />
-    </>
+      <Menu
+        variant="quiet"
+        label={`Actions for /${code}`}
+        items={[
+          mayEdit && { label: 'Edit', icon: 'edit', onSelect: edit },
+          { label: 'Copy short URL', icon: 'copy', onSelect: copy },
+          { label: 'QR code', icon: 'qr', onSelect: showQr },
+          canEdit() && !blocked && { label: 'Duplicate', icon: 'duplicate', onSelect: () => duplicateLink(link) },
+          mayEdit && { label: 'Change expiry', icon: 'clock', onSelect: changeExpiry },
+          mayEdit && {
+            label: disabled ? 'Enable' : 'Disable',
+            icon: disabled ? 'check' : 'block',
+            onSelect: async () => setDisabled([link], !disabled),
+          },
+          mayEdit && { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: remove },
+        ]}
+      />
+      {dialog}
+    </div>
   );
 }

@@ -3,40 +3,40 @@ import type { Api } from '@shortlink/client';
 import { splitCode } from '@shortlink/client/codes.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
-import { readableUrl } from '../text/readable-url.ts';
-import { Icon } from '../ui/icon.tsx';
+import { DestinationIcon, DestinationText } from '../link/destination.tsx';
 
-/** Derives a stable color from a name. */
-export function tintOf(text: string): Record<string, number> {
-  return { '--hue': new TextEncoder().encode(text).reduce((hue, byte) => (hue * 37 + byte) % 359, 0) };
+interface SummaryProps {
+  readonly link: Api.Link;
+  /** Follows the short URL. */
+  readonly copyButton?: ComponentChildren;
+  /** The badges that end the first line. */
+  readonly children?: ComponentChildren;
 }
 
-/** Identifies a link in a list. */
-export function LinkSummary({
-  link,
-  children,
-}: {
-  readonly link: Api.Link;
-  readonly children?: ComponentChildren;
-}): VNode {
-  const url = readableUrl(link.url);
-  const { path } = splitCode(link.code);
+/** Identifies a link in a list. Its title comes first, or its short URL if it has none. */
+export function LinkSummary({ link, copyButton, children }: SummaryProps): VNode {
+  const { code, title, url } = link;
   const host = link.domain ?? withoutScheme(shortUrl('')).slice(0, -1);
+  const address = (
+    <span class="link-address">
+      <a class="truncate" href={`#/links/${code}`}>
+        <span class={link.domain === undefined ? 'muted wide-only' : 'muted'}>{host}</span>/
+        <bdi>{splitCode(code).path}</bdi>
+      </a>
+      {copyButton}
+    </span>
+  );
   return (
     <div class="link-summary">
-      <div>
-        <a class="truncate" href={`#/links/${link.code}`}>
-          <span class={link.domain === undefined ? 'muted wide-only' : 'muted'}>{host}</span>/<bdi>{path}</bdi>
-        </a>
+      <DestinationIcon url={url} />
+      <div class="link-heading">
+        {title ? <bdi class="truncate">{title}</bdi> : address}
         {children}
       </div>
-      <p>
-        {link.title && <bdi class="truncate">{link.title}</bdi>}
-        <span class="truncate muted" title={url}>
-          <Icon name="redirect" />
-          {withoutScheme(url).replace(/^www\./, '')}
-        </span>
-      </p>
+      <div class="link-detail">
+        {title && address}
+        <DestinationText url={url} />
+      </div>
     </div>
   );
 }

@@ -13,6 +13,7 @@ import { useStore } from '../state/store.ts';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
+import { focusInRows } from '../ui/roving-focus.ts';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { BulkActions } from './bulk-actions.tsx';
@@ -43,11 +44,6 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       {canEdit() && <ShortenForm domains={domains} />}
       {user.role === 'admin' && <SetupChecklist hasLinks={query.data?.total !== 0 || query.data.isFiltered} />}
       <Filters user={user} domains={domains} />
-      {params.has('status', 'expired') && (
-        <p class="muted">
-          Expired links keep their tags and statistics. Restore one or change its expiry to use it again.
-        </p>
-      )}
       <Loaded query={query} subject="links">
         {({ links, total, complete, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
@@ -62,7 +58,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
                 >
                   {selection.links.length > 0 ? <BulkActions selection={selection} /> : <ListActions filter={filter} />}
                 </ListHeader>
-                <ul class="link-rows" aria-label="Links">
+                <ul class="link-rows" aria-label="Links" onKeyDown={focusInRows}>
                   {links.map((link) => (
                     <LinkRow key={link.code} link={link} selection={selection} domains={domains} />
                   ))}
@@ -107,6 +103,18 @@ function ListActions({ filter }: { readonly filter: ExportFilter }): VNode {
   );
 }
 
+const importActions = (
+  <div class="actions">
+    <a class="button" href="#/transfer">
+      <Icon name="upload" />
+      Import from Bitly
+    </a>
+    <a class="button" href="#/transfer">
+      Import a spreadsheet
+    </a>
+  </div>
+);
+
 function NoLinks({ isFiltered }: { readonly isFiltered: boolean }): VNode {
   return isFiltered ? (
     <Empty
@@ -121,8 +129,10 @@ function NoLinks({ isFiltered }: { readonly isFiltered: boolean }): VNode {
       Search matches the beginning of words in the code, destination, title, tags and notes.
     </Empty>
   ) : (
-    <Empty icon="link" title="No links yet">
-      {canEdit() ? 'Paste a URL anywhere on this page and press Enter.' : 'Links that your team creates appear here.'}
+    <Empty icon="link" title="No links yet" {...(canEdit() && { action: importActions })}>
+      {canEdit()
+        ? 'Paste a URL anywhere on this page and press Enter, or bring the links that you already have.'
+        : 'Links that your team creates appear here.'}
     </Empty>
   );
 }

@@ -85,7 +85,7 @@ export function ListHeader({ selection, range, total = 0, loadAll, children }: H
           Select all {total.toLocaleString('en')}
         </Button>
       )}
-      <div class="actions">{children}</div>
+      <div class={links.length > 0 ? 'actions bulk' : 'actions'}>{children}</div>
     </div>
   );
 }

@@ -12,9 +12,11 @@ import { nodeSettings } from '../state/node-settings.ts';
 import { route } from '../state/route.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
-import { capitalize, formatTime, plural } from '../text/format.ts';
+import { invalidField } from '../text/error-text.ts';
+import { formatTime, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
+import { focusInRows } from '../ui/roving-focus.ts';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
 import { SearchBox } from './filters.tsx';
@@ -28,31 +30,46 @@ import { usePages } from './use-pages.tsx';
 
 const dayMs = 86_400_000;
 
-/** Without a query, the shards list the trash, most recently removed first. That also works without a search index. */
+/** Without a query, the shards list the trash, most recently deleted first. That also works without a search index. */
 async function loadTrash(search: Search, options: { signal: AbortSignal }): Promise<Api.SearchPage> {
   const { q, limit, cursor } = search;
   if (q !== undefined) return api.searchLinks({ ...search, sort: 'relevance', includeTotal: true }, options);
   const [{ links, ...page }, counted] = await Promise.all([
-    api.listTrash({ limit, cursor }, options),
+    deletedLinks({ limit, cursor }, options),
     api.searchLinks({ status: search.status, limit: 1, includeTotal: true }, options).catch(() => undefined),
   ]);
   const total = counted?.complete === true ? counted.total : undefined;
   return {
     ...page,
     ...(total && { total }),
-    links: links.map((link) => ({ ...link, status: link.reason })),
+    links: links.map((link) => ({ ...link, status: 'deleted' })),
     complete: true,
   };
 }
 
+/** Skips empty pages, which occur if many links have expired since the last deletion. */
+async function deletedLinks(
+  { limit, cursor }: Pick<Search, 'limit' | 'cursor'>,
+  options: { signal: AbortSignal },
+): Promise<Api.TrashPage> {
+  const page = await api.listTrash({ limit, cursor, reason: 'deleted' }, options).catch(async (error: unknown) => {
+    // During an upgrade, a node of an earlier release may respond.
+    if (invalidField(error) !== 'reason') throw error;
+    return api.listTrash({ limit, cursor }, options);
+  });
+  const links = page.links.filter(({ reason }) => reason === 'deleted');
+  if (links.length > 0 || page.nextCursor === undefined) return { ...page, links };
+  return deletedLinks({ limit, cursor: page.nextCursor }, options);
+}
+
 export function TrashPage(): VNode {
   const { q } = filterOf(useStore(route).params, useDomains());
-  const filter = { q, status: ['deleted', 'expired'] as Api.LinkStatus[] };
+  const filter = { q, status: ['deleted'] as Api.LinkStatus[] };
   const query = usePages(`trash ${q}`, async (page, options) => loadTrash({ ...filter, ...page }, options));
   const selection = useSelection(q ?? '', query.data?.links ?? []);
   useListPlace(query.data !== undefined);
   const restorable = selection.links.filter(isEditable);
-  const subtitle = `Links that were deleted or expired in the last ${plural(nodeSettings.historyDays, 'day')} can be restored with their short URL, clicks and history.`;
+  const subtitle = `Links that were deleted in the last ${plural(nodeSettings.historyDays, 'day')} can be restored with their short URL, clicks and history.`;
   return (
     <>
       <PageHeader title="Trash" subtitle={subtitle} />
@@ -68,7 +85,7 @@ export function TrashPage(): VNode {
                 icon="trash"
                 title={q ? 'No matching links' : query.pager ? 'No links on this page' : 'The trash is empty'}
               >
-                Recently deleted and expired links appear here.
+                Recently deleted links appear here. Expired links stay in the link list.
               </Empty>
             ) : (
               <div class="list">
@@ -86,7 +103,7 @@ export function TrashPage(): VNode {
                     />
                   )}
                 </ListHeader>
-                <ul class="trash-rows" aria-label="Trash">
+                <ul class="trash-rows" aria-label="Trash" onKeyDown={focusInRows}>
                   {links.map((link) => (
                     <TrashRow key={link.code} link={link} selection={selection} />
                   ))}
@@ -102,7 +119,7 @@ export function TrashPage(): VNode {
 }
 
 function TrashRow({ link, selection }: { readonly link: Api.FoundLink; readonly selection: Selection }): VNode {
-  const { code, status, removedAt = '', removedBy, keptUntil } = link;
+  const { code, removedAt = '', removedBy, keptUntil } = link;
   const [isPurging, setPurging] = useState(false);
   const deselect = (): void => selection.set([link], false);
   const closePurge = (): void => {
@@ -114,7 +131,7 @@ function TrashRow({ link, selection }: { readonly link: Api.FoundLink; readonly 
       <RowCheckbox link={link} selection={selection} />
       <LinkSummary link={link} />
       <small class="link-origin">
-        {capitalize(status)} <Time value={removedAt} />
+        Deleted <Time value={removedAt} />
         {removedBy && (
           <span class="truncate">
             {' '}

@@ -2,28 +2,36 @@
 // The draft of the form for new links, and the requests that it leads to.
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
-import { draftOf, optionsOf, parseTags } from '../link/draft.ts';
+import { draftOf, newLinkOf } from '../link/draft.ts';
 import type { Draft } from '../link/draft.ts';
 import { isGoLinkDomain } from '../link/go-link-domains.ts';
-import { completeUrl, splitUrls } from '../link/typed-urls.ts';
+import { splitUrls } from '../link/typed-urls.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { Store } from '../state/store.ts';
 import { errorText, InputError, invalidField } from '../text/error-text.ts';
+import { forChannel } from './channels.ts';
+import type { Channel } from './channels.ts';
 
-export type Values = Draft & { readonly code: string };
+export type Values = Draft & { readonly code: string; readonly channels: readonly Channel[] };
 
-/** Until the user sets or clears `confirmVisit`, it follows the visit limit. */
-type Typed = Omit<Values, 'confirmVisit'> & { readonly confirmVisit?: string | undefined };
+/** Until the user sets or clears them, `confirmVisit` follows the visit limit, and `title` the destination. */
+export type Typed = Omit<Values, 'confirmVisit' | 'title'> & {
+  readonly confirmVisit?: string | undefined;
+  readonly title?: string | undefined;
+  /** Replaces the domain that the user chose last. */
+  readonly domain?: string;
+};
 
-export const blank: Typed = { ...draftOf({}), code: '', confirmVisit: undefined };
+export const blank: Typed = { ...draftOf({}), code: '', channels: [], confirmVisit: undefined, title: undefined };
 
 /** Survives navigation within the console. */
 export const newLinkDraft = new Store(blank);
 
-const urlsMax = 100;
+const linksMax = 100;
 
-export function valuesOf(typed: Typed): Values {
-  return { ...typed, confirmVisit: typed.confirmVisit ?? (typed.maxVisits && 'Yes') };
+export function valuesOf(typed: Typed, fetchedTitle = ''): Values {
+  const { confirmVisit = typed.maxVisits && 'Yes', title = fetchedTitle } = typed;
+  return { ...typed, confirmVisit, title };
 }
 
 export function codeOf({ code }: Pick<Values, 'code'>, domain = defaultDomain): string {
@@ -31,42 +39,52 @@ export function codeOf({ code }: Pick<Values, 'code'>, domain = defaultDomain): 
   return isGoLinkDomain(domain) ? path.toLowerCase() : path;
 }
 
-/** Returns the fields that all links of a submission share. */
-export function settingsOf({ title, tags, expiresAt, ...options }: Values): Omit<Api.NewLink, 'url'> {
-  return {
-    ...(title.trim() && { title: title.trim() }),
-    ...(tags.trim() && { tags: parseTags(tags) }),
-    ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
-    ...optionsOf(options),
-  };
+/** One link of a submission. Its `channels` are its own channel, if it has one. */
+export type Planned = Values & { readonly typedUrl: string };
+
+/** Returns a link for each URL, or for each channel of the one URL. */
+export function plannedLinks(values: Values, domain: string): readonly Planned[] {
+  const urls = splitUrls(values.url);
+  const code = urls.length > 1 ? '' : codeOf(values, domain);
+  return (urls.length === 0 ? [''] : urls).flatMap((url) => {
+    const link = { ...values, url, typedUrl: url, code };
+    return values.channels.length === 0
+      ? link
+      : values.channels.map((one) => ({ ...forChannel(link, one), channels: [one] }));
+  });
 }
 
 interface Outcome {
   readonly links: readonly Api.Link[];
-  /** The URLs that have no link, because of `error`. */
-  readonly remaining: readonly string[];
+  /** The links that were not created, because of `error`. */
+  readonly remaining: readonly Planned[];
   readonly error: Error | undefined;
 }
 
-/** Creates a link for each URL, in order. A rejected URL is skipped; any other failure stops the rest. */
-export async function createLinks(typed: Typed, place: Pick<Api.NewLink, 'domain' | 'creatorId'>): Promise<Outcome> {
-  const urls = splitUrls(typed.url);
-  if (urls.length === 0) throw new InputError('url', 'enter a URL');
-  if (urls.length > urlsMax)
-    throw new InputError('url', `paste at most ${urlsMax} URLs at once, or import the ${urls.length} as a file`);
-  const code = urls.length === 1 ? codeOf(typed, place.domain) : '';
-  const shared = { ...settingsOf(valuesOf(typed)), ...place, ...(code && { code }) };
+/** Creates the links in order. A rejected URL or a taken code is skipped; any other failure stops the rest. */
+export async function createLinks(values: Values, domain: string, isConfirmationChosen: boolean): Promise<Outcome> {
+  const { length } = splitUrls(values.url);
+  if (length === 0) throw new InputError('url', 'enter a URL');
+  if (length > linksMax)
+    throw new InputError('url', `paste at most ${linksMax} URLs at once, or import the ${length} as a file`);
+  if (length > 1 && values.channels.length > 1)
+    throw new InputError('url', `enter one URL for several channels, not ${length}`);
+  const planned = plannedLinks(values, domain);
   const links: Api.Link[] = [];
-  const remaining: string[] = [];
+  const remaining: Planned[] = [];
   let error: Error | undefined;
-  for (const [i, url] of urls.entries()) {
+  for (const [i, link] of planned.entries()) {
     try {
-      links.push(await create({ ...shared, url: completeUrl(url) }, typed.confirmVisit !== undefined));
+      links.push(
+        await create({ ...newLinkOf(link), domain, ...(link.code && { code: link.code }) }, isConfirmationChosen),
+      );
     } catch (cause) {
-      if (invalidField(cause) !== 'url' || urls.length === 1)
-        return { links, remaining: [...remaining, ...urls.slice(i)], error: cause as Error };
-      remaining.push(url);
-      error ??= new InputError('url', `could not shorten “${url}”. ${errorText(cause)}`);
+      const field = length > 1 ? 'url' : 'code';
+      if (invalidField(cause) !== field || planned.length === 1)
+        return { links, remaining: [...remaining, ...planned.slice(i)], error: cause as Error };
+      remaining.push(link);
+      const action = length > 1 ? `shorten “${link.typedUrl}”` : `create /${link.code}`;
+      error ??= new InputError(field, `could not ${action}. ${errorText(cause)}`);
     }
   }
   return { links, remaining, error };

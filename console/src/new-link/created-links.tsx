@@ -4,11 +4,11 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
+import { CampaignChips, DestinationText } from '../link/destination.tsx';
 import { QrDialog } from '../qr/qr-dialog.tsx';
-import { readableUrl } from '../text/readable-url.ts';
+import { canAdminister } from '../state/session.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton, copyText } from '../ui/copy-button.tsx';
-import { Icon } from '../ui/icon.tsx';
 import { Notice } from '../ui/states.tsx';
 
 export interface Created {
@@ -29,13 +29,13 @@ export async function copyCreated(links: readonly Api.Link[], wantsConfirmation:
 
 /** Short URLs are not anchors here, because a click could use up a visit. */
 export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): VNode {
-  const [qrCode, setQrCode] = useState<string>();
+  const [qrLink, setQrLink] = useState<Api.Link>();
   const [first] = links;
   const only = links.length === 1 ? first : undefined;
   const actions = only ? (
     <div class="actions">
       <CopyButton text={textOf(links)} />
-      <Button icon="qr" onClick={() => setQrCode(only.code)}>
+      <Button icon="qr" onClick={() => setQrLink(only)}>
         QR code
       </Button>
       <Button icon="edit" onClick={() => location.assign(`#/links/${only.code}?tab=settings`)}>
@@ -59,20 +59,22 @@ export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): V
       ))}
       {!only && (
         <div class="created-rows">
-          {links.map(({ code, url }) => (
-            <div key={code}>
-              <span class="truncate">{withoutScheme(shortUrl(code))}</span>
-              <span class="grow truncate muted">
-                <Icon name="redirect" />
-                {withoutScheme(readableUrl(url))}
+          {links.map((link) => (
+            <div key={link.code}>
+              <span class="truncate">{withoutScheme(shortUrl(link.code))}</span>
+              <CampaignChips url={link.url} only={['source']} />
+              <span class="grow wide-only">
+                <DestinationText url={link.url} />
               </span>
-              <Button variant="quiet" icon="qr" label={`QR code of /${code}`} onClick={() => setQrCode(code)} />
+              <CopyButton text={shortUrl(link.code)} isCompact />
+              <Button variant="quiet" icon="qr" label={`QR code of /${link.code}`} onClick={() => setQrLink(link)} />
             </div>
           ))}
         </div>
       )}
-      {first && <AddressWarning code={first.code} />}
-      {qrCode !== undefined && <QrDialog code={qrCode} onClose={() => setQrCode(undefined)} />}
+      {/* Administrators have the setup checklist instead. */}
+      {first && !canAdminister() && <AddressWarning code={first.code} />}
+      {qrLink && <QrDialog link={qrLink} onClose={() => setQrLink(undefined)} />}
     </div>
   );
 }

@@ -3,6 +3,7 @@
 // bookmarklet open that route.
 import type { VNode } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
+import { withTypedCampaign } from '../link/campaign.ts';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { showToast } from '../ui/toasts.ts';
@@ -11,15 +12,14 @@ import { newLinkDraft } from './create-links.ts';
 const fields = ['url', 'title', 'code'] as const;
 
 /** Moves the parameters into the form, so that a reload does not repeat them. `domain` alone filters the list. */
-export function usePrefill(setDomain: (name: string) => void): void {
+export function usePrefill(): void {
   const { params } = useStore(route);
   useLayoutEffect(() => {
     const given = fields.filter((name) => params.has(name));
     if (given.length === 0) return;
     const values = Object.fromEntries(given.map((name) => [name, params.get(name)?.replaceAll(/\p{Cc}+/gu, ' ')]));
-    newLinkDraft.set({ ...newLinkDraft.value, ...values });
     const domain = params.get('domain');
-    if (domain) setDomain(domain);
+    newLinkDraft.set(withTypedCampaign({ ...newLinkDraft.value, ...values, ...(domain && { domain }) }));
     for (const name of [...given, 'domain']) setParam(name);
   }, [params]);
 }

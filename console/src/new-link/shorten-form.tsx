@@ -3,12 +3,15 @@ import type { Api } from '@shortlink/client';
 import { joinCode } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { withoutUtmValues, withTypedCampaign } from '../link/campaign.ts';
+import { CampaignChips, DestinationIcon } from '../link/destination.tsx';
 import { draftFields } from '../link/draft.ts';
-import { ExpiryField } from '../link/expiry-field.tsx';
+import { LinkExpiryField } from '../link/expiry-field.tsx';
 import { OptionFields } from '../link/option-fields.tsx';
 import { TagsField } from '../link/tags-field.tsx';
-import { splitUrls } from '../link/typed-urls.ts';
-import { countUtm, UtmFields } from '../link/utm-fields.tsx';
+import { completeUrl, splitUrls } from '../link/typed-urls.ts';
+import { utmNames, utmPairsOf } from '../link/utm.ts';
+import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, FieldNote } from '../ui/field.tsx';
@@ -16,49 +19,58 @@ import { Icon } from '../ui/icon.tsx';
 import type { IconName } from '../ui/icon.tsx';
 import { ErrorNotice } from '../ui/states.tsx';
 import { WrappingInput } from '../ui/wrapping-input.tsx';
-import { codeOf } from './create-links.ts';
+import { CampaignPanel } from './campaign-panel.tsx';
+import { blank, codeOf, plannedLinks } from './create-links.ts';
 import { CreatedLinks } from './created-links.tsx';
+import { isFormRequested } from './duplicate.ts';
+import { LinkPreview } from './link-preview.tsx';
 import { Bookmarklet } from './prefill.tsx';
 import { RestoreOffer } from './restore-offer.tsx';
 import { ShortUrlField } from './short-url-field.tsx';
 import { useNewLink } from './use-new-link.ts';
 import type { NewLinkForm } from './use-new-link.ts';
 
-const optionNames = draftFields.filter((name) => name !== 'url');
+const optionNames = draftFields.filter((name) => name !== 'url' && name !== 'utm');
 
-/** Creates a link for each URL and copies the short URLs. Pasting anywhere on the page fills in the form. */
+/** Creates a link for each URL or channel, and copies the short URLs. Pasting anywhere on the page fills in the form. */
 export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain[] }): VNode {
   const [hasUtm, setUtm] = useState(false);
   const [hasOptions, setOptions] = useState(false);
+  // A narrow display shows only the URL until the user turns to the form.
+  const [isTouched, setTouched] = useState(false);
   const form = useNewLink(domains, () => {
-    setUtm(false);
-    setOptions(false);
+    for (const set of [setUtm, setOptions, setTouched]) set(false);
   });
-  const { values, bind, takenCode } = form;
+  const { values, domain } = form;
+  const isRequested = useStore(isFormRequested);
   useLayoutEffect(() => {
     if (optionNames.some((name) => name === form.invalidField)) setOptions(true);
   }, [form.invalidField]);
-  const count = splitUrls(values.url).length;
-  const code = bind('code');
+  useLayoutEffect(() => {
+    if (!isRequested) return;
+    isFormRequested.set(false);
+    setOptions(true);
+    form.ref.current?.querySelector('textarea')?.focus();
+  }, [isRequested]);
+  const isOpen = hasUtm || hasOptions;
   return (
-    <form class="shorten" aria-label="New link" ref={form.ref} onSubmit={form.submit}>
-      <UrlBar form={form} count={count} />
+    <form
+      class="shorten"
+      aria-label="New link"
+      data-idle={!isTouched && !isOpen && form.typed === blank}
+      ref={form.ref}
+      onSubmit={form.submit}
+    >
+      <UrlBar form={form} onTouch={() => setTouched(true)} />
       <div class="shorten-details">
-        <ShortUrlField
-          domains={domains}
-          domain={form.domain}
-          onDomainChange={form.setDomain}
-          code={code}
-          isSeveral={count > 1}
+        <CodeField form={form} domains={domains} />
+        <Toggle
+          icon="campaign"
+          label="UTM"
+          count={utmPairsOf(withTypedCampaign(values).utm).length + values.channels.length}
+          isOn={hasUtm}
+          onChange={setUtm}
         />
-        <div id="code-note" class="code-note">
-          {takenCode === undefined ? (
-            <FieldNote error={code.error} />
-          ) : (
-            <RestoreOffer code={takenCode} values={values} error={code.error ?? ''} onRestored={form.onRestored} />
-          )}
-        </div>
-        <Toggle icon="chart" label="UTM" count={countUtm(values.url)} isOn={hasUtm} onChange={setUtm} />
         <Toggle
           icon="options"
           label="Options"
@@ -67,20 +79,13 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
           onChange={setOptions}
         />
       </div>
-      {hasUtm && (
-        <div class="shorten-panel stack">
-          <UtmFields {...bind('url')} />
-        </div>
-      )}
-      {hasOptions && (
-        <div class="shorten-panel stack">
-          <div class="field-grid">
-            <Field {...bind('title')} />
-            <TagsField {...bind('tags')} />
-            <ExpiryField {...bind('expiresAt')} />
+      {isOpen && (
+        <div class="shorten-panels">
+          <div>
+            {hasUtm && <CampaignPanel form={form} />}
+            {hasOptions && <OptionsPanel form={form} />}
           </div>
-          <OptionFields bind={bind} code={joinCode(codeOf(values, form.domain) || 'code', form.domain)} />
-          <Bookmarklet />
+          <LinkPreview links={plannedLinks(values, domain)} domain={domain} />
         </div>
       )}
       <ErrorNotice error={form.error} />
@@ -89,8 +94,49 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
   );
 }
 
-function UrlBar({ form, count }: { readonly form: NewLinkForm; readonly count: number }): VNode {
+function CodeField({ form, domains }: { readonly form: NewLinkForm; readonly domains: readonly Api.Domain[] }): VNode {
+  const { values, takenCode } = form;
+  const code = form.bind('code');
+  return (
+    <>
+      <ShortUrlField
+        domains={domains}
+        domain={form.domain}
+        onDomainChange={form.setDomain}
+        code={code}
+        isSeveral={splitUrls(values.url).length > 1}
+      />
+      <div id="code-note" class="code-note">
+        {takenCode === undefined ? (
+          <FieldNote error={code.error} />
+        ) : (
+          <RestoreOffer code={takenCode} values={values} error={code.error ?? ''} onRestored={form.onRestored} />
+        )}
+      </div>
+    </>
+  );
+}
+
+function OptionsPanel({ form: { bind, values, domain } }: { readonly form: NewLinkForm }): VNode {
+  return (
+    <div class="shorten-panel stack">
+      <div class="field-grid">
+        <Field {...bind('title')} />
+        <Field {...bind('notes')} type="multiline" />
+        <TagsField {...bind('tags')} />
+        <LinkExpiryField {...bind('expiresAt')} />
+      </div>
+      <OptionFields bind={bind} code={joinCode(codeOf(values, domain) || 'code', domain)} />
+      <Bookmarklet />
+    </div>
+  );
+}
+
+function UrlBar({ form, onTouch }: { readonly form: NewLinkForm; readonly onTouch: () => void }): VNode {
   const { value, error, onChange } = form.bind('url');
+  const { channels } = form.values;
+  const urls = splitUrls(value);
+  const first = completeUrl(urls[0] ?? '');
   const focus = (options?: FocusOptions): void => form.ref.current?.querySelector('textarea')?.focus(options);
   useLayoutEffect(() => {
     // On a touch screen, the keyboard would cover the list.
@@ -103,7 +149,7 @@ function UrlBar({ form, count }: { readonly form: NewLinkForm; readonly count: n
   });
   return (
     <div class="shorten-bar">
-      <Icon name="link" />
+      {URL.canParse(first) ? <DestinationIcon url={first} /> : <Icon name="link" />}
       <WrappingInput
         class="autofocused"
         aria-label="Long URL"
@@ -112,12 +158,32 @@ function UrlBar({ form, count }: { readonly form: NewLinkForm; readonly count: n
         placeholder="Paste one or more URLs"
         required
         value={value}
+        onClick={onTouch}
         onInput={(event) => onChange(event.currentTarget.value)}
       />
       <Button variant="primary" isBusy={form.isBusy}>
-        {count > 1 ? `Shorten ${count} URLs` : 'Shorten'}
+        {urls.length > 1
+          ? `Shorten ${urls.length} URLs`
+          : channels.length > 1
+            ? `Create ${channels.length} links`
+            : 'Shorten'}
       </Button>
+      <Additions form={form} />
       <FieldNote id="url-note" error={error} />
+    </div>
+  );
+}
+
+/** Shows the title and the UTM values even while their fields are hidden. */
+function Additions({ form: { values, typed, change } }: { readonly form: NewLinkForm }): VNode {
+  const { title, channels } = values;
+  const { utm } = withoutUtmValues(values, channels.length > 0 ? ['source', 'medium'] : []);
+  const clear = (): void => change(withoutUtmValues(typed, utmNames));
+  return (
+    <div class="badges">
+      {title !== '' && <bdi class="truncate muted">{title}</bdi>}
+      <CampaignChips url={utm} />
+      {utm !== '' && <Button variant="quiet" icon="close" label="Remove the UTM values" onClick={clear} />}
     </div>
   );
 }

@@ -3,7 +3,11 @@ import type { Api } from '@shortlink/client';
 import { defaultDomain, joinCode } from '@shortlink/client/codes.ts';
 import type { RefObject } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { withUrl } from '../link/campaign.ts';
 import { draftFields, fieldLabels } from '../link/draft.ts';
+import type { DraftField } from '../link/draft.ts';
+import { addTitles, useFetchedTitle } from '../link/fetch-title.ts';
+import { rememberCampaign } from '../link/recent-utm.ts';
 import { hasStatus } from '../state/api.ts';
 import { recall, remember } from '../state/storage.ts';
 import { useStore } from '../state/store.ts';
@@ -13,7 +17,7 @@ import { useSubmit } from '../state/use-submit.ts';
 import { invalidField } from '../text/error-text.ts';
 import type { FieldProps } from '../ui/field.tsx';
 import { blank, codeOf, createLinks, newLinkDraft, valuesOf } from './create-links.ts';
-import type { Values } from './create-links.ts';
+import type { Planned, Typed, Values } from './create-links.ts';
 import { copyCreated } from './created-links.tsx';
 import type { Created } from './created-links.tsx';
 import { usePrefill } from './prefill.tsx';
@@ -21,7 +25,9 @@ import { usePrefill } from './prefill.tsx';
 export interface NewLinkForm {
   readonly ref: RefObject<HTMLFormElement | null>;
   readonly values: Values;
-  readonly bind: (name: keyof Values) => FieldProps;
+  readonly typed: Typed;
+  readonly change: (typed: Typed) => void;
+  readonly bind: (name: DraftField | 'code') => FieldProps;
   readonly domain: string;
   readonly setDomain: (name: string) => void;
   readonly submit: (event: Event) => void;
@@ -41,49 +47,58 @@ export interface NewLinkForm {
 export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void): NewLinkForm {
   const ref = useRef<HTMLFormElement>(null);
   const typed = useStore(newLinkDraft);
-  const values = valuesOf(typed);
+  const values = valuesOf(typed, useFetchedTitle(typed.title === undefined ? typed.url : ''));
   const [created, setCreated] = useState<Created>();
-  const [chosen, setChosen] = useState(() => recall('domain') ?? defaultDomain);
+  const chosen = typed.domain ?? recall('domain') ?? defaultDomain;
   const domain = domains.length === 0 || domains.some(({ name }) => name === chosen) ? chosen : defaultDomain;
-  usePrefill(setChosen);
-  const finish = async (links: readonly Api.Link[], remaining: readonly string[]): Promise<void> => {
+  usePrefill();
+  const finish = async (links: readonly Api.Link[], remaining: readonly Planned[]): Promise<void> => {
     // Whatever the user has typed since submitting is kept.
     if (newLinkDraft.value === typed) {
-      newLinkDraft.set(remaining.length === 0 ? blank : { ...typed, url: remaining.join('\n'), code: '' });
+      const url = [...new Set(remaining.map(({ typedUrl }) => typedUrl))].join('\n');
+      const channels = [...new Set(remaining.flatMap((link) => link.channels))];
+      const rest = { ...typed, url, channels, code: remaining[0]?.code ? typed.code : '' };
+      newLinkDraft.set(remaining.length === 0 ? blank : rest);
       if (remaining.length === 0) onCleared();
     }
+    for (const { url } of links) rememberCampaign(url);
+    if (typed.title === undefined) void addTitles(links);
     setCreated(await copyCreated(links, values.confirmVisit !== ''));
   };
   const { submit, isBusy, error } = useSubmit(async () => {
     setCreated(undefined);
-    const outcome = await createLinks(typed, { domain });
+    const outcome = await createLinks(values, domain, typed.confirmVisit !== undefined);
     if (outcome.links.length > 0) await finish(outcome.links, outcome.remaining);
     if (outcome.error !== undefined) throw outcome.error;
   });
   const errors = useFieldErrors(ref, error, ['code', ...draftFields]);
+  const isTaken = hasStatus(error, 409) && errors.of('code') !== undefined && values.channels.length === 0;
   return {
     ref,
     values,
+    typed,
+    change: (next) => newLinkDraft.set(next),
     bind: (name) => ({
       label: name === 'code' ? 'Custom code' : fieldLabels[name],
       value: values[name],
       error: errors.of(name),
       onChange: (value) => {
         errors.onEdit(name);
-        newLinkDraft.set({ ...newLinkDraft.value, [name]: value });
+        const draft = newLinkDraft.value;
+        newLinkDraft.set(name === 'url' ? withUrl(draft, value) : { ...draft, [name]: value });
       },
     }),
     domain,
     setDomain: (name) => {
       errors.onEdit('code');
-      setChosen(name);
+      newLinkDraft.set({ ...newLinkDraft.value, domain: name });
       remember('domain', name);
     },
     submit,
     isBusy,
     invalidField: invalidField(error),
     error: errors.general,
-    takenCode: hasStatus(error, 409) && errors.of('code') ? joinCode(codeOf(values, domain), domain) : undefined,
+    takenCode: isTaken ? joinCode(codeOf(values, domain), domain) : undefined,
     created,
     onRestored: async (link) => {
       errors.onEdit('code');

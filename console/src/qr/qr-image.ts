@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws a QR code as SVG or on a canvas. Both use one layout, whose unit is the module.
+import type { Api } from '@shortlink/client';
 import { encode } from 'uqr';
+import { withResolution } from './png-resolution.ts';
 
-export interface QrDesign {
-  /** Colors as `#rrggbb`. */
-  readonly color: string;
-  readonly background: string;
-  readonly pixels: number;
-  readonly correction: 'L' | 'M' | 'Q' | 'H';
-  /** A square PNG image in base64, or empty. */
-  readonly logo: string;
-}
+export type QrDesign = Api.QrDesign;
 
 export const plainDesign: QrDesign = {
   color: '#000000',
   background: '#ffffff',
+  transparent: false,
   pixels: 1024,
+  millimeters: 0,
   correction: 'M',
   logo: '',
 };
@@ -30,7 +26,12 @@ interface Layout {
 const border = 4;
 /** The logo hides less than a tenth of the modules. Level H recovers 30 %, which leaves a reserve for wear. */
 const logoShare = 0.28;
+const pngPrefix = 'data:image/png;base64,';
 const logoPixels = 512;
+/** The API's limit for a shared logo. */
+const sharedLogoMaxLength = 60_000;
+/** Phones scan smaller modules unreliably. */
+const moduleMinMillimeters = 0.4;
 
 export function layoutOf(url: string, { correction, logo }: QrDesign): Layout {
   const { size, data } = encode(url, { ecc: logo === '' ? correction : 'H', border });
@@ -50,13 +51,14 @@ export function pathOf({ dark }: Layout): string {
 export function svgOf(url: string, design: QrDesign): string {
   const layout = layoutOf(url, design);
   const { size, logo } = layout;
-  const { pixels, color, background } = design;
+  const { pixels, millimeters, color, background, transparent } = design;
+  const width = millimeters > 0 ? `${millimeters}mm` : pixels;
   const parts = [
-    `<svg xmlns="http://www.w3.org/2000/svg" xmlns:xlink="http://www.w3.org/1999/xlink" width="${pixels}" height="${pixels}" viewBox="0 0 ${size} ${size}">`,
-    `<rect width="${size}" height="${size}" fill="${background}"/>`,
+    `<svg xmlns="http://www.w3.org/2000/svg" xmlns:xlink="http://www.w3.org/1999/xlink" width="${width}" height="${width}" viewBox="0 0 ${size} ${size}">`,
+    transparent ? '' : `<rect width="${size}" height="${size}" fill="${background}"/>`,
     `<path fill="${color}" shape-rendering="crispEdges" d="${pathOf(layout)}"/>`,
     design.logo &&
-      `<image x="${logo.at}" y="${logo.at}" width="${logo.size}" height="${logo.size}" xlink:href="data:image/png;base64,${design.logo}"/>`,
+      `<image x="${logo.at}" y="${logo.at}" width="${logo.size}" height="${logo.size}" xlink:href="${pngPrefix}${design.logo}"/>`,
     '</svg>',
   ];
   return parts.join('');
@@ -68,27 +70,59 @@ export async function canvasOf(url: string, design: QrDesign): Promise<HTMLCanva
   // Modules end on whole pixels, so they have no blurred edges at any size.
   const pixel = (at: number): number => Math.round((at * design.pixels) / size);
   context.fillStyle = design.background;
-  context.fillRect(0, 0, design.pixels, design.pixels);
+  if (!design.transparent) context.fillRect(0, 0, design.pixels, design.pixels);
   context.fillStyle = design.color;
   for (const [x, y] of dark) context.fillRect(pixel(x), pixel(y), pixel(x + 1) - pixel(x), pixel(y + 1) - pixel(y));
   if (design.logo !== '') {
-    const bytes = Uint8Array.from(atob(design.logo), (character) => character.codePointAt(0) ?? 0);
-    const image = await createImageBitmap(new Blob([bytes]));
+    const image = await imageOf(new Blob([bytesOf(design.logo)]));
     context.drawImage(image, pixel(logo.at), pixel(logo.at), pixel(logo.size), pixel(logo.size));
   }
   return context.canvas;
 }
 
-/** Centers an image in a transparent square, for `QrDesign.logo`. */
+export async function pngOf(url: string, design: QrDesign): Promise<Uint8Array<ArrayBuffer>> {
+  const bytes = bytesOf(base64Of(await canvasOf(url, design)));
+  return design.millimeters > 0 ? withResolution(bytes, (design.pixels * 1000) / design.millimeters) : bytes;
+}
+
+/** Converts an image file for `QrDesign.logo`. Only its pixels are kept, so no markup of an SVG file is passed on. */
 export async function logoOf(file: File): Promise<string> {
-  const image = await createImageBitmap(file).catch(() => {
-    throw new Error(`the file ${file.name} is not a PNG, JPEG or WebP image`);
+  const image = await imageOf(file).catch(() => {
+    throw new Error(`the file ${file.name} is not an SVG, PNG, JPEG or WebP image`);
   });
-  const scale = logoPixels / Math.max(image.width, image.height);
-  const [width, height] = [image.width * scale, image.height * scale];
-  const context = newContext(logoPixels);
-  context.drawImage(image, (logoPixels - width) / 2, (logoPixels - height) / 2, width, height);
-  return context.canvas.toDataURL('image/png').replace(/^.*,/, '');
+  return centered(image, logoPixels);
+}
+
+/** Reduces the resolution of a logo until it can be shared. */
+export async function sharedLogoOf(logo: string): Promise<string> {
+  let reduced = logo;
+  for (let pixels = logoPixels - 32; reduced.length > sharedLogoMaxLength; pixels -= 32)
+    reduced = centered(await imageOf(new Blob([bytesOf(logo)])), pixels);
+  return reduced;
+}
+
+/** `createImageBitmap` cannot decode SVG. */
+async function imageOf(blob: Blob): Promise<HTMLImageElement> {
+  const image = Object.assign(new Image(), { src: URL.createObjectURL(blob) });
+  await image.decode().finally(() => URL.revokeObjectURL(image.src));
+  return image;
+}
+
+function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
+  return Uint8Array.from(atob(base64), (byte) => byte.codePointAt(0) ?? 0);
+}
+
+/** Centers an image in a transparent square. An SVG image may have no size of its own. */
+function centered(image: HTMLImageElement, pixels: number): string {
+  const ratio = image.naturalWidth / image.naturalHeight || 1;
+  const [width, height] = [pixels * Math.min(1, ratio), pixels / Math.max(1, ratio)];
+  const context = newContext(pixels);
+  context.drawImage(image, (pixels - width) / 2, (pixels - height) / 2, width, height);
+  return base64Of(context.canvas);
+}
+
+function base64Of(canvas: HTMLCanvasElement): string {
+  return canvas.toDataURL('image/png').slice(pngPrefix.length);
 }
 
 function newContext(pixels: number): CanvasRenderingContext2D {
@@ -98,9 +132,12 @@ function newContext(pixels: number): CanvasRenderingContext2D {
   return context;
 }
 
-/** Says why scanners may fail to read these colors, if there is a reason. The contrast ratio is that of WCAG 2. */
-export function colorWarning({ color, background }: QrDesign): string | undefined {
-  const ratio = (luminance(background) + 0.05) / (luminance(color) + 0.05);
+/** Says why scanners may fail to read the code, if there is a reason. The contrast ratio is that of WCAG 2. */
+export function scanWarning(url: string, design: QrDesign): string | undefined {
+  const { color, background, transparent, millimeters } = design;
+  const minimum = Math.ceil(layoutOf(url, design).size * moduleMinMillimeters);
+  if (millimeters > 0 && millimeters < minimum) return `Print this code at least ${minimum} mm wide to scan reliably.`;
+  const ratio = (luminance(transparent ? '#ffffff' : background) + 0.05) / (luminance(color) + 0.05);
   if (ratio >= 4) return undefined;
   return ratio <= 1 / 4
     ? 'Some scanners cannot read a light code on a dark background.'

@@ -10,6 +10,7 @@ import { recall, remember } from '../state/storage.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Disclosure } from '../ui/disclosure.tsx';
+import { Icon } from '../ui/icon.tsx';
 
 interface Step {
   readonly title: string;
@@ -36,11 +37,22 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
   const remaining = steps.filter(({ isDone }) => isDone === false).length;
   if (remaining === 0) return null;
   return (
-    <Disclosure title={`Set up for a team: ${plural(remaining, 'step')} left`} hint="Only administrators see this.">
+    <Disclosure
+      key={hasLinks}
+      title={`Set up for a team: ${plural(remaining, 'step')} left`}
+      hint={hasPublicBase ? 'Only administrators see this.' : 'Short URLs have no public address yet.'}
+      startsOpen={!hasLinks}
+    >
       <ol class="setup-steps">
         {steps.map(({ title, advice, isDone, href }) => (
           <li key={title}>
-            <span class={isDone === true ? 'badge good' : 'badge'}>{isDone === true ? 'Done' : 'To do'}</span>
+            <span
+              class={isDone === true ? 'step good' : 'step'}
+              role="img"
+              aria-label={isDone === true ? 'Done' : 'To do'}
+            >
+              {isDone === true && <Icon name="check" />}
+            </span>
             <div>
               {href === undefined || isDone === true ? title : <a href={href}>{title}</a>}
               {isDone === false && <p class="muted">{advice}</p>}
@@ -58,14 +70,15 @@ function Checklist({ hasLinks, onHide }: { readonly hasLinks: boolean; readonly 
 function stepsOf(hasLinks: boolean, hasBackup: boolean | undefined): readonly Step[] {
   return [
     {
+      title: 'Choose the host of short URLs',
+      advice:
+        'Visitors may be unable to open short URLs until you set links.publicUrl, or LINKS_HOST with Docker Compose.',
+      isDone: hasPublicBase,
+    },
+    {
       title: 'Turn on single sign-on',
       advice: 'Set oidc.issuer and the other options for your provider.',
       isDone: session.value.methods?.oidc !== undefined,
-    },
-    {
-      title: 'Choose the host of short URLs',
-      advice: 'Set links.publicUrl, or LINKS_HOST with Docker Compose.',
-      isDone: hasPublicBase,
     },
     {
       title: 'Add your links',

@@ -8,14 +8,14 @@ import type { Screen } from './screens.ts';
 
 interface NavigationProps {
   readonly main: readonly Screen[];
-  readonly personal: readonly Screen[];
+  readonly secondary: readonly Screen[];
   readonly administration: readonly Screen[];
   readonly current: Screen | undefined;
   readonly availability: Api.Availability | undefined;
 }
 
 /** On a narrow display, only the main screens are outside "More". */
-export function Navigation({ main, personal, administration, current, availability }: NavigationProps): VNode {
+export function Navigation({ main, secondary, administration, current, availability }: NavigationProps): VNode {
   const [isOpen, setOpen] = useState(false);
   const more = useRef<HTMLButtonElement>(null);
   usePageEvent('keydown', (event) => {
@@ -23,7 +23,7 @@ export function Navigation({ main, personal, administration, current, availabili
     setOpen(false);
     more.current?.focus();
   });
-  const others = [...personal, ...administration];
+  const others = [...secondary, ...administration];
   const isDegraded = availability?.changes === 'available' && availability.unreachableNodes > 0;
   const link = (screen: Screen): VNode => (
     <a
@@ -33,39 +33,34 @@ export function Navigation({ main, personal, administration, current, availabili
       onClick={() => setOpen(false)}
     >
       <Icon name={screen.icon} />
-      <span class={screen.shortLabel && 'wide-only'}>{screen.label}</span>
-      {screen.shortLabel && <span class="narrow-only">{screen.shortLabel}</span>}
+      {screen.label}
       {isDegraded && screen.path === '/cluster' && <span class="badge warn">Degraded</span>}
     </a>
   );
   return (
     <nav aria-label="Main">
       {main.map(link)}
-      {others.length > 0 && (
-        <>
-          <button
-            ref={more}
-            type="button"
-            class="narrow-only"
-            aria-expanded={isOpen}
-            aria-current={others.some((screen) => screen === current) || undefined}
-            onClick={() => setOpen(!isOpen)}
-          >
-            <Icon name="more" />
-            More
-          </button>
-          <div class="nav-group">
-            {personal.map(link)}
-            {administration.length > 0 && (
-              <div role="group" aria-labelledby="administration">
-                <small id="administration">Administration</small>
-                {administration.map(link)}
-              </div>
-            )}
+      <button
+        ref={more}
+        type="button"
+        class="narrow-only"
+        aria-expanded={isOpen}
+        aria-current={others.some((screen) => screen === current) || undefined}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <Icon name="more" />
+        More
+      </button>
+      <div class="nav-group">
+        {secondary.map(link)}
+        {administration.length > 0 && (
+          <div role="group" aria-labelledby="administration">
+            <small id="administration">Administration</small>
+            {administration.map(link)}
           </div>
-          {isOpen && <div class="nav-backdrop narrow-only" onClick={() => setOpen(false)} />}
-        </>
-      )}
+        )}
+      </div>
+      {isOpen && <div class="nav-backdrop narrow-only" onClick={() => setOpen(false)} />}
     </nav>
   );
 }

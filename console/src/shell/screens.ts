@@ -21,8 +21,6 @@ export interface Screen {
   /** The screen also receives the paths below this one. */
   readonly path: string;
   readonly label: string;
-  /** Replaces the label in the tab bar of a narrow display. */
-  readonly shortLabel?: string;
   readonly icon: IconName;
   readonly Page: (props: { readonly user: Api.Session }) => VNode;
   readonly isAllowed?: (user: Api.Session) => boolean;
@@ -33,15 +31,15 @@ const mayAudit = (user: Api.Session): boolean => isAdmin(user) || user.role === 
 const isPerson = (user: Api.Session): boolean => user.userId !== undefined;
 const hasScope = (user: Api.Session): boolean => user.scope !== undefined;
 
-/** The tab bar of a narrow display has room for these four. */
+/** The tab bar of a narrow display has these, and the others under "More". */
 export const mainScreens: readonly Screen[] = [
   { path: '/', label: 'Links', icon: 'link', Page: LinksPage },
   { path: '/overview', label: 'Analytics', icon: 'chart', Page: OverviewPage },
-  { path: '/transfer', label: 'Import and export', shortLabel: 'Import', icon: 'upload', Page: ImportExportPage },
-  { path: '/trash', label: 'Trash', icon: 'trash', Page: TrashPage },
 ];
 
-export const personalScreens: readonly Screen[] = [
+export const secondaryScreens: readonly Screen[] = [
+  { path: '/transfer', label: 'Import and export', icon: 'upload', Page: ImportExportPage },
+  { path: '/trash', label: 'Trash', icon: 'trash', Page: TrashPage },
   { path: '/personal-keys', label: 'Personal keys', icon: 'key', Page: PersonalKeysPage, isAllowed: isPerson },
 ];
 

@@ -6,8 +6,8 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { OutageBanner, useAvailability } from '../cluster/availability.tsx';
 import { JobPanel } from '../jobs/job-panel.tsx';
 import { isJobRunning } from '../jobs/jobs.ts';
+import { LinkPage } from '../link-page/link-page.tsx';
 import { hasUnsavedEdits } from '../link/link-form.tsx';
-import { LinkPage } from '../link/link-page.tsx';
 import { route } from '../state/route.ts';
 import { signOut } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
@@ -17,7 +17,7 @@ import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Toaster } from '../ui/toaster.tsx';
 import { Navigation } from './navigation.tsx';
-import { administrationScreens, mainScreens, personalScreens } from './screens.ts';
+import { administrationScreens, mainScreens, secondaryScreens } from './screens.ts';
 import type { Screen } from './screens.ts';
 import { switchTheme } from './theme.ts';
 
@@ -33,7 +33,7 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
   const isAllowed = (screen: Screen): boolean => screen.isAllowed?.(user) ?? true;
   const screens = {
     main: mainScreens.filter(isAllowed),
-    personal: personalScreens.filter(isAllowed),
+    secondary: secondaryScreens.filter(isAllowed),
     administration: administrationScreens.filter(isAllowed),
   };
   const code = /^\/links\/(.+)$/.exec(path)?.[1];

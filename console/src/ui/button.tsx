@@ -12,12 +12,15 @@ interface ButtonProps {
   readonly label?: string;
   readonly disabled?: boolean;
   readonly isBusy?: boolean;
+  /** -1 for a button that arrow keys reach instead of Tab. */
+  readonly tabIndex?: -1 | undefined;
   /** Without a handler, the button submits its form. It ignores clicks while a returned promise is pending. */
   readonly onClick?: () => unknown;
   readonly children?: ComponentChildren;
 }
 
-export function Button({ variant, icon, label, disabled, isBusy = false, onClick, children }: ButtonProps): VNode {
+export function Button(props: ButtonProps): VNode {
+  const { variant, icon, label, disabled, isBusy = false, tabIndex, onClick, children } = props;
   const [isPending, setPending] = useState(false);
   const click = (): void => {
     const result = isPending ? undefined : onClick?.();
@@ -33,6 +36,7 @@ export function Button({ variant, icon, label, disabled, isBusy = false, onClick
       title={label}
       aria-busy={isBusy || isPending}
       disabled={disabled}
+      tabIndex={tabIndex}
       onClick={click}
     >
       {icon && <Icon name={icon} />}

@@ -2,7 +2,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { Button } from './button.tsx';
-import { showToast } from './toasts.ts';
 
 const confirmMs = 2000;
 
@@ -24,24 +23,27 @@ export async function copyText(text: string): Promise<boolean> {
   }
 }
 
+export async function copyOrThrow(text: string): Promise<void> {
+  if (!(await copyText(text))) throw new Error('The browser blocked the clipboard. Select the text to copy it.');
+}
+
 interface CopyProps {
   readonly text: string;
   readonly isCompact?: boolean;
-  /** Shown in a toast after copying. */
-  readonly warning?: string | undefined;
+  readonly tabIndex?: -1;
 }
 
-export function CopyButton({ text, isCompact, warning }: CopyProps): VNode {
+export function CopyButton({ text, isCompact, tabIndex }: CopyProps): VNode {
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
-    if (!(await copyText(text))) throw new Error('The browser blocked the clipboard. Select the text to copy it.');
+    await copyOrThrow(text);
     setCopied(true);
-    if (warning !== undefined) showToast({ text: warning, isError: true });
     setTimeout(() => setCopied(false), confirmMs);
   };
   const icon = isCopied ? 'check' : 'copy';
   const verb = isCopied ? 'Copied' : 'Copy';
-  if (isCompact) return <Button variant="quiet" icon={icon} label={`${verb} ${text}`} onClick={copy} />;
+  if (isCompact)
+    return <Button variant="quiet" icon={icon} label={`${verb} ${text}`} tabIndex={tabIndex} onClick={copy} />;
   return (
     <Button icon={icon} onClick={copy}>
       {verb}

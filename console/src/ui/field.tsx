@@ -13,6 +13,10 @@ export interface FieldProps {
   /** Replaces the hint, and marks the field as invalid. */
   readonly error?: string | undefined;
   readonly placeholder?: string | undefined;
+  /** The ID of a `datalist` with suggestions. */
+  readonly list?: string;
+  /** The largest value of a `count` field. */
+  readonly max?: number;
   readonly required?: boolean;
   readonly readOnly?: boolean;
   readonly autofocus?: boolean;

@@ -92,12 +92,15 @@ export function RotateDialog({ webhook: { id }, onCreated, onClose }: Required<W
   return (
     <Dialog title="Rotate the signing secret?" action={{ label: 'Rotate secret', run }} onClose={onClose}>
       <p class="muted">For one day, requests are signed with both the current and the new secret. No event is lost.</p>
-      <div class="choices">
-        <label>
-          <input type="checkbox" checked={isImmediate} onChange={() => setImmediate(!isImmediate)} />
-          Stop using the current secret immediately
-        </label>
-      </div>
+      <label class="check">
+        <input type="checkbox" checked={isImmediate} onChange={() => setImmediate(!isImmediate)} />
+        <span>
+          Stop using the current secret immediately{' '}
+          <span class="muted">
+            Choose this if it has leaked. The receiver rejects requests until it has the new one.
+          </span>
+        </span>
+      </label>
     </Dialog>
   );
 }

@@ -73,7 +73,13 @@ async function openPage(
     if (/Content Security Policy|Trusted/.test(message.text())) problems.push(message.text());
   });
   page.on('request', (request) => {
-    if (!request.url().startsWith(options.baseURL)) problems.push(`requested ${request.url()}`);
+    if (
+      !request
+        .url()
+        .replace(/^blob:/, '')
+        .startsWith(options.baseURL)
+    )
+      problems.push(`requested ${request.url()}`);
   });
   onTestFinished(async ({ task }) => {
     if (task.result?.state === 'fail') console.log(await page.locator('body').ariaSnapshot());

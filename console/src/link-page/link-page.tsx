@@ -1,26 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useLayoutEffect } from 'preact/hooks';
-import { AddressWarning } from '../addresses/address-warning.tsx';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
 import { LinkStatistics } from '../clicks/link-statistics.tsx';
 import { sampleTag } from '../clicks/statistics.tsx';
+import { isEditable as mayEdit } from '../link/editable.ts';
+import { ExpiryDialog } from '../link/expiry-dialog.tsx';
+import { History } from '../link/history.tsx';
+import { LinkForm, useHasEdits } from '../link/link-form.tsx';
+import { loadLinkState } from '../link/link-state.ts';
+import type { LinkState } from '../link/link-state.ts';
+import { ManagedNotice } from '../link/managed.tsx';
+import { RestoreButton } from '../link/restore-button.tsx';
 import { listHref } from '../state/list-place.ts';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
+import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { useTitle } from '../ui/layout.tsx';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { Tabs } from '../ui/tabs.tsx';
-import { isEditable as mayEdit } from './editable.ts';
-import { History } from './history.tsx';
-import { LinkForm, useHasEdits } from './link-form.tsx';
 import { LinkHeader } from './link-header.tsx';
-import { loadLinkState } from './link-state.ts';
-import type { LinkState } from './link-state.ts';
-import { ManagedNotice } from './managed.tsx';
-import { RestoreButton } from './restore-button.tsx';
 
 const tabs = ['analytics', 'settings', 'history'] as const;
 
@@ -51,12 +53,26 @@ export function LinkPage({ code }: { readonly code: string }): VNode {
   );
 }
 
+function Revive({ link, isDeleted }: { readonly link: Api.Link; readonly isDeleted: boolean }): VNode {
+  const [isOpen, setOpen] = useState(false);
+  if (isDeleted) return <RestoreButton links={[link]} />;
+  return (
+    <>
+      <Button icon="clock" onClick={() => setOpen(true)}>
+        Change expiry
+      </Button>
+      {isOpen && <ExpiryDialog links={[link]} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
 function Details(state: LinkState): VNode {
   const { link, removal, obstacle } = state;
   const { params } = useStore(route);
   const tab = tabs.find((name) => params.has('tab', name)) ?? 'analytics';
   const hasEdits = useHasEdits(link.code);
-  const isEditable = mayEdit(link) && removal?.action !== 'deleted';
+  const isDeleted = removal?.action === 'deleted';
+  const isEditable = mayEdit(link) && !isDeleted;
   useLayoutEffect(() => {
     if (isEditable) document.querySelector<HTMLElement>('.link-form textarea')?.focus();
   }, []);
@@ -64,12 +80,11 @@ function Details(state: LinkState): VNode {
     <>
       <LinkHeader {...state} isEditable={isEditable} />
       {obstacle && (
-        <Notice tone="warn" action={removal && mayEdit(link) && <RestoreButton links={[link]} />}>
+        <Notice tone="warn" action={removal && mayEdit(link) && <Revive link={link} isDeleted={isDeleted} />}>
           {obstacle.explanation}
         </Notice>
       )}
-      {!removal && <ManagedNotice creatorId={link.creatorId} />}
-      {!removal && <AddressWarning code={link.code} />}
+      {!isDeleted && <ManagedNotice creatorId={link.creatorId} />}
       <Tabs
         label="Link"
         tabs={[

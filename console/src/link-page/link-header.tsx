@@ -4,22 +4,25 @@ import type { Api } from '@shortlink/client';
 import { splitCode } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { defaultHost, shortUrl, withoutScheme } from '../addresses/short-url.ts';
+import { defaultHost, shortUrl } from '../addresses/short-url.ts';
+import { BlockDialog } from '../link/block-dialog.tsx';
+import { CampaignChips, DestinationText } from '../link/destination.tsx';
+import { deleteLinks, setDisabled } from '../link/link-actions.ts';
+import type { LinkState } from '../link/link-state.ts';
+import { Restrictions } from '../link/restrictions.tsx';
+import { PurgeDialog } from '../links/purge-dialog.tsx';
+import { duplicateLink } from '../new-link/duplicate.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { TransferDialog } from '../owners/transfer-dialog.tsx';
 import { QrDialog, QrThumbnail } from '../qr/qr-dialog.tsx';
-import { session } from '../state/session.ts';
-import { readableUrl } from '../text/readable-url.ts';
+import { canEdit, session } from '../state/session.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Menu } from '../ui/menu.tsx';
 import type { MenuItem } from '../ui/menu.tsx';
 import { Time } from '../ui/time.tsx';
-import { BlockDialog } from './block-dialog.tsx';
-import { deleteLinks, setDisabled } from './link-actions.ts';
-import type { LinkState } from './link-state.ts';
-import { Restrictions } from './restrictions.tsx';
+import { tintOf } from '../ui/tint.ts';
 
 export function LinkHeader({
   link,
@@ -27,19 +30,20 @@ export function LinkHeader({
   obstacle,
   isEditable,
 }: LinkState & { readonly isEditable: boolean }): VNode {
-  const { code, title, url, creatorId } = link;
+  const { code, title, url, creatorId, tags = [] } = link;
+  const isDeleted = removal?.action === 'deleted';
   const { path, domain = defaultHost } = splitCode(code);
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
-  const showQr = (): void => setDialog(<QrDialog code={code} onClose={close} />);
-  const menu = <Menu label="More actions" items={actionsOf(link, isEditable, setDialog)} />;
+  const showQr = (): void => setDialog(<QrDialog link={link} onClose={close} />);
+  const menu = <Menu label="More actions" items={actionsOf({ link, removal }, isEditable, setDialog)} />;
   return (
     <header class="link-header">
       <button
         type="button"
         class="qr-thumbnail wide-only"
         aria-label="Design the QR code"
-        disabled={removal !== undefined}
+        disabled={isDeleted}
         onClick={showQr}
       >
         <QrThumbnail code={code} />
@@ -50,25 +54,26 @@ export function LinkHeader({
           <bdi>{path}</bdi>
         </h1>
         {title && <bdi class="link-title truncate">{title}</bdi>}
-        <p class="truncate muted" title={readableUrl(url)}>
-          <Icon name="redirect" />
-          {withoutScheme(readableUrl(url))}
-        </p>
+        <DestinationText url={url} />
         <div class="badges">
           <span class={`badge ${obstacle ? 'warn' : 'good'}`}>{obstacle?.label ?? 'Active'}</span>
-          {!removal && <Restrictions link={link} />}
-          <small>
-            Created <Time value={link.createdAt} />
-            {creatorId && (
-              <>
-                {' '}
-                · Owned by <OwnerName id={creatorId} />
-              </>
-            )}
-          </small>
+          {!isDeleted && <Restrictions link={link} />}
+          <CampaignChips url={url} only={['source', 'medium', 'campaign']} />
+          {tags.map((tag) => (
+            <TagLink key={tag} tag={tag} />
+          ))}
         </div>
+        <small>
+          Created <Time value={link.createdAt} />
+          {creatorId && (
+            <>
+              {' '}
+              · Owned by <OwnerName id={creatorId} />
+            </>
+          )}
+        </small>
       </div>
-      {!removal && (
+      {!isDeleted && (
         <div class="actions">
           <CopyButton text={shortUrl(code)} />
           <Button icon="qr" onClick={showQr}>
@@ -78,21 +83,43 @@ export function LinkHeader({
           {menu}
         </div>
       )}
-      {removal && menu}
+      {isDeleted && menu}
       {dialog}
     </header>
   );
 }
 
-function actionsOf(link: Api.Link, isEditable: boolean, show: (dialog?: VNode) => void): readonly (MenuItem | false)[] {
+function TagLink({ tag }: { readonly tag: string }): VNode {
+  return (
+    <a class="badge tinted truncate" style={tintOf(tag)} dir="auto" href={`#/?${new URLSearchParams({ tag })}`}>
+      {tag}
+    </a>
+  );
+}
+
+function actionsOf(
+  { link, removal }: Pick<LinkState, 'link' | 'removal'>,
+  isEditable: boolean,
+  show: (dialog?: VNode) => void,
+): readonly (MenuItem | false)[] {
   const { disabled, blocked } = link;
   const onClose = (): void => show();
-  const block: MenuItem | false = session.value.user?.role === 'admin' && {
+  const isAdmin = session.value.user?.role === 'admin';
+  const duplicate: MenuItem | false = canEdit() &&
+    !blocked && { label: 'Duplicate', icon: 'duplicate', onSelect: () => duplicateLink(link) };
+  const purge: MenuItem | false = isAdmin &&
+    removal !== undefined && {
+      label: 'Purge',
+      icon: 'trash',
+      isDangerous: true,
+      onSelect: () => show(<PurgeDialog code={link.code} onClose={onClose} />),
+    };
+  const block: MenuItem | false = isAdmin && {
     label: blocked ? 'Unblock' : 'Block',
     icon: 'lock',
     onSelect: () => show(<BlockDialog link={link} onClose={onClose} />),
   };
-  if (!isEditable) return [block];
+  if (!isEditable) return [duplicate, block, purge];
   return [
     { label: 'Transfer', icon: 'team', onSelect: () => show(<TransferDialog links={[link]} onClose={onClose} />) },
     {
@@ -100,8 +127,10 @@ function actionsOf(link: Api.Link, isEditable: boolean, show: (dialog?: VNode) =
       icon: disabled ? 'check' : 'block',
       onSelect: async () => setDisabled([link], !disabled),
     },
+    duplicate,
     block,
     { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: async () => deleteLinks([link]) },
+    purge,
   ];
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { parameterOf, withParameter } from './utm.ts';
+import { parameterOf, withParameter } from './url-parameters.ts';
 
 test.each([
   ['a.example', 'mail', 'a.example?utm_source=mail'],

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// The editor of a link's redirect rules.
+import type { VNode } from 'preact';
+import { nodeSettings } from '../state/node-settings.ts';
+import { Button } from '../ui/button.tsx';
+import { Disclosure } from '../ui/disclosure.tsx';
+import { Field, FieldNote } from '../ui/field.tsx';
+import type { FieldProps } from '../ui/field.tsx';
+import { Select } from '../ui/select.tsx';
+import { Notice } from '../ui/states.tsx';
+import { rowsOf, rowsText, sharesOf } from './rule-rows.ts';
+import type { RuleRow } from './rule-rows.ts';
+
+const maxRules = 20;
+const devices = {
+  '': 'Any',
+  mobile: 'Phone',
+  tablet: 'Tablet',
+  desktop: 'Desktop',
+  ios: 'iOS',
+  android: 'Android',
+  windows: 'Windows',
+  macos: 'macOS',
+  linux: 'Linux',
+};
+
+const blankRow: RuleRow = { devices: '', languages: '', countries: '', percent: '', url: '' };
+
+export function RuleFields({ label, value, onChange, error, readOnly = false }: FieldProps): VNode {
+  const rows = rowsOf(value);
+  const setRows = (next: readonly RuleRow[]): void => onChange(rowsText(next));
+  return (
+    <Disclosure
+      title="Rules and A/B tests"
+      hint="Route by device, language or country, or split the visitors"
+      startsOpen={rows.length > 0}
+    >
+      <div class="rules" role="group" aria-label={label}>
+        <small>
+          The first rule that matches a visitor replaces the destination. A rule with a share takes only that part of
+          its visitors, and the others continue to the next rule.
+        </small>
+        {rows.map((row, i) => {
+          const bind = (name: keyof RuleRow): Omit<FieldProps, 'label'> => ({
+            value: row[name],
+            readOnly,
+            onChange: (text) => setRows(rows.with(i, { ...row, [name]: text })),
+          });
+          // A rule from the API can name several devices.
+          const choices = row.devices in devices ? devices : { ...devices, [row.devices]: row.devices };
+          return (
+            <div class="rule" role="group" aria-label={`Rule ${i + 1}`} key={i}>
+              <Select label="Device" options={Object.entries(choices)} {...bind('devices')} />
+              <Field label="Languages" placeholder="e.g. de, pt-BR" {...bind('languages')} />
+              <Field label="Countries" placeholder="e.g. AT, CH" {...bind('countries')} />
+              <Field label="Share (%)" type="count" max={100} placeholder="100" {...bind('percent')} />
+              <div class="field-with-action">
+                <Field label="Redirect to" type="url" {...bind('url')} />
+                {!readOnly && (
+                  <Button icon="close" label={`Remove rule ${i + 1}`} onClick={() => setRows(rows.toSpliced(i, 1))} />
+                )}
+              </div>
+            </div>
+          );
+        })}
+        <FieldNote error={error} />
+        <Split rows={rows} />
+        {!nodeSettings.hasCountryDatabase && rows.some(({ countries }) => countries.trim() !== '') && (
+          <Notice tone="warn">
+            Rules with countries never match, because the server has no country database. An administrator can set one
+            with <code>redirect.countryFile</code>.
+          </Notice>
+        )}
+        {!readOnly && rows.length < maxRules && (
+          <div class="badges">
+            <Button icon="plus" onClick={() => setRows([...rows, blankRow])}>
+              Add rule
+            </Button>
+            <Button icon="plus" onClick={() => setRows([...rows, { ...blankRow, percent: '50' }])}>
+              Add A/B variant
+            </Button>
+          </div>
+        )}
+      </div>
+    </Disclosure>
+  );
+}
+
+/** Shares compound, so two rules with 50% take a half and a quarter of the visitors. */
+function Split({ rows }: { readonly rows: readonly RuleRow[] }): VNode | null {
+  const shares = sharesOf(rows);
+  if (shares.length < 2) return null;
+  const hasConditions = shares.length <= rows.length;
+  return (
+    <output class="split" aria-label="Split">
+      <span class="split-bar" aria-hidden="true">
+        {shares.map(({ name, percent }) => (
+          <span key={name} style={{ flexGrow: percent }} />
+        ))}
+      </span>
+      <small>
+        {hasConditions && 'Of the visitors that no other rule takes: '}
+        {shares.map(({ name, percent }) => `${name}: ${Number(percent.toFixed(1))}%`).join(' · ')}
+      </small>
+    </output>
+  );
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tests UTM parameters, channels, presets, duplicates and fetched titles in the forms.
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { useSite } from './testing/site.ts';
+import { choose, expectAccessible, expectText, field, press } from './testing/steps.ts';
+
+const site = useSite({ authentication: false, set: ['links.fetchTitles=true'] });
+const url = 'https://example.com/';
+const utm = 'utm_source=poster&utm_campaign=spring';
+
+/** The browser supplies the titles, so the node contacts no destination. */
+async function open(route = '/', title = async (): Promise<string | undefined> => undefined): Promise<Page> {
+  const page = await site.open(route);
+  await page.route(/links:fetchTitle/, async (request) => request.fulfill({ json: { title: await title() } }));
+  return page;
+}
+
+async function destinationsOf(code: string): Promise<readonly (string | undefined)[]> {
+  const link = await site.api.getLink({ code });
+  return [link.url, link.rules?.[0]?.url, link.expiredUrl];
+}
+
+test('UTM values reach every destination, and survive a new destination and a duplicate', async () => {
+  const page = await open();
+  await press(page, 'UTM');
+  await field(page, 'Source').fill('poster');
+  await field(page, 'Campaign').fill('spring');
+  await field(page, 'Long URL').fill(`${url}en`);
+  await field(page, 'Custom code').fill('poster');
+  await press(page, 'Options');
+  await page.getByText('Rules and A/B tests').click();
+  await press(page, 'Add A/B variant');
+  await field(page, 'Redirect to').fill('example.com/b');
+  await expectText(page, 'Rule 1: 50% · Destination: 50%');
+  await page.getByText('Access and schedule').click();
+  await field(page, 'Fallback URL').fill(`${url}over`);
+  await expectAccessible(page);
+  await press(page, 'Shorten');
+  await press(page, 'Edit');
+  expect(await destinationsOf('poster')).toEqual(['en', 'b', 'over'].map((path) => `${url}${path}?${utm}`));
+
+  await field(page, 'Destination').fill(`${url}new?utm_campaign=summer`);
+  await press(page, 'Save changes');
+  await expectText(page, 'Saved /poster');
+  const summer = ['new', 'b', 'over'].map((path) => `${url}${path}?utm_campaign=summer&utm_source=poster`);
+  expect(await destinationsOf('poster')).toEqual(summer);
+
+  await choose(page, 'More actions', 'Duplicate');
+  await field(page, 'Custom code').fill('copy');
+  await press(page, 'Shorten');
+  await expectText(page, '/copy is copied');
+  expect(await destinationsOf('copy')).toEqual(summer);
+});
+
+test('offers to add the UTM values to a rule that lacks them', async () => {
+  const rules = [{ languages: ['de'], url: `${url}de` }];
+  await site.api.createLink({ body: { code: 'older', url: `${url}?${utm}`, rules } });
+  const page = await open('/links/older?tab=settings');
+  for (const name of ['Add to all destinations', 'Save changes']) await press(page, name);
+  await expectText(page, 'Saved /older');
+  expect(await destinationsOf('older')).toEqual([`${url}?${utm}`, `${url}de?${utm}`, undefined]);
+});
+
+test('creates a link for each channel, including a preset of another user, and keeps a channel that failed', async () => {
+  const author = await open();
+  await press(author, 'UTM');
+  await field(author, 'Source').fill('radio');
+  await field(author, 'Medium').fill('audio');
+  await press(author, 'Save as preset');
+  await field(author, 'Name').fill('Morning show');
+  await press(author, 'Save preset');
+  await expectText(author, 'Saved the preset “Morning show” for everyone');
+
+  await site.api.createLink({ body: { code: 'fair-facebook', url } });
+  const page = await open();
+  await field(page, 'Long URL').fill(`${url}fair?utm_campaign=fair`);
+  await field(page, 'Custom code').fill('fair');
+  for (const name of ['UTM', 'Facebook', 'Morning show', 'Newsletter', 'Create 3 links']) await press(page, name);
+  await expectText(page, '2 links are copied');
+  await expectText(page, 'Could not create /fair-facebook');
+  await expectAccessible(page);
+  await field(page, 'Custom code').fill('fair2');
+  await press(page, 'Shorten');
+  await expectText(page, '/fair2-facebook is copied');
+  for (const [code, values] of Object.entries({
+    'fair-morning-show': 'radio&utm_medium=audio',
+    'fair-newsletter': 'newsletter&utm_medium=email',
+    'fair2-facebook': 'facebook&utm_medium=social',
+  }))
+    expect(await site.visit(code)).toBe(`${url}fair?utm_campaign=fair&utm_source=${values}`);
+});
+
+test('fills in the title of the destination, and adds one that arrives after the link was created', async () => {
+  const late = Promise.withResolvers<string>();
+  let title = Promise.resolve('Early');
+  const page = await open('/', async () => title);
+  await field(page, 'Long URL').fill(`${url}early`);
+  await press(page, 'Options');
+  await expect.poll(async () => field(page, 'Title').inputValue(), { timeout: 30_000 }).toBe('Early');
+  title = late.promise;
+  await field(page, 'Long URL').fill(`${url}late`);
+  await field(page, 'Custom code').fill('late');
+  await press(page, 'Shorten');
+  await expectText(page, '/late is copied');
+  expect(await site.api.getLink({ code: 'late' })).not.toHaveProperty('title');
+  late.resolve('Arrived later');
+  await page.getByRole('listitem').getByText('Arrived later').waitFor();
+});
