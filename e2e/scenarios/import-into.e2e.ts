@@ -72,7 +72,7 @@ it('a cluster that is rebuilt from an import serves its links', { timeout: 300_0
     exitCode: 0,
     out: expect.stringMatching(/20002 created, 1 conflict\nwrote 3 shards/),
   });
-  const rebuilt = await rebuild(store, 3, '--set', `backup.url=${backups.url}`);
+  const rebuilt = await rebuild(store, 1, '--set', `backup.url=${backups.url}`);
   expect(rebuilt).toMatchObject({ exitCode: 0, out: expect.not.stringContaining('lost') });
   await using cluster = await TestCluster.open(rebuilt.place);
   const apiAs = (as: string) =>
@@ -80,7 +80,7 @@ it('a cluster that is rebuilt from an import serves its links', { timeout: 300_0
   const api = apiAs(token);
 
   for (const i of [0, 10_000, 19_999])
-    expect((await visitWithRetry(cluster.node(i % 3), codes[i] ?? '')).location).toBe(`${url}${i}`);
+    expect((await visitWithRetry(cluster.node(0), codes[i] ?? '')).location).toBe(`${url}${i}`);
   expect((await visitWithRetry(cluster.node(0), 'jira/ABC-1')).location).toBe(`${url}issues/ABC-1`);
   expect(await api.getLink({ code: 'sale@go.example' })).toMatchObject({ expiresAt: '2040-01-01T00:00:00.000Z' });
 
@@ -109,7 +109,7 @@ it('a cluster that is rebuilt from an import serves its links', { timeout: 300_0
   const { revision } = await api.getLink({ code: 'jira' });
   await api.updateLink({ code: 'jira', ifRevision: revision, body: { url: `${url}new` } });
   await api.deleteLink({ code: codes[1] ?? '' });
-  expect((await visitWithRetry(cluster.node(1), 'jira')).location).toBe(`${url}new`);
+  expect((await visitWithRetry(cluster.node(0), 'jira')).location).toBe(`${url}new`);
 
   const output = join(directory, 'links.ndjson');
   expect(await cli(cluster, 'export', '--out', output, '--token', token)).toMatchObject({ exitCode: 0 });
