@@ -86,7 +86,8 @@ async function run(
     for (const report of reports) print(report);
     await io.outDrained?.();
     const rows = Object.values(counts).reduce((sum, count) => sum + count);
-    onProgress(`${rows} rows, KiB`, Math.ceil(bytesRead / 1024), format === 'xlsx' ? 0 : Math.ceil(file.size / 1024));
+    const totalKib = format === 'xlsx' ? 0 : Math.ceil(file.size / 1024);
+    onProgress(`${rows} rows${totalKib === 0 ? '' : ', KiB'}`, Math.ceil(bytesRead / 1024), totalKib);
   };
   const summary = await runImport(
     api,

@@ -226,6 +226,13 @@ describe('the new cluster', () => {
     expect(storedFiles()).not.toContain('import-in-progress');
   });
 
+  test('can be created by the command that the operator runs, which reports no lost changes', async () => {
+    await load(plainCsv(3));
+    const node = ['--node.name=links-0', `--data.dir=${directory}/pod`, '--cluster.initialNodes=links-0=a.example:1'];
+    const rebuilt = await runCli(['cluster', 'rebuild-volume', `--objectStore.url=${pathToFileURL(target).href}`, ...node]);
+    expect([rebuilt.exitCode, rebuilt.out]).toEqual([0, expect.stringMatching(/volume of links-0[^]*\n1 +2 +6 +0 +\S+$/)]);
+  });
+
   test('has shards of similar size, each with the index rows of its links, even if the codes share a prefix', async () => {
     const settings = ['--set=balancing.splitSizeBytes=64KiB', '--set=shards.streams=1'];
     await load(
