@@ -229,8 +229,16 @@ describe('the new cluster', () => {
   test('can be created by the command that the operator runs, which reports no lost changes', async () => {
     await load(plainCsv(3));
     const node = ['--node.name=links-0', `--data.dir=${directory}/pod`, '--cluster.initialNodes=links-0=a.example:1'];
-    const rebuilt = await runCli(['cluster', 'rebuild-volume', `--objectStore.url=${pathToFileURL(target).href}`, ...node]);
-    expect([rebuilt.exitCode, rebuilt.out]).toEqual([0, expect.stringMatching(/volume of links-0[^]*\n1 +2 +6 +0 +\S+$/)]);
+    const rebuilt = await runCli([
+      'cluster',
+      'rebuild-volume',
+      `--objectStore.url=${pathToFileURL(target).href}`,
+      ...node,
+    ]);
+    expect([rebuilt.exitCode, rebuilt.out]).toEqual([
+      0,
+      expect.stringMatching(/volume of links-0[^]*\n1 +2 +6 +0 +\S+$/),
+    ]);
   });
 
   test('has shards of similar size, each with the index rows of its links, even if the codes share a prefix', async () => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Claims an empty object store for a bulk load, and publishes or discards the result. A rebuild needs the cluster
-// manifest, which is stored last, so an interrupted load cannot be mistaken for a complete one (M-I10).
+// manifest, which is stored last, so an interrupted load cannot be mistaken for a complete one (M-I12).
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
