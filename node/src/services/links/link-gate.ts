@@ -3,7 +3,6 @@
 // invalidation works in the same way as for plain links. The checks run in this order: start time, visit limit,
 // password, confirmation, rules, path and query. The visit is counted last, so a wrong password or a link
 // preview never counts towards the limit.
-import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { optionAttributes } from '@shortlink/common/link-attributes.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
@@ -137,7 +136,8 @@ export class LinkGate {
     const { dedup, isRepeat } = submission ?? (await this.#forms.submit(limited, formId, left));
     const result = await takeVisit(this.#dependencies, limited, left(), dedup);
     // The submissions of one form share a random key. A repeat therefore reaches the destination that was counted.
-    const draw: Draw = (ruleIndex) => new ByteReader(sha256(Uint8Array.of(ruleIndex, ...dedup.key))).uint32() % 100;
+    const draw: Draw = (ruleIndex) =>
+      sha256(Uint8Array.of(ruleIndex, ...dedup.key)).reduce((rest, byte) => (rest * 256 + byte) % 100, 0);
     if (result === 'admitted') return { ...redirectOf(link, request, visitors, draw), ...(isRepeat && { isRepeat }) };
     if (result === 'deleted') return { kind: 'gone' };
     // The shard reports a reached limit as an expiry.
