@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
-import type { LoadHooks } from '../harness/load-command.ts';
 import { FaultyCluster } from './cluster/faulty-cluster.ts';
 import { saveEvidence } from './evidence.ts';
 import { faults } from './kinds/all.ts';
@@ -14,8 +13,14 @@ import type { FaultsReport } from './report.ts';
 import { tryFault } from './trial.ts';
 import type { Trial } from './trial.ts';
 
+export interface FaultHooks {
+  readonly note: (text: string) => void;
+  /** Registers a cleanup function, which is called if a signal interrupts the run. */
+  readonly onStarted: (stop: () => Promise<void>) => void;
+}
+
 /** Injects faults for the configured duration. After a violation, the run continues with a new cluster. */
-export async function runFaults(flags: FaultFlags, hooks: LoadHooks): Promise<FaultsReport> {
+export async function runFaults(flags: FaultFlags, hooks: FaultHooks): Promise<FaultsReport> {
   const kinds = faults.filter(({ name }) => flags.only.length === 0 || flags.only.includes(name));
   const endMs = performance.now() + flags.minutes * 60_000;
   const trials: Trial[] = [];
