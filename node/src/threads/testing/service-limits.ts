@@ -25,8 +25,8 @@ export async function countClick({ clicks, counters }: Config): Promise<void> {
   queue.add(link.code, link, '127.0.0.1', { bytes: Buffer.from('GET /code'), start: 0, end: 9 });
   expect(queue.take()).toMatchObject(link);
   const shards = new FakeShards();
-  const tools = { ...fakeDependencies(shards), timers: systemTimers, ...counters, ...clicks };
-  const recorder = new ClickRecorder({ ...tools, metrics: noMetrics });
+  const tools = { ...fakeDependencies(shards), timers: systemTimers, metrics: noMetrics, ...counters, ...clicks };
+  const recorder = new ClickRecorder(tools);
   recorder.add(link, { kind: 'person', hasReferrer: false }, shards.nowMs);
   expect(await recorder.close(60_000)).toBe(0);
   const time = new ManualClock();
