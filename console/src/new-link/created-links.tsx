@@ -61,7 +61,10 @@ export function CreatedLinks({ links, isCopied, lacksConfirmation }: Created): V
         <div class="created-rows">
           {links.map((link) => (
             <div key={link.code}>
-              <span class="truncate">{withoutScheme(shortUrl(link.code))}</span>
+              <span class="truncate">
+                <span class="wide-only">{withoutScheme(shortUrl(link.code))}</span>
+                <span class="narrow-only">/{link.code}</span>
+              </span>
               <CampaignChips url={link.url} only={['source']} />
               <span class="grow wide-only">
                 <DestinationText url={link.url} />

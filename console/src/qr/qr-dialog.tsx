@@ -213,7 +213,11 @@ function LogoField({
         onChange={(event) => void load(event.currentTarget).catch((cause: unknown) => setError(errorText(cause)))}
       />
       <div class="badges">
-        <Button icon="upload" label={hasLogo ? 'Replace logo' : 'Choose a logo'} onClick={() => input.current?.click()}>
+        <Button
+          {...(!hasLogo && { icon: 'upload' })}
+          label={hasLogo ? 'Replace logo' : 'Choose a logo'}
+          onClick={() => input.current?.click()}
+        >
           {hasLogo ? 'Replace' : 'Choose'}
         </Button>
         {hasLogo && <Button icon="trash" label="Remove logo" onClick={() => onChange('')} />}
