@@ -31,7 +31,8 @@ test('leaving the new password field empty keeps the current password', async ()
   await press(page, 'Change the password');
   await field(page, 'New password').fill('new');
   await press(page, 'Save changes');
-  await expect.poll(async () => submitForm('locked', 'new')).toBe(303);
+  await page.getByRole('button', { name: 'Save changes' }).waitFor({ state: 'detached' });
+  expect(await submitForm('locked', 'new')).toBe(303);
 });
 
 test('asks for confirmation before restoring a version that has no password', async () => {
