@@ -10,7 +10,6 @@ import { limits } from '@shortlink/common/limits.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskCacheFiles } from '../adapters/chunk-files/disk-cache-files.ts';
 import { GrpcFixture } from '../adapters/peers/testing/grpc-fixture.ts';
-import { SqliteIndex } from '../adapters/search/sqlite-index.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
@@ -20,7 +19,6 @@ import { options } from '../config/options.ts';
 import type { Config, FlatConfig } from '../config/options.ts';
 import { dueJob } from '../core/backup/backup-policy.ts';
 import { emptyBackupState } from '../core/backup/backup-state.ts';
-import { freshLink } from '../core/statemachine/rows/link.ts';
 import { LinkCache } from '../engine/client/link-cache/link-cache.ts';
 import { ShardsClient } from '../engine/client/shards-client.ts';
 import { ByteCache } from '../engine/cold/read/byte-cache.ts';
@@ -49,7 +47,7 @@ import { heapSizesOf } from './shared/heap-sizes.ts';
 import { measureLimits } from './shared/measure-limits.ts';
 import { newRequestMemory } from './shared/memory-watch.ts';
 import { configWith } from './testing/config.ts';
-import { countClick, keepExpiredLink, recordSignIn } from './testing/service-limits.ts';
+import { countClick, indexLinks, keepExpiredLink, recordSignIn } from './testing/service-limits.ts';
 
 // Each numeric option has a minimum and a maximum. These tests check that the components work at both extremes.
 
@@ -160,21 +158,7 @@ const components: Readonly<Record<string, Component>> = {
   },
   'the search index': {
     takes: ['search.maxLinks'],
-    use: async ({ search }) => {
-      const index = new SqliteIndex(':memory:', 'test', search.maxLinks);
-      closers.push(async () => index.close());
-      const link = { url: 'https://example.com/', creatorId: 'ann', expiresAtMs: undefined };
-      const links = [1, 2].map((n) =>
-        freshLink({ ...link, code: `c${n}`, createdAtMs: Date.UTC(2030, n), revision: n }),
-      );
-      index.update({
-        shard: 1,
-        progress: { logIndex: 1, scanAfter: undefined },
-        links: links.map((one) => ({ ...one, status: 'active' })),
-        removedCodes: [],
-      });
-      expect(index.find({}, 10)).toHaveLength(Math.min(2, search.maxLinks));
-    },
+    use: indexLinks,
   },
   'the engine': {
     takes: [

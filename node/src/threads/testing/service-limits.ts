@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Helpers that exercise click counting and sign-in with a given configuration, for the tests in
-// option-limits.rocksdb.test.ts.
+// Helpers that exercise services with a given configuration, for the tests in option-limits.rocksdb.test.ts.
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect } from 'vitest';
+import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { Config } from '../../config/options.ts';
+import { freshLink } from '../../core/statemachine/rows/link.ts';
 import { newVisitMemory, VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { Users } from '../../services/access/users.ts';
 import { ClickFolder } from '../../services/clicks/click-folder.ts';
@@ -64,4 +65,21 @@ export async function keepExpiredLink(config: Config): Promise<void> {
   await links.create({ code: 'a', url: 'https://example.com/', expiresAtMs: shards.nowMs + 1 }, options);
   shards.nowMs += 2;
   expect(await links.update('a', { title: 'Kept' }, options)).toMatchObject({ title: 'Kept' });
+}
+
+export async function indexLinks({ search }: Config): Promise<void> {
+  const index = new SqliteIndex(':memory:', 'test', search.maxLinks);
+  try {
+    const link = { url: 'https://example.com/', creatorId: 'ann', expiresAtMs: undefined };
+    const links = [1, 2].map((n) => freshLink({ ...link, code: `c${n}`, createdAtMs: Date.UTC(2030, n), revision: n }));
+    index.update({
+      shard: 1,
+      progress: { logIndex: 1, scanAfter: undefined },
+      links: links.map((one) => ({ ...one, status: 'active' })),
+      removedCodes: [],
+    });
+    expect(index.find({}, 10)).toHaveLength(Math.min(2, search.maxLinks));
+  } finally {
+    index.close();
+  }
 }
