@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replays a day of the everyday click load through the production tally, buffer, fold and shard machine, on RocksDB and
-// in simulated time. Partitions are independent, so it replays one of the 64 and multiplies the costs. Each of its
-// links has the mean traffic of 64 links of adjacent popularity. The cluster's own series, one in a million, is left out.
+// in simulated time. Series are independent, so it replays a sample of the links in one partition and multiplies the
+// costs. Each link has the mean traffic of those that it stands for, which are adjacent in popularity. Flushes are as
+// much rarer as the sample is smaller than a partition, so that segments have their real size and number. The cluster's
+// own series, one in a million, is left out.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +35,9 @@ const redirectsPerSecond = 3508;
 const allLinks = 1_000_000;
 const linksPerOwner = 100;
 const replicas = 3;
-const flushSeconds = 20;
+const samplesPerPartition = 9;
+const linksPerSample = samplesPerPartition * clickPartitions;
+const flushSeconds = samplesPerPartition * 20;
 const campaign = { links: 1000, days: 30, clicksPerLinkAndDay: 10 };
 const agents = [
   { device: 'desktop', system: 'windows', browser: 'Chrome' },
@@ -52,7 +56,7 @@ export async function benchClickStorage(): Promise<{ readonly text: string }> {
     const shard = meteredShard(kv);
     const [{ counters }, replay] = [shard, newReplay(shard)];
     const { clicks, cpuMs } = await replayDay(replay);
-    const perSecond = (sum: number): number => (sum * clickPartitions) / (dayMs / 1000);
+    const perSecond = (sum: number): number => (sum * linksPerSample) / (dayMs / 1000);
     const rows = [
       ['cores for three replicas', perSecond((cpuMs + (replicas - 1) * counters.applyMs) / 1000).toFixed(3)],
       ['of these, applying entries', perSecond((replicas * counters.applyMs) / 1000).toFixed(3)],
@@ -61,7 +65,9 @@ export async function benchClickStorage(): Promise<{ readonly text: string }> {
       ['bytes per click in a chunk', ((await chunkBytes(replay)) / clicks).toFixed(2)],
       ...(await queryCampaign(replay)),
     ];
-    return { text: `${clicks} clicks in one partition, folded hourly\n${renderTable(['figure', 'value'], rows)}` };
+    return {
+      text: `${clicks} clicks on one link in ${linksPerSample}, folded hourly\n${renderTable(['figure', 'value'], rows)}`,
+    };
   } finally {
     await kv.close();
     rmSync(path, { recursive: true });
@@ -104,14 +110,14 @@ function namesOf(count: number, seriesOf: (name: string) => string): string[] {
 }
 
 async function replayDay({ shards, tools, tally, random, visitor }: Replay) {
-  const codes = namesOf(allLinks / clickPartitions, (code) => linkSeries({ code, createRevision: 1 }));
+  const codes = namesOf(Math.round(allLinks / linksPerSample), (code) => linkSeries({ code, createRevision: 1 }));
   const owners = namesOf(Math.round(codes.length / linksPerOwner), overviewSeries);
   // Under Zipf's law, the link of rank r receives 1 / (r H) of all visits.
   const visitsOfFirst = (redirectsPerSecond * flushSeconds) / replicas / (Math.log(allLinks) + 0.5772);
   let perFlush = 0;
   const links = codes.map((code, i) => {
-    for (let rank = i * clickPartitions + 1; rank <= (i + 1) * clickPartitions; rank++)
-      perFlush += visitsOfFirst / rank / clickPartitions;
+    for (let rank = i * linksPerSample + 1; rank <= (i + 1) * linksPerSample; rank++)
+      perFlush += visitsOfFirst / rank / linksPerSample;
     return { code, createRevision: 1, creatorId: owners[i % owners.length] ?? '', upTo: perFlush };
   });
   const draw = () => {
