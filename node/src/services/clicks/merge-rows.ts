@@ -38,7 +38,7 @@ interface Target {
   readonly series: string;
   readonly day: number;
   readonly hourOfDay: number | undefined;
-  /** The new visits, with one block per hour. */
+  /** The new visits. Each block is within one hour. */
   readonly blocks: readonly CellBlock[];
   /** The list to which the merged row is added. */
   readonly rows: FoldedRow[];
@@ -60,7 +60,7 @@ export async function mergeRows(
           series,
           day,
           hourOfDay: undefined,
-          blocks: [...Map.groupBy(blocks, hourOf).values()].map(mergeBlocks),
+          blocks,
           rows,
         });
     const to = defined(entries.at(-1), 'an entry to fold').position;
@@ -72,10 +72,16 @@ export async function mergeRows(
     rows.push({ day, hourOfDay, value, expiresAtMs: keepDays === 0 ? undefined : (day + 1 + keepDays) * dayMs });
   };
   const hours: Target[] = [];
-  for (const [target, row] of await withRows(stored, days))
-    if ([...row, ...target.blocks].reduce((sum, block) => sum + headerOf(block).cells, 0) <= dayRowMaxCells)
-      merge(target, row);
-    else for (const block of target.blocks) hours.push({ ...target, hourOfDay: hourOf(block) % 24, blocks: [block] });
+  for (const [target, row] of await withRows(stored, days)) {
+    const fit = (blocks: readonly CellBlock[]): boolean =>
+      [...row, ...blocks].reduce((sum, block) => sum + headerOf(block).cells, 0) <= dayRowMaxCells;
+    // Entries can repeat cells, so they may still fit once they are added up.
+    const blocks = fit(target.blocks)
+      ? target.blocks
+      : [...Map.groupBy(target.blocks, hourOf).values()].map(mergeBlocks);
+    if (fit(blocks)) merge({ ...target, blocks }, row);
+    else for (const block of blocks) hours.push({ ...target, hourOfDay: hourOf(block) % 24, blocks: [block] });
+  }
   for (const [target, row] of await withRows(stored, hours)) merge(target, row);
   return folds;
 }
