@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { csvLine } from '@shortlink/client/import-export/csv.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { userAgents } from '../../../../e2e/harness/user-agents.ts';
-import { clickCsv } from '../../services/clicks/click-csv.ts';
+import { clickCsv, exportText } from '../../services/clicks/click-csv.ts';
 import { adminToken, apiToken, pageToken, startApi } from '../testing/api-fixture.ts';
 import type { ApiFixture } from '../testing/api-fixture.ts';
 
@@ -159,6 +160,14 @@ test('escapes CSV cells that a spreadsheet would evaluate as formulas', async ()
   const csv = clickCsv({ ...(await get('clicks')), referrers: [{ name: '=A1,"x"', clicks: 1 }] });
   expect(csv).toContain(`\r\nreferrer,"'=A1,""x""",1\r\n`);
 });
+
+test.each(['Sale;=1+1;', 'Sale\t@A1', ' =A1', '＝A1', '\tA1', 'Sale; 10% off'])(
+  'escapes %j in an export of clicks as in an export of links',
+  (title) => {
+    const line = exportText('links', 'csv').linesOf([{ code: 'sale', title }]);
+    expect(line.replace(/,+\n$/, '\r\n')).toBe(csvLine(['sale', '', title]));
+  },
+);
 
 test.each([
   ['code=missing', 404, ''],

@@ -101,11 +101,11 @@ function kinds(counts: KindCounts): readonly Share[] {
   return (['clicks', 'bots', 'previews'] as const).map((name) => ({ name, clicks: counts[name] }));
 }
 
-/**
- * Escapes a cell. A name that looks like a formula, such as the code `-1`, is neutralized, because a spreadsheet would
- * execute it.
- */
+/** As in the export of links. A spreadsheet with another separator also starts a cell after a semicolon, tab or line break. */
+const formulaStart = /(?<=^|[;\t\r\n])(?=['" ]*[=+\-@＝＋－＠])|^(?='*[\t\r\n])/g;
+
+/** Escapes a cell. An apostrophe precedes text that a spreadsheet would evaluate, such as the code `-1`. */
 function csvCell(text: string): string {
-  const inert = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
+  const inert = text.replaceAll(formulaStart, "'");
+  return /[",;\t\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
 }
