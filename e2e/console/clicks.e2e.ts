@@ -133,7 +133,7 @@ test('filters analytics by tag and by local date range, and compares links', asy
   );
   const { text } = await downloaded(page, async () => press(page, 'Download CSV'));
   expect(text).toMatch(
-    /^day \(UTC\),Sample: Product launch \(\/demo-launch\),.*,Tag product\r\n(?:[\d-]{10}(?:,\d+){5}\r\n){30}$/,
+    /^\uFEFFday \(UTC\),Sample: Product launch \(\/demo-launch\),.*,Tag product\r\n(?:[\d-]{10}(?:,\d+){5}\r\n){30}$/,
   );
 });
 
@@ -164,7 +164,7 @@ test('selecting rows filters the screen, its URL, its CSV and its print view', a
   await expect.poll(async () => page.evaluate(pictures)).toBe(true);
   const { name, text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of links'));
   expect(name).toContain('fair');
-  expect(text).toMatch(/^code,shortUrl,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,14\r?\n$/);
+  expect(text).toMatch(/^\uFEFFcode,shortUrl,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,14\r?\n$/);
 
   await page.emulateMedia({ media: 'print' });
   await expectRanking(page, 'Browsers', ['Chrome 8 100%']);

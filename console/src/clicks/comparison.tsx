@@ -5,7 +5,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
-import { saveFile } from '../state/save-file.ts';
+import { saveCsvFile } from '../state/save-file.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -193,7 +193,7 @@ function saveCsv(rows: readonly Row[]): void {
   const lines = series.map(({ start }, i) =>
     csvLine([timeOf(Date.parse(start)), ...rows.map(({ stats }) => stats.series[i]?.clicks)]),
   );
-  saveFile('comparison.csv', [csvLine([`${interval} (${timeZone})`, ...headings]), ...lines]);
+  saveCsvFile('comparison.csv', [csvLine([`${interval} (${timeZone})`, ...headings]), ...lines]);
 }
 
 function ignoreMissing(error: unknown): [] {

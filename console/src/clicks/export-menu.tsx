@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { download } from '../state/api.ts';
+import { downloadCsv } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { Icon } from '../ui/icon.tsx';
 import { Menu } from '../ui/menu.tsx';
@@ -17,7 +17,7 @@ export function ExportMenu({ selection }: { readonly selection: Selection }): VN
     const pairs = Object.entries(query).flatMap(([name, values = []]) =>
       [values].flat().map((value) => [name, String(value)]),
     );
-    await download(`api/v1/clicks${kind === 'links' ? ':export' : ''}?${new URLSearchParams(pairs)}`);
+    await downloadCsv(`api/v1/clicks${kind === 'links' ? ':export' : ''}?${new URLSearchParams(pairs)}`);
   };
   return (
     <Menu

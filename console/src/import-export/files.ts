@@ -11,7 +11,7 @@ import type { ImportFile, Parsers, ReadOptions } from '@shortlink/client/import-
 import { parse as parseToml } from 'smol-toml';
 import { shortUrl } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
-import { saveFile } from '../state/save-file.ts';
+import { saveCsvFile, saveFile } from '../state/save-file.ts';
 import { plural } from '../text/format.ts';
 
 const partBytes = 64 * 1024;
@@ -46,9 +46,7 @@ export interface ShortLink {
 
 export function downloadShortUrls(file: File, links: readonly ShortLink[]): void {
   const lines = links.map(({ code, url, title }) => csvLine([shortUrl(code), url, title]));
-  saveFile(`${stemOf(file)}-short-urls.csv`, [
-    `\uFEFF${csvLine(['Short URL', 'Destination', 'Title'])}${lines.join('')}`,
-  ]);
+  saveCsvFile(`${stemOf(file)}-short-urls.csv`, [csvLine(['Short URL', 'Destination', 'Title']), lines.join('')]);
 }
 
 export async function downloadRejected(file: File, opened: OpenImport, reports: readonly RowReport[]): Promise<void> {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { connect, ShortlinkError } from '@shortlink/client';
-import { saveFile } from './save-file.ts';
+import { saveCsvFile } from './save-file.ts';
 import { team } from './team.ts';
 
 /** The API is next to the console, under the same path prefix. */
@@ -8,14 +8,14 @@ export const apiUrl = new URL('..', location.href).href;
 
 export const { api } = connect({ nodes: [apiUrl], session: true, team: () => team.value });
 
-/** Saves an API response as a file. A plain link would lack the header without which the session cookie is ignored. */
-export async function download(path: string): Promise<void> {
+/** Saves a CSV response of the API. A plain link would lack the header without which the session cookie is ignored. */
+export async function downloadCsv(path: string): Promise<void> {
   const response = await fetch(new URL(path, apiUrl), {
     headers: { 'x-shortlink-session': '1', 'x-shortlink-team': team.value ?? '' },
   });
   if (!response.ok) throw new Error(`the download failed with status ${response.status}`);
   const name = /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
-  saveFile(name, [await response.blob()]);
+  saveCsvFile(name, [await response.blob()]);
 }
 
 export function hasStatus(error: unknown, status: number): boolean {
