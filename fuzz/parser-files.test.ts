@@ -9,11 +9,15 @@ const marks =
 
 const byEngine = 'the target `engine` sends requests to a whole node';
 const byShape = 'accepts a response only if it has the shape that response-shapes.ts requires';
+const ownMemory = 'parses only what the same thread wrote to its link cache';
 const ownState = 'parses only JSON that this node wrote to its own checksummed database';
 
 /** Parsers that no fuzz target imports, each with the reason for its exemption. */
 const exempt: Readonly<Record<string, string>> = {
   'node/src/cli/output/chunk-file-text.ts': 'only prints decoded data; the chunk targets already fuzz the decoders',
+  'node/src/engine/client/link-cache/link-cache.ts': ownMemory,
+  'node/src/engine/client/link-cache/record-ring.ts': ownMemory,
+  'node/src/engine/client/link-cache/resolution-codec.ts': ownMemory,
   'node/src/engine/cluster/admin-requests.ts': byShape,
   'node/src/engine/cluster/group-control.ts': byEngine,
   'node/src/engine/cluster/membership-driver.ts': byShape,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzz targets for chunks. Each section of a chunk is also fuzzed separately, without checksum verification. This
 // models data that was already corrupt when the chunk was written.
-import { decodeBlock } from '../../node/src/core/chunk/blocks/decode-block.ts';
+import { decodeStoredBlock } from '../../node/src/core/chunk/blocks/stored-block.ts';
 import { decodeChunkModel } from '../../node/src/core/chunk/links/chunk-model.ts';
 import { BlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
 import { decodeFooter, footerBytes } from '../../node/src/core/chunk/tail/chunk-footer.ts';
@@ -20,10 +20,7 @@ const { bytes, summary } = buildChunk(
 );
 const { tail } = await openBytes(bytes);
 const footer = decodeFooter(bytes.subarray(-footerBytes), codec);
-const blocks = Array.from({ length: tail.index.blockCount }, (_, i) => ({
-  ...tail.index.entry(i),
-  namespace: tail.namespaceOf(i),
-}));
+const blocks = Array.from({ length: tail.index.blockCount }, (_, i) => tail.index.entry(i));
 
 /** Returns the section that starts at offset `before` within the chunk's tail. The sections are contiguous. */
 function section(before: number, length: number): Uint8Array {
@@ -35,11 +32,9 @@ const indexStart = modelBytes + footer.filterBytes;
 
 /** Decodes a block. A byte of the input selects the index entry to use, so the entry may describe a different block. */
 function parseBlock(stored: Uint8Array): void {
-  const entry = blocks[(stored[1] ?? 0) % blocks.length];
-  if (entry === undefined) return;
-  const { namespace, rowCount, rawBytes } = entry;
-  const block = decodeBlock(stored, { codec, model: tail.model, namespace, rowCount, rawBytes });
-  block.get(Uint8Array.of(namespace, 1, 2, 3));
+  const position = (stored[1] ?? 0) % blocks.length;
+  const block = decodeStoredBlock(tail, position, stored, { ...codec, crc32: () => tail.index.entry(position).crc });
+  block.get(Uint8Array.of(tail.namespaceOf(position), 1, 2, 3));
   block.rows();
 }
 
