@@ -13,7 +13,7 @@ import { eventually, staysTrueFor } from '../harness/wait.ts';
 const visitorsPerNode = 6;
 const writers = 3;
 const codes = 3;
-const loadMs = 6000;
+const loadMinMs = 6000;
 
 /** Returns the number of redirects served from the link cache, summed over all nodes. */
 async function cacheHits(nodes: readonly TestNode[]): Promise<number> {
@@ -27,11 +27,11 @@ async function cacheHits(nodes: readonly TestNode[]): Promise<number> {
 it('every node serves redirects from its link cache, but reflects link changes immediately', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, set: ['redirect.threads=2'] });
   const events: HistoryEvent<LinkInput, LinkOutput>[] = [];
-  const endMs = performance.now() + loadMs;
+  const load = new AbortController();
   let nextProcess = 0;
   const client = async (node: TestNode, pauseMs: number, next: (i: number) => LinkInput): Promise<void> => {
     let process = nextProcess++;
-    for (let i = 0; performance.now() < endMs; i++) {
+    for (let i = 0; !load.signal.aborted; i++) {
       const input = next(i);
       events.push({ process, type: 'invoke', input });
       const output = await callLink(node, input);
@@ -42,22 +42,25 @@ it('every node serves redirects from its link cache, but reflects link changes i
     }
   };
   // A deleted code can never be recreated, so use new codes every second.
-  const key = (i: number): string => `k${Math.floor((endMs - performance.now()) / 1000)}-${i % codes}`;
+  const key = (i: number): string => `k${Math.floor(performance.now() / 1000)}-${i % codes}`;
   const change = (writer: number, i: number): LinkInput => {
     const value = `https://example.com/${writer}/${i}`;
     if (i % 20 === 19) return { f: 'delete', key: key(i) };
     return i % 4 === 0 ? { f: 'create', key: key(i), value } : { f: 'update', key: key(i), value };
   };
+  // A slow machine needs longer for a history that is large enough, and that includes cache hits.
+  const isEnough = async (): Promise<boolean> =>
+    events.filter((event) => event.type === 'ok').length > 500 && (await cacheHits(cluster.nodes)) > 100;
   await Promise.all([
+    sleep(loadMinMs)
+      .then(async () => eventually('over 500 responses and 100 cache hits', isEnough))
+      .finally(() => load.abort()),
     ...cluster.nodes.flatMap((node) =>
       Array.from({ length: visitorsPerNode }, async () => client(node, 1, (i) => ({ f: 'get', key: key(i) }))),
     ),
     ...Array.from({ length: writers }, async (_, writer) => client(cluster.node(writer), 5, (i) => change(writer, i))),
   ]);
   expect(checkHistory(events, linkModel)).toEqual({ verdict: 'linearizable' });
-  const completed = events.filter((event) => event.type === 'ok').length;
-  expect(completed).toBeGreaterThan(500);
-  await eventually('the metrics to show hits', async () => (await cacheHits(cluster.nodes)) > 100);
 });
 
 async function statusesOf({ nodes }: TestCluster, code: string): Promise<readonly number[]> {
