@@ -9,7 +9,7 @@ export interface Applicant {
   readonly acked: LogIndex;
   /** The network round trip to allow for. It is 0 within a region. */
   readonly roundTripMs: number;
-  /** How long the replica has delayed the oldest unreleased change. Undefined if it has acknowledged that change. */
+  /** How long the replica has delayed the oldest unsettled change. Undefined if it has acknowledged that change. */
   readonly delayMs: number | undefined;
 }
 

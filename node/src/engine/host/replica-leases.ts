@@ -97,7 +97,7 @@ export class ReplicaLeases {
     this.appended(known.entries);
   }
 
-  /** True while local rows may contain unreleased changes. */
+  /** True while local rows may contain unsettled changes. */
   get isWaiting(): boolean {
     return this.#settled < this.#replica.machine.appliedIndex;
   }

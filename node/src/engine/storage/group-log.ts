@@ -170,7 +170,7 @@ export class GroupLog implements Storage {
     batch.put('raft', releasedKey(this.#replica), encodeReleased(index));
   }
 
-  /** Recovers the unreleased link changes from the log at startup. */
+  /** Recovers the unsettled link changes from the log at startup. */
   knownChanges(): KnownChanges {
     const row = this.#kv.get('raft', releasedKey(this.#replica));
     const released = row === undefined ? 0 : decodeReleased(row);
