@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzz targets for chunks. Each section of a chunk is also fuzzed separately, without checksum verification. This
 // models data that was already corrupt when the chunk was written.
-import { decodeStoredBlock } from '../../node/src/core/chunk/blocks/stored-block.ts';
 import { decodeChunkModel } from '../../node/src/core/chunk/links/chunk-model.ts';
+import { decodeStoredBlock } from '../../node/src/core/chunk/stored-block.ts';
 import { BlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
 import { decodeFooter, footerBytes } from '../../node/src/core/chunk/tail/chunk-footer.ts';
 import { decodeChunkProperties } from '../../node/src/core/chunk/tail/chunk-properties.ts';

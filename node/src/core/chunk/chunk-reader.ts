@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes, copyBytes } from '@shortlink/common/bytes.ts';
-import { checkStoredBlock, decodeStoredBlock } from './blocks/stored-block.ts';
 import { readExactly } from './chunk-source.ts';
 import type { ChunkSource } from './chunk-source.ts';
 import type { Block } from './format/block.ts';
 import type { ChunkCodec } from './format/chunk-codec.ts';
 import { decoding } from './format/chunk-corrupt-error.ts';
 import type { ChunkRow } from './format/chunk-row.ts';
+import { checkStoredBlock, decodeStoredBlock } from './stored-block.ts';
 import type { ChunkTail } from './tail/chunk-tail.ts';
 
 /** The keys in the range [gte, lt). If `lt` is undefined, the range has no upper bound. */

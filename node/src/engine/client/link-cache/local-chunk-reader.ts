@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
-import { decodeStoredBlock } from '../../../core/chunk/blocks/stored-block.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
+import { decodeStoredBlock } from '../../../core/chunk/stored-block.ts';
 import type { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
 import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';

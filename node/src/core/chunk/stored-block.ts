@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Verifies and decodes the stored bytes of one block, using the chunk's tail.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { Block } from '../format/block.ts';
-import type { ChunkCodec } from '../format/chunk-codec.ts';
-import type { ChunkTail } from '../tail/chunk-tail.ts';
-import { decodeBlock } from './decode-block.ts';
+import { decodeBlock } from './blocks/decode-block.ts';
+import type { Block } from './format/block.ts';
+import type { ChunkCodec } from './format/chunk-codec.ts';
+import type { ChunkTail } from './tail/chunk-tail.ts';
 
 /** @throws DecodeError if the bytes do not have the checksum that the index records. */
 export function checkStoredBlock(tail: ChunkTail, block: number, bytes: Uint8Array, codec: ChunkCodec): void {
