@@ -54,8 +54,11 @@ export async function invoke(
   const isPublic = operation.access === 'public';
   if (!isPublic) await authentication.load();
   const admitted = admit(request);
-  request.reserveMemory();
+  // Administration must work under overload.
+  if (!isPublic && !operation.path.startsWith('/api/v1/admin/')) request.reserveMemory();
   const body = operation.body && (await readJsonBody(message));
+  // An anonymous caller must not be able to hold memory by declaring a body that it never sends.
+  if (isPublic) request.reserveMemory();
   // Authenticate again, because the token may have been revoked while the body was arriving.
   if (body !== undefined && !isPublic) await authentication.load();
   const { principal, limited } = body === undefined ? admitted : admit(request);

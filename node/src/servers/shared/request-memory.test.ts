@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
@@ -6,7 +7,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { CreateLinkRequestSchema, LinksService } from '@shortlink/proto/links.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { asApp, startGrpc } from '../grpc/testing/grpc-fixture.ts';
-import { apiToken, startApi } from '../testing/api-fixture.ts';
+import { adminToken, apiToken, startApi } from '../testing/api-fixture.ts';
 import { RequestMemory } from './request-memory.ts';
 import type { Release } from './request-memory.ts';
 
@@ -111,4 +112,30 @@ test('the gRPC API returns RESOURCE_EXHAUSTED, and releases the memory of comple
     for (const release of releases) release(0);
     expect(releases).toHaveLength(1024);
   });
+});
+
+test('an anonymous request holds no memory while its body is incomplete', async () => {
+  const memory = knowing({ other: 0 });
+  const api = await startApi({ memory });
+  onTestFinished(async () => api.server.close());
+  const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');
+  onTestFinished(() => void socket.destroy());
+  const reserve = vi.spyOn(memory, 'reserveHttp');
+  const headers = 'Host: a\r\nContent-Type: application/json\r\nContent-Length: 2\r\nExpect: 100-continue';
+  socket.write(`POST /api/v1/session HTTP/1.1\r\n${headers}\r\n\r\n`);
+  await once(socket, 'data');
+  expect(reserve).not.toHaveBeenCalled();
+  socket.write('{}');
+  await expect.poll(() => reserve.mock.calls).toHaveLength(1);
+});
+
+test('the admin routes work under overload', async () => {
+  const memory = knowing({ other: 0 });
+  const api = await startApi({ memory });
+  onTestFinished(async () => api.server.close());
+  const reserve = vi.spyOn(memory, 'reserveHttp');
+  await api.request('GET', '/api/v1/admin/backups:status', { token: adminToken });
+  expect(reserve).not.toHaveBeenCalled();
+  await api.request('GET', '/api/v1/links/a', { token: adminToken });
+  expect(reserve).toHaveBeenCalledOnce();
 });
