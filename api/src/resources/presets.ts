@@ -42,6 +42,7 @@ const writing = {
   description:
     'Applies to the team that the request acts for. Without a team it applies to everyone, which requires permission to change all links.',
   access: 'api',
+  isAudited: true,
   permissions: () => [write('links', 'all')],
 } as const;
 const byName = { ...writing, path: '/api/v1/utm-presets/{name}', parameters: { name } } as const;

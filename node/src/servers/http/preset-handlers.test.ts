@@ -98,3 +98,17 @@ test('below feature level 6, nothing is shared, and teams can still be deleted',
   expect([await namesOf(admin), await admin.getQrDesign()]).toEqual([[], {}]);
   await admin.deleteTeam({ name: 'ops' });
 });
+
+test('changes to presets and the design are audited', async () => {
+  const ann = await member('ann', 'ops');
+  await ann.setUtmPreset({ name: 'Show', body });
+  await ann.deleteUtmPreset({ name: 'Show' });
+  await ann.setQrDesign({ body: design });
+  const subjects = async () => {
+    const { body: page } = await api.request('GET', '/api/v1/events?type=admin.request', { token: adminToken });
+    return (page as Api.EventPage).events.filter(({ actor }) => actor === 'ann ops').map(({ subject }) => subject);
+  };
+  await expect
+    .poll(async () => (await subjects()).toSorted())
+    .toEqual(['DELETE /api/v1/utm-presets/Show', 'PUT /api/v1/qr-design', 'PUT /api/v1/utm-presets/Show']);
+});
