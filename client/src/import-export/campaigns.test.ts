@@ -20,14 +20,13 @@ Spring,LinkedIn,${url}?a=%7E#top,,linkedin,-,,,`;
   ]);
 });
 
-test.each(['URL,Source,Medium,Campaign', 'Website URL,Campaign Source,Campaign Medium,Campaign Name'])(
-  'reads UTM values under the headings %s',
-  async (headings) => {
-    expect(await read(`${headings}\n${url},a,b,c`)).toEqual([
-      { url: `${url}?utm_source=a&utm_medium=b&utm_campaign=c` },
-    ]);
-  },
-);
+test.each([
+  'URL,Source,Medium,Campaign',
+  'URL,Source,UTM Medium,Campaign',
+  'Website URL,Campaign Source,Campaign Medium,Campaign Name',
+])('reads UTM values under the headings %s', async (headings) => {
+  expect(await read(`${headings}\n${url},a,b,c`)).toEqual([{ url: `${url}?utm_source=a&utm_medium=b&utm_campaign=c` }]);
+});
 
 test('UTM values apply to every web destination, and replace a different value with a warning', async () => {
   const csv = `url,utm_source,expired_url,ios,android\n${url}?utm_source=old,a b,${url}?utm_source=a+b,${url},market://a`;

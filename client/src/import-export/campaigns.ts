@@ -19,7 +19,11 @@ export const utmFields = Object.keys(utmParameters) as readonly (keyof typeof ut
 
 /** Finds UTM columns whose headings have another meaning in other tables. `names` are the normalized headings. */
 export function impliedUtmColumns(names: readonly string[]): Partial<Record<Field, number>> {
-  const isBare = names.includes('source') && names.includes('medium');
+  const has = (field: Field, word: string): boolean => names.some((name) => name === word || isHeadingOf(field, name));
+  const isBare =
+    has('utmSource', 'source') &&
+    has('utmMedium', 'medium') &&
+    ['source', 'medium'].some((word) => names.includes(word));
   const isLikeUrlBuilder = names.includes('campaignsource');
   const implied: Partial<Record<Field, number>> = {};
   for (const field of isBare || isLikeUrlBuilder ? utmFields : []) {
