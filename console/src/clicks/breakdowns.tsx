@@ -133,11 +133,15 @@ export function destinationBreakdown(stats: Stats, { url, rules = [] }: Api.Link
   const former = shares
     .filter(({ name }) => name !== 'none' && name !== 'other' && !byUrl.has(name))
     .map(({ name }) => row(name, 'Former rule', URL.canParse(name) ? labelOf(name) : undefined));
+  const notes = [
+    former.length > 0 && 'Editing a rule’s URL restarts its count, but not the default’s.',
+    intervalNote(stats, sumOf(shares)),
+  ];
   return {
     title: 'Destinations',
     filter: 'rule',
     rows: [...current, row('none', 'Default', labelOf(url)), ...former],
     remainders: [{ ...row('other', labelOf('other')), value: undefined }],
-    note: intervalNote(stats, sumOf(shares)),
+    note: notes.filter(Boolean).join(' '),
   };
 }
