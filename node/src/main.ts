@@ -8,7 +8,7 @@ import { apiAddresses } from './api-servers.ts';
 import { ClientListeners } from './client-listeners.ts';
 import { apiConnections, fitToComponents, opsConnections } from './config/component-limits.ts';
 import { liveAddresses } from './config/live-addresses.ts';
-import { budgetReport, budgetWarnings } from './config/memory-budget.ts';
+import { budgetReport, budgetWarnings, memorySizes } from './config/memory-budget.ts';
 import type { Config } from './config/options.ts';
 import { respAddresses } from './config/resp-options.ts';
 import { Fence, waitWhileFenced } from './fence.ts';
@@ -28,7 +28,7 @@ import { openClientAccess } from './threads/gateway/client-access.ts';
 import { limitConnections } from './threads/shared/connection-budget.ts';
 import { keepTicksFast } from './threads/shared/fast-ticks.ts';
 import { limitHeapGrowth } from './threads/shared/heap-growth.ts';
-import { allowWorkerHeapSizes } from './threads/shared/heap-sizes.ts';
+import { sizeYoungGenerations } from './threads/shared/heap-sizes.ts';
 import { IdleHeap, keepOptimizedCode } from './threads/shared/idle-heap.ts';
 import { measureLimits } from './threads/shared/measure-limits.ts';
 import { watchMemory } from './threads/shared/memory-watch.ts';
@@ -40,7 +40,7 @@ const secondMs = 1000;
 /** Runs a storage node until it receives a stop signal or is fenced. A fatal error exits the process with code 1. */
 export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers']): Promise<void> {
   const logger = newLogger({ level: given.log.level, node: given.node.name, thread: 'main' });
-  allowWorkerHeapSizes();
+  sizeYoungGenerations(memorySizes(given));
   limitHeapGrowth();
   keepOptimizedCode();
   keepTicksFast();

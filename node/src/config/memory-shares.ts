@@ -36,6 +36,8 @@ export const internalShares = {
   largeYoungBytes: { percent: 7.5, minMib: 6, maxMib: 96, withoutLimitMib: 24 },
   /** The young generation of the other worker threads. */
   smallYoungBytes: { percent: 3.75, minMib: 3, maxMib: 12, withoutLimitMib: 12 },
+  /** The new buffers that a thread may allocate before it collects its young generation. */
+  youngBufferBytes: { percent: 2.5, minMib: 4, maxMib: 64, withoutLimitMib: 16 },
   /** The garbage that the engine and live threads may each accumulate before a full collection. */
   headroomBytes: { percent: 15, minMib: 8, maxMib: 128, withoutLimitMib: 48 },
   /** The requests in progress on the API ports, and those on the live port. */

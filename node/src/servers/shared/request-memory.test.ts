@@ -31,7 +31,7 @@ function knowing(kinds: Readonly<Record<string, number>>, spareBytes = plenty): 
 
 test('large requests leave memory for small ones, and a release makes room', () => {
   const memory = knowing({ write: 0 });
-  const large = fill(memory, 'write', mib);
+  const large = fill(memory, 'write', mib / 2);
   expect(large).toHaveLength(2);
   const small = fill(memory, 'write');
   expect(small.length).toBeGreaterThanOrEqual(256);
@@ -60,7 +60,7 @@ test('a kind of request reserves what recent ones needed', () => {
 test('an unknown kind is tried once under overload, and otherwise assumed to be large', () => {
   expect(fill(knowing({}), 'read').length).toBeLessThan(64);
   const memory = knowing({ write: 0 });
-  fill(memory, 'write', 100_000);
+  fill(memory, 'write', 40_000);
   expect(fill(memory, 'status')).toHaveLength(1);
 });
 

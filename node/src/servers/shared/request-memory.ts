@@ -8,15 +8,15 @@ import { limits } from '@shortlink/common/limits.ts';
 
 /** The objects of a request, apart from its body and response. */
 const overheadBytes = 16 * 1024;
-/** A body is held as bytes, as parsed values and as a command. */
-export const copiesOfRequest = 4;
-/** A response is held as rows and in encoded form. */
-export const copiesOfResponse = 2;
+/** A body is held as bytes, text and parsed values, and as a command, a log entry and rows, on several threads. */
+export const copiesOfRequest = 10;
+/** A response is held as rows, as values, as text and in a socket's buffer. */
+export const copiesOfResponse = 4;
 /** Larger bodies and responses are streamed. */
 const bufferedMaxBytes = limits.httpBodyMaxBytes;
-/** Until the first request of some kind has completed, further ones reserve this fraction of the limit. */
-const firstGuessShare = 1 / 64;
-const firstGuessMaxBytes = 1024 * 1024;
+/** Until the first request of some kind has completed, further ones without a declared body reserve this fraction of the limit. */
+const firstGuessShare = 1 / 16;
+const firstGuessMaxBytes = 2 * 1024 * 1024;
 /** An estimate rises at once, and falls by this factor with each smaller request. */
 const decay = 7 / 8;
 /** Requests above this size are large. They leave a quarter of the limit to the small ones. */
@@ -49,9 +49,10 @@ export class RequestMemory {
    * @throws ServiceError overloaded
    */
   reserve(kind: string, bodyBytes = 0): Release {
-    const guessBytes = this.#startedKinds.has(kind)
-      ? Math.min(firstGuessMaxBytes, this.#maxBytes * firstGuessShare)
-      : 0;
+    const guessBytes =
+      bodyBytes === 0 && this.#startedKinds.has(kind)
+        ? Math.min(firstGuessMaxBytes, this.#maxBytes * firstGuessShare)
+        : 0;
     const bytes = overheadBytes + copiesOfRequest * bodyBytes + (this.#estimates.get(kind) ?? guessBytes);
     const isLarge = bytes > smallMaxBytes;
     const maxBytes = Math.min(this.#maxBytes, Math.max(this.#maxBytes * guaranteedShare, this.#spareBytes()));

@@ -10,7 +10,7 @@ import { RequestMemory } from '../../servers/shared/request-memory.ts';
 import { collectGarbage } from './idle-heap.ts';
 
 /** Above this fraction of the limit, threads collect their garbage. */
-const collectShare = 0.75;
+const collectShare = 0.7;
 /** The rest of the limit is left for socket buffers, the program's code and requests that were already admitted. */
 const usableShare = 0.875;
 /** A thread collects only after it has grown by this fraction of the limit, which bounds the CPU time. */
