@@ -23,6 +23,7 @@ const files = {
   mixedVersions: 'compat/mixed-versions.e2e.ts',
   node20: 'e2e/package/node-20.e2e.ts',
   browser: 'e2e/console/smoke.e2e.ts',
+  memoryLimits: 'e2e/memory/limits.e2e.ts',
 } as const;
 
 /** The stages of `make verify`. */
@@ -93,6 +94,7 @@ export function fullStages(): Stage[] {
     vitest('processes', ['processes'], ...scenarios),
     stage('processes-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
     vitest('processes-bundles', ['bundles'], 'e2e/scenarios/'),
+    vitest('memory-limits', ['bundles'], files.memoryLimits),
     vitest('mixed-versions-slow', ['processes'], slow, files.mixedVersions),
     vitest('package', ['package']),
     vitest('source-build', ['platforms'], 'source.platform.ts'),
