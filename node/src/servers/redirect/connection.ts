@@ -111,7 +111,11 @@ export class Connection {
       if (this.#closing) return;
       const wasInHead = this.#reader.isInHead;
       this.#reader.push(chunk);
+      // Responses that are ready after parsing are sent at once, which is cheaper than scheduling a flush.
+      const wasDirty = this.#isDirty;
+      this.#isDirty = true;
       this.#read(wasInHead);
+      if (!wasDirty) this.flush();
     });
     // A client that has half-closed the connection still gets all responses, including those to requests not yet
     // parsed.

@@ -31,10 +31,13 @@ const { parts, metrics, logger } = root;
 const reportIntervalMs = 1000;
 /** Limits the visits per event loop iteration, so that flushes still run under any load. */
 const batchMaxVisits = 1000;
+/** The rate at which the heads of a sudden burst of redirects can fill a queue. */
+const burstBytesPerMs = 32 * 1024;
 /**
- * Under steady traffic, the thread sleeps this long between batches, so that redirect threads rarely have to wake it.
+ * Under steady traffic, the thread sleeps this long between batches. Each wakeup begins with cold CPU caches, and costs
+ * as much as dozens of visits.
  */
-const collectMs = 25;
+const collectMs = Math.min(100, Math.max(25, config.clicks.queueBytes / burstBytesPerMs));
 /** The time allowed for committing buffered clicks at shutdown. It counts against `shutdown.timeoutMs`. */
 const closeTimeoutMs = 2000;
 /** The segments and pages that one query holds at a time. */
