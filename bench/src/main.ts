@@ -143,7 +143,7 @@ async function reportOf(
     case 'clicks':
       return benchClicks(sized, processes);
     case 'everyday':
-      return benchEveryday(sized, processes);
+      return benchEveryday({ ...sized, loaded: flags.loaded }, processes);
     case 'idle':
       return benchIdle(plan, processes);
     case 'messages':

@@ -62,7 +62,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text (workloads: writes, release, import).',
+    help: 'Measure only the report rows whose name contains this text (workloads: writes, release, import, everyday).',
   },
   rounds: { kind: 'int', default: 3, min: 1, max: 100, help: 'Rounds per system; results are medians.' },
   clients: {
@@ -87,6 +87,11 @@ const flags = {
     min: 1000,
     max: 100_000_000,
     help: 'Total number of links (workloads: everyday, chunk, cold, clicks, size, search, import, split, event-reads).',
+  },
+  loaded: {
+    kind: 'string',
+    default: '',
+    help: 'Directory that keeps the loaded clusters, so that later runs copy them (workload: everyday).',
   },
   urls: {
     kind: 'string',
@@ -180,7 +185,7 @@ export function usage(): string {
     '  redirects  redirects of cached links, with and without click counting, compared with nginx',
     '  streams    durable appends, and delivery of messages to 100 consumers',
     '  release    redirects and creates in this checkout, compared with the latest release',
-    '  everyday   CPU use, memory and latency of three nodes at 228 creates and 3,508 redirects per second',
+    '  everyday   CPU use, memory and latency at 228 creates and 3,508 redirects per second, compared with the latest release; a small team',
     '  all        redirects and writes (the default)',
     '  profile    CPU profile of one node, by thread',
     '  seal       latency of creates during uploads to the object store, and the disk space reclaimed',

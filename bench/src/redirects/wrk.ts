@@ -57,6 +57,32 @@ export function writeWrkFiles(directory: string, codes: readonly string[]): Pick
   return files;
 }
 
+/** Picks each code at random, and builds its request on demand, because millions of requests would not fit in memory. */
+const samplingScript = `-- SPDX-License-Identifier: Apache-2.0
+local fields = { ${fieldSets.map((fields) => JSON.stringify(fields)).join(',\n')} }
+local codes, width, count
+
+function init(args)
+  codes = io.open(args[1]):read("*a")
+  width = codes:find("\\n")
+  count = #codes / width
+  math.randomseed(os.time())
+end
+
+function request()
+  local line = math.random(count) - 1
+  local code = codes:sub(line * width + 1, (line + 1) * width - 1)
+  return "GET /" .. code .. " HTTP/1.1\\r\\n" .. fields[line % #fields + 1] .. "\\r\\n\\r\\n"
+end
+`;
+
+/** Writes a script that requests random lines of the file `codes`. All lines must have the same length. */
+export function writeSamplingScript(directory: string, codes: string): Pick<WrkPlan, 'script' | 'codes'> {
+  const script = join(directory, 'sample.lua');
+  writeFileSync(script, samplingScript);
+  return { script, codes };
+}
+
 const run = promisify(execFile);
 const graceMs = 30_000;
 

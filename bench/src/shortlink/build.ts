@@ -13,8 +13,6 @@ import { root, shortlink } from '../../../e2e/harness/program.ts';
 export interface Build {
   readonly program: string;
   readonly name: string;
-  /** Whether the build is older than the option `events.keepDays`. */
-  readonly lacksAuditLog?: boolean;
 }
 
 const directory = join(root, '.data', 'bench-package');

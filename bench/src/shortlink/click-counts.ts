@@ -9,7 +9,7 @@ import { eventually } from '../../../e2e/harness/wait.ts';
 /** The default of `clicks.maxFlushMs`. */
 export const maxFlushMs = 20_000;
 /** Threads report their metrics once a second. */
-const metricsMs = 1200;
+export const metricsMs = 1200;
 const timeoutMs = 120_000;
 
 export interface ClickCounts {

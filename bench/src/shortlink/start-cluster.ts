@@ -25,12 +25,11 @@ export async function startCluster(
   processes: Processes,
   { directory, settings, build, ...plan }: ClusterPlan,
 ): Promise<TestCluster> {
-  const { program, name, lacksAuditLog = false } = build ?? defaultBuild();
+  const { program, name } = build ?? defaultBuild();
   processes.setups.add(describeSetup(name, settings, process.env));
   const cluster = await TestCluster.start({
     ...plan,
     program,
-    lacksAuditLog,
     data: directory,
     set: settings,
     isDetached: true,

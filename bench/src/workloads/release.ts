@@ -3,8 +3,6 @@
 // alternating rounds.
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
-import { releasedTree } from '../../../compat/tools/released-tree.ts';
-import { commitOf } from '../../../compat/tools/releases.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { measure } from '../load/measure.ts';
 import type { Target } from '../load/target.ts';
@@ -12,6 +10,7 @@ import type { Processes } from '../machine/processes.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
 import type { Comparison, Round } from '../report/comparison.ts';
 import { interleave } from '../report/rounds.ts';
+import { latestRelease, releaseBuild } from '../shortlink/build.ts';
 import { untilCounted } from '../shortlink/click-counts.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { httpCreateTarget } from '../shortlink/request-targets.ts';
@@ -21,7 +20,6 @@ import { createTarget } from '../shortlink/targets.ts';
 import { secondPorts } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
-const release = '0.3.0';
 const seed = 38;
 /**
  * With so few links, both versions commit their clicks every two seconds. The `clicks` workload measures traffic that
@@ -63,12 +61,7 @@ const workloads: readonly Workload[] = [
 ];
 
 export async function benchRelease(plan: BenchPlan, processes: Processes): Promise<Comparison[]> {
-  const tree = await releasedTree(commitOf(release));
-  if ('missing' in tree) throw new Error(tree.missing);
-  // This release has no bundled build. Its image runs the sources, and its npm package runs the same modules with the
-  // types stripped.
-  const program = join(tree.path, 'node', 'bin', 'shortlink');
-  const build = { program, name: `sources of release ${release}, as in its image`, lacksAuditLog: true };
+  const build = await releaseBuild();
   const location = (i: number) => ({
     directory: join(plan.directory, String(i)),
     basePort: plan.basePort + i * secondPorts,
@@ -98,7 +91,7 @@ export async function benchRelease(plan: BenchPlan, processes: Processes): Promi
     );
     const [ours, peer] = sides.map(({ target }, i) => ({
       ...target,
-      name: i === 0 ? 'this checkout' : `release ${release}`,
+      name: i === 0 ? 'this checkout' : `release ${latestRelease}`,
       rounds: rounds[i] ?? [],
     }));
     comparisons.push({ workload, clients, ours: defined(ours, 'a result'), peer, aim: targetRatio });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
@@ -11,7 +12,7 @@ import { findProgram } from '../machine/processes.ts';
 import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
-import { runWrk, writeWrkFiles } from '../redirects/wrk.ts';
+import { runWrk, writeSamplingScript } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
 import { unboundedParts } from '../shortlink/hot-tier.ts';
 import type { HotTier } from '../shortlink/hot-tier.ts';
@@ -45,7 +46,7 @@ interface SizeResult extends HotTier {
   readonly snapshotMs: number;
   readonly createsPerSecond: number;
   readonly createP99Ms: number;
-  /** Measured over links sampled evenly from the whole data set. */
+  /** Each request picks one of all links at random. */
   readonly redirectsPerSecond: number;
   readonly redirectP99Ms: number;
 }
@@ -88,7 +89,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
     await untilQuiet([node.pid()], mergesQuietMs);
     const settledPerSecond = (links / (performance.now() - startedMs - mergesQuietMs)) * 1000;
     const hotKeys = await gauge(node, 'shortlink_node_hot_keys');
-    const measured = await measureAt(plan, { cluster, node, sample });
+    const measured = await measureAt({ ...plan, links }, { cluster, node, sample });
     results.push({
       links,
       filledPerSecond,
@@ -111,20 +112,18 @@ async function realRows(packages: string, count: number): Promise<() => LinkRow>
   return () => ({ ...nextRow(), url: defined(urls[taken++ % urls.length], 'a URL') });
 }
 
-/**
- * Creates the links and returns an evenly spaced sample of them. The sample size does not depend on the number
- * of links, so the same fraction of the sample fits in the link cache in every run.
- */
-async function fill(
-  node: TestNode,
-  { links, codes, progress }: SizePlan,
-  nextRow: () => LinkRow,
-): Promise<SeededLink[]> {
+const codesFile = ({ directory, links }: SizePlan): string => join(directory, `codes-${links}.txt`);
+
+/** Creates the links, lists all their codes in a file, and returns an evenly spaced sample of the links. */
+async function fill(node: TestNode, plan: SizePlan, nextRow: () => LinkRow): Promise<SeededLink[]> {
+  const { links, codes, progress } = plan;
   const every = Math.max(1, Math.floor(links / codes));
   const sample: SeededLink[] = [];
   for (let total = 0; total < links;) {
     const rows = Array.from({ length: Math.min(partLinks, links - total) }, nextRow);
-    for (const link of await createLinks(node, rows)) if (total++ % every === 0) sample.push(link);
+    const created = await createLinks(node, rows);
+    appendFileSync(codesFile(plan), created.map(({ code }) => `${code}\n`).join(''));
+    for (const link of created) if (total++ % every === 0) sample.push(link);
     progress(`${total} links`);
   }
   return sample;
@@ -159,11 +158,7 @@ async function measureAt(plan: SizePlan, { cluster, node, sample }: Bench) {
   const load = { clients: creates, warmUpMs: plan.firstWarmUpMs, measureMs: plan.measureMs };
   const created = await measure(createTarget(cluster, seed + 1), load);
   await untilQuiet([node.pid()]);
-  const redirects = await redirectRate(
-    plan,
-    node,
-    sample.map(({ code }) => code),
-  );
+  const redirects = await redirectRate(plan, node);
   return {
     startMs,
     memoryBytes: residentBytesOf(node.pid()),
@@ -175,10 +170,10 @@ async function measureAt(plan: SizePlan, { cluster, node, sample }: Bench) {
   };
 }
 
-async function redirectRate(plan: SizePlan, node: TestNode, codes: readonly string[]) {
+async function redirectRate(plan: SizePlan, node: TestNode) {
   const command = findProgram('wrk');
   if (command === undefined) return undefined;
-  const files = writeWrkFiles(plan.directory, codes);
+  const files = writeSamplingScript(plan.directory, codesFile(plan));
   const load = { command, ...files, url: node.redirect, connections: plan.connections };
   await runWrk({ ...load, seconds: Math.max(1, plan.firstWarmUpMs / 1000) });
   return runWrk({ ...load, seconds: plan.measureMs / 1000 });
@@ -215,7 +210,7 @@ function render(results: readonly SizeResult[], unbounded: readonly string[]): s
   ];
   const rates = [`creates/s (${creates} clients)`, 'p99 ms', 'redirects/s', 'p99 ms'];
   return [
-    'one node, restarted after a kill -9; redirects cycle through a sample of all links, on one thread',
+    'one node, restarted after a kill -9; redirects pick any link at random, on one thread',
     renderTable([...columns, ...rates], rows),
     unbounded.length === 0 ? 'the hot tier is bounded' : `GROWING with the number of links: ${unbounded.join(', ')}`,
   ].join('\n\n');
