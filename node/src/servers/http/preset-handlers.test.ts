@@ -19,7 +19,7 @@ let api: ApiFixture;
 let admin: Api.Methods;
 
 beforeEach(async () => {
-  api = await startApi();
+  api = await startApi({ eventsKeepMs: 86_400_000 });
   admin = as(adminToken);
   await admin.setTeam({ name: 'ops', body: { members: ['ann', 'bob'] } });
   await admin.setTeam({ name: 'ops2', body: { members: ['eve'] } });
