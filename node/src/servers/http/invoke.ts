@@ -14,6 +14,7 @@ import { callerOf, hasScope, missingScope, notMember, requirePermissions } from 
 import type { Principal } from '../auth/principals.ts';
 import { ReadAge } from '../shared/read-age.ts';
 import { readJsonBody } from './body.ts';
+import type { JsonBody } from './body.ts';
 import { ageHeader, problemOfError } from './error-body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 import type { Context, DescribeChange } from './handler.ts';
@@ -54,11 +55,7 @@ export async function invoke(
   const isPublic = operation.access === 'public';
   if (!isPublic) await authentication.load();
   const admitted = admit(request);
-  // Administration must work under overload.
-  if (!isPublic && !operation.path.startsWith('/api/v1/admin/')) request.reserveMemory();
-  const body = operation.body && (await readJsonBody(message));
-  // An anonymous caller must not be able to hold memory by declaring a body that it never sends.
-  if (isPublic) request.reserveMemory();
+  const body = await readWithinMemory(request);
   // Authenticate again, because the token may have been revoked while the body was arriving.
   if (body !== undefined && !isPublic) await authentication.load();
   const { principal, limited } = body === undefined ? admitted : admit(request);
@@ -97,6 +94,17 @@ export async function invoke(
   } catch (error) {
     throw age.attachTo(error);
   }
+}
+
+/** @throws ServiceError overloaded, and the errors of `readJsonBody` */
+async function readWithinMemory({ operation, message, reserveMemory }: ApiRequest): Promise<JsonBody | undefined> {
+  const isPublic = operation.access === 'public';
+  // Administration must work under overload.
+  if (!isPublic && !operation.path.startsWith('/api/v1/admin/')) reserveMemory();
+  const body = operation.body && (await readJsonBody(message));
+  // An anonymous caller must not be able to hold memory by declaring a body that it never sends.
+  if (isPublic) reserveMemory();
+  return body;
 }
 
 /** Ends a long response once its caller's credentials have expired or were revoked. */
