@@ -20,6 +20,7 @@ jobs:
             sim,
             mutants,
             processes,
+            memory-limits,
             mixed-versions,
             package,
             source-build,
