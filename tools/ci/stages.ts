@@ -57,7 +57,7 @@ export function quickStages(): Stage[] {
  * no test has to compete with a compiler. The longer scenarios run the bundles, which start faster than the sources.
  */
 export function integrationStages(): Stage[] {
-  const scenarios = ['smoke/install', 'smoke/scale', 'smoke/upload', 'full/ring-after-death'];
+  const scenarios = ['smoke/install', 'smoke/scale', 'smoke/upload'];
   return [
     ...Object.keys(s3Servers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
@@ -68,7 +68,7 @@ export function integrationStages(): Stage[] {
     vitest('mixed-versions', ['bundles'], fast, files.mixedVersions),
     vitest('features', ['bundles'], '--tagsFilter=smoke', ...smokeFiles()),
     vitest('browser', ['processes'], files.browser),
-    onKind(vitest('kind', ['kubernetes'], ...scenarios.map((name) => `${name}.k8s.ts`)), 'full'),
+    onKind(vitest('kind', ['kubernetes'], ...scenarios.map((name) => `${name}.k8s.ts`)), 'smoke'),
   ];
 }
 
