@@ -92,7 +92,6 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await page.goto('console/#/links/demo-launch');
   await capture(page, 'link-analytics', 'Referrers');
   await openTab(page, 'Settings');
-  await page.getByText('UTM parameters').click();
   await field(page, 'Source').fill('newsletter');
   await field(page, 'Campaign').fill('launch');
   await saveForManual(page, 'link-desktop-dark', 1060);
