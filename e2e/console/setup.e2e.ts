@@ -20,6 +20,8 @@ test('the setup checklist follows the state of the cluster, and stays hidden onc
   const json = { windowMs: 0, intervalMs: 0, keepMs: 0, jobs: [], last: { name: 'daily' } };
   await page.route(/backups:status/, async (route) => route.fulfill({ json }));
   await expectText(page, '2 steps left');
+  // The checklist collapses once there are links.
+  await page.getByText('Set up for a team').click();
   await page.setViewportSize({ width: 360, height: 900 });
   await page.screenshot({ path: '.reports/console/setup-phone.png' });
 
