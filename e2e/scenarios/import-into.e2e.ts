@@ -22,7 +22,7 @@ const token = 'admin-test-token';
 const codes = Array.from({ length: 20_000 }, (_, i) => ((i * 83) % 36 ** 4).toString(36).padStart(4, '0'));
 const special = [
   `jira,${url}issues,ann,Issue tracker,,true`,
-  `go.example/sale,${url}sale,ann,,2040-01-01,`,
+  `go.example/sale,${url}sale,ann,,2040-01-01T00:00:00Z,`,
   `${codes[0]},${url}duplicate,ann,,,`,
 ];
 const offline = { nodes: [] };
