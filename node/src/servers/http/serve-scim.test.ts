@@ -160,6 +160,22 @@ describe('a deactivation', () => {
     await expect(signInAs('ann')).rejects.toThrow('deactivated');
   });
 
+  test('is not confirmed if a wrong externalId leaves the named person their access', async () => {
+    const { id } = await signInAs('ann');
+    const path = await provision('nickname', { userName: 'Ann@example.com' });
+    const failure = { status: 412, body: { detail: expect.stringContaining('still has access') } };
+    expect([await setActive(path, false), await scim('DELETE', path)]).toMatchObject([failure, failure]);
+    await api.request('PATCH', `/api/v1/users/${id}`, { ...admin, body: { disabled: true } });
+    expect((await scim('DELETE', path)).status).toBe(204);
+  });
+
+  test('is confirmed if its address now belongs to a person with an account of their own', async () => {
+    const { session } = await signInAs('ann');
+    await provision('ann', { userName: 'ann.lee' });
+    const path = await provision('leaver', { userName: 'ann@example.com' });
+    expect([(await setActive(path, false)).status, ...(await statuses(session))]).toEqual([200, 200]);
+  });
+
   test('stays with the leaver if their account is given to a new person', async () => {
     const path = await provision('leaver', { active: false });
     await patch(path, { op: 'replace', value: { externalId: 'hire', active: true } });

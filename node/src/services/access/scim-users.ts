@@ -100,6 +100,7 @@ export class ScimUsers {
       // Writing back a state that was only read could undo a concurrent deactivation.
       if (requested !== undefined || isMoved)
         await setDeactivated(this.#stores, attributes.externalId, !active, options);
+      if (requested === false) await this.#checkMapping(attributes, options);
       return { ...account, id, active };
     }
     throw new ServiceError('overloaded', `SCIM user ${id} is being changed concurrently; try again`);
@@ -108,7 +109,23 @@ export class ScimUsers {
   /** The person stays deactivated until the provider creates another account with the same `externalId`. */
   async delete({ id, attributes }: ScimUser, { timeoutMs, actor }: WriteOptions): Promise<void> {
     await setDeactivated(this.#stores, attributes.externalId, true, { timeoutMs, actor });
+    await this.#checkMapping(attributes, { timeoutMs, actor });
     await this.#store.delete(id, { timeoutMs, actor });
+  }
+
+  /** Rejects a deactivation that affected nobody, if the person whom it seems to name still has access. */
+  async #checkMapping({ userName, externalId }: ScimAttributes, options: WriteOptions): Promise<void> {
+    const { users } = this.#stores;
+    const namesakes = await users.externalIdsOf(userName, options);
+    if (namesakes.length === 0 || (await users.withExternalId(externalId, options)).length > 0) return;
+    // A person with an account of their own has merely been given the address.
+    const provisioned = new Set((await this.list(options)).map(({ attributes }) => attributes.externalId));
+    if (namesakes.every((one) => provisioned.has(one))) return;
+    throw new ServiceError(
+      'preconditionFailed',
+      `${userName} still has access, because no user has the externalId "${externalId}"; ` +
+        'map externalId to the claim in oidc.scimClaim, or disable the user',
+    );
   }
 
   async #read(id: string, { timeoutMs }: CallOptions): Promise<StoredRecord<Account>> {

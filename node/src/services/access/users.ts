@@ -89,6 +89,13 @@ export class Users {
     return users.filter((user) => externalIdOf(this.#policy, user) === externalId);
   }
 
+  /** Returns the SCIM `externalId` of each user who has this email address and is not disabled. */
+  async externalIdsOf(email: string, options: WriteOptions): Promise<readonly string[]> {
+    return (await allRecords(this.#store, options))
+      .filter(({ value }) => !value.disabled && value.email?.toLowerCase() === email.toLowerCase())
+      .flatMap(({ value }) => externalIdOf(this.#policy, value) ?? []);
+  }
+
   /** Records in the audit log that these users have been deactivated or reactivated. */
   recordDeactivation(users: readonly StoredUser[], isDeactivated: boolean, { actor }: WriteOptions): void {
     for (const user of users)
