@@ -7,9 +7,9 @@ import type { Machine } from '../machine/machine.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderMachine, renderTable } from '../report/text.ts';
 import { defaultBuild, latestRelease, releaseBuild } from '../shortlink/build.ts';
-import { runEverydayLoad } from '../shortlink/everyday-load.ts';
-import type { EverydayResult } from '../shortlink/everyday-load.ts';
 import { startMatureCluster } from '../shortlink/mature-cluster.ts';
+import { runEverydayLoad } from './everyday-load.ts';
+import type { EverydayResult } from './everyday-load.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface EverydayPlan extends BenchPlan {

@@ -11,9 +11,9 @@ import type { Session } from '../load/target.ts';
 import { zipfRanks } from '../load/zipf.ts';
 import { memoryOf } from '../machine/memory.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
-import { clickCounts, metricsMs } from './click-counts.ts';
-import { httpCreateTarget } from './request-targets.ts';
-import { gauge, uploadOnce } from './uploads.ts';
+import { clickCounts, metricsMs } from '../shortlink/click-counts.ts';
+import { httpCreateTarget } from '../shortlink/request-targets.ts';
+import { gauge, uploadOnce } from '../shortlink/uploads.ts';
 
 export interface EverydayLoad {
   readonly codes: readonly string[];
