@@ -22,6 +22,7 @@ import { benchIdleStreams } from './workloads/idle-streams.ts';
 import { benchIdle } from './workloads/idle.ts';
 import { benchImport } from './workloads/import.ts';
 import { benchLinkReads } from './workloads/link-reads.ts';
+import { benchLoad } from './workloads/load.ts';
 import { benchMessages } from './workloads/messages.ts';
 import type { BenchPlan } from './workloads/plan.ts';
 import { profileNode } from './workloads/profile.ts';
@@ -85,17 +86,14 @@ function isCompared(workload: Invocation['workload']): workload is Compared {
 interface Report {
   readonly text: string;
 }
+type Reported = Exclude<Invocation['workload'], Compared>;
+type Outcome = Promise<Report | undefined>;
 
 /**
  * Runs a workload that renders its own report. A workload that cannot run prints the reason, and the result is then
  * undefined.
  */
-async function reportOf(
-  workload: Exclude<Invocation['workload'], Compared>,
-  { flags }: Invocation,
-  plan: BenchPlan,
-  processes: Processes,
-): Promise<Report | undefined> {
+async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPlan, processes: Processes): Outcome {
   const sized = { ...plan, links: flags.links, packages: join(resolve(flags.data), 'packages') };
   switch (workload) {
     case 'profile':
@@ -114,6 +112,8 @@ async function reportOf(
       return benchFailover(plan, processes);
     case 'stopped-follower':
       return benchStoppedFollower(plan, processes);
+    case 'load':
+      return benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set });
     case 'size':
       return size({ ...sized, hasRealUrls: flags['real-urls'], sealBytes: flags['seal-bytes'] }, processes);
     case 'search':

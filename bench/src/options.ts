@@ -25,6 +25,7 @@ export const workloads = [
   'click-storage',
   'events',
   'event-reads',
+  'load',
   'size',
   'search',
   'series',
@@ -91,7 +92,7 @@ const flags = {
   loaded: {
     kind: 'string',
     default: '',
-    help: 'Directory that keeps the loaded clusters, so that later runs copy them (workload: everyday).',
+    help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, everyday).',
   },
   urls: {
     kind: 'string',
@@ -200,6 +201,7 @@ export function usage(): string {
     '  event-reads  time to read pages of a large audit log',
     '  click-cpu  CPU time of capturing a click and of reading statistics, in one process',
     '  click-storage  CPU time, rows and bytes of committing and folding a day of clicks, in one process',
+    '  load       time, CPU and memory of loading --links links with real URLs into an object store, which --loaded keeps',
     '  size       startup, memory, snapshot, creates and redirects of one node with --links links, and with 10% of that number',
     '  search     build time, memory and query latency of a search index of --links links; creates with and without the index',
     '  import     rows per second and client memory of the shortlink import and export commands',

@@ -33,8 +33,17 @@ export function parseRollup(text: string): ProcessMemory {
 
 /** Returns the RSS of a process in bytes, or 0 if /proc has no data for it. Cheap enough for frequent polling. */
 export function residentBytesOf(pid: number): number {
+  return statusBytes(pid, /^VmRSS:\s*(\d+) kB$/m);
+}
+
+/** Returns the highest RSS of a process so far, or 0 if /proc has no data for it. */
+export function peakResidentBytesOf(pid: number): number {
+  return statusBytes(pid, /^VmHWM:\s*(\d+) kB$/m);
+}
+
+function statusBytes(pid: number, line: RegExp): number {
   try {
-    return Number(/^VmRSS:\s*(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) * 1024;
+    return Number(line.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) * 1024;
   } catch {
     return 0;
   }

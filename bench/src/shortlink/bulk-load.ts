@@ -5,6 +5,8 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { assert } from '@shortlink/common/assert.ts';
+import { cpuSeconds } from '../load/cpu-time.ts';
+import { peakResidentBytesOf } from '../machine/memory.ts';
 import { defaultBuild } from './build.ts';
 
 interface LoadPlan {
@@ -17,11 +19,14 @@ interface LoadPlan {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-interface Loaded {
+export interface Loaded {
   readonly created: number;
   readonly shards: number;
   readonly chunkBytes: number;
   readonly seconds: number;
+  readonly cpuSeconds: number;
+  /** The highest resident memory of the command. */
+  readonly peakBytes: number;
   /** The command's standard error, which is also passed on to show the progress. */
   readonly log: string;
 }
@@ -29,6 +34,7 @@ interface Loaded {
 /** With these flags, the command reads its input once instead of copying it to a temporary file. */
 const streamingFlags = ['--format', 'csv', '--encoding', 'utf-8', '--date-order', 'dmy'];
 const writeLength = 65_536;
+const sampleMs = 100;
 
 export async function bulkLoad({ into, csv, settings, env }: LoadPlan): Promise<Loaded> {
   const flags = [...streamingFlags, '--output', 'json', ...settings.flatMap((one) => ['--set', one])];
@@ -36,16 +42,22 @@ export async function bulkLoad({ into, csv, settings, env }: LoadPlan): Promise<
   const startMs = performance.now();
   const child = spawn(program, ['import', '-', '--into', into, ...flags], { env });
   child.stderr.pipe(process.stderr, { end: false });
+  const usage = { cpuSeconds: 0, peakBytes: 0 };
+  const sampler = setInterval(() => {
+    usage.cpuSeconds = cpuSeconds([child.pid ?? 0]) ?? usage.cpuSeconds;
+    usage.peakBytes = Math.max(usage.peakBytes, peakResidentBytesOf(child.pid ?? 0));
+  }, sampleMs);
   const [out, log] = await Promise.all([
     text(child.stdout),
     text(child.stderr),
     once(child, 'close'),
     // If the command fails, its message is more useful than the broken pipe.
     pipeline(joined(csv), child.stdin).catch((error: unknown) => assert(isBrokenPipe(error), String(error))),
-  ]);
+  ]).finally(() => clearInterval(sampler));
   assert(child.exitCode === 0, `the import failed: ${out.slice(-500)}${log.slice(-500)}`);
   return {
-    ...(JSON.parse(out) as Omit<Loaded, 'seconds' | 'log'>),
+    ...(JSON.parse(out) as Pick<Loaded, 'created' | 'shards' | 'chunkBytes'>),
+    ...usage,
     seconds: (performance.now() - startMs) / 1000,
     log,
   };
