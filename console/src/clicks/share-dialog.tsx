@@ -26,7 +26,7 @@ const lifetimes = [
 
 const obstacles: Readonly<Partial<Record<Api.SharedReport['status'], string>>> = {
   linkUnavailable: 'The link was deleted, blocked or transferred.',
-  issuerUnauthorized: 'Whoever shared it no longer has access.',
+  issuerUnauthorized: 'The user who shared it no longer has access.',
 };
 
 /** Returns the only owner whose links the user can share, if they are restricted. */

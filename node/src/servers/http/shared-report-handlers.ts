@@ -36,7 +36,7 @@ export function sharedReportHandlers(services: Services): Handlers<typeof shared
   };
   return {
     createSharedReport: async ({ body: { expiresAt, ...selection } }, context) => {
-      // Whoever could open the report could also administer the cluster.
+      // A caller who could open the report could also administer the cluster.
       if (!authenticator.isConfigured) throw authenticationDisabled('shared reports');
       const { id: issuerId, signedId } = defined(context.principal, 'the caller');
       // A report would outlive the short-lived token that created it.

@@ -26,19 +26,22 @@ test.each([
   ['a visit limit', { maxVisits: 100 }, undefined],
   ['a confirmation', { confirmVisit: true }, ''],
   ['a password', { password: 'open' }, 'password=open'],
-])('with %s, each visit is drawn anew, is not cacheable, and counts for its destination', async (_, link, form) => {
-  const { create, get, post, ruleUrls } = await startRedirects();
-  await create('a', { ...link, rules: halves });
-  const reached = [];
-  for (let i = 0; i < 60; i++) {
-    const response = await (form === undefined ? get('/a', ...browser) : post('/a', form, ...browser));
-    expect(response).toMatch(/^HTTP\/1.1 30[23] .*Cache-Control: private, no-store/s);
-    expect(response).not.toMatch(/set-cookie/i);
-    reached.push(outcomeOf(response).slice(4));
-  }
-  expect(new Set(reached)).toEqual(new Set([a, b]));
-  expect(ruleUrls.map((url) => url ?? a)).toEqual(reached);
-});
+])(
+  'with %s, each visit is routed independently, is not cacheable, and counts for its destination',
+  async (_, link, form) => {
+    const { create, get, post, ruleUrls } = await startRedirects();
+    await create('a', { ...link, rules: halves });
+    const reached = [];
+    for (let i = 0; i < 60; i++) {
+      const response = await (form === undefined ? get('/a', ...browser) : post('/a', form, ...browser));
+      expect(response).toMatch(/^HTTP\/1.1 30[23] .*Cache-Control: private, no-store/s);
+      expect(response).not.toMatch(/set-cookie/i);
+      reached.push(outcomeOf(response).slice(4));
+    }
+    expect(new Set(reached)).toEqual(new Set([a, b]));
+    expect(ruleUrls.map((url) => url ?? a)).toEqual(reached);
+  },
+);
 
 test('a repeated form reaches the destination for which its only click was counted', async () => {
   const { create, get, post, ruleUrls } = await startRedirects();
