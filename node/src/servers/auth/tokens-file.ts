@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses the files that hold static tokens. Errors never quote their contents.
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { limits } from '@shortlink/common/limits.ts';
 import type { TokenEntry } from './credentials.ts';
 import { grantWarning, ownerProblem, parseGrants } from './grants.ts';
@@ -32,19 +32,19 @@ export function parseTokens(text: string, onWarning?: (message: string) => void)
 function parseLine(line: string, onWarning: (message: string) => void): TokenEntry | undefined {
   // `live` is an alias of `limited`.
   const [, scope, hex = '', rest = ''] = /^(api|admin|limited|live)\s+([0-9a-fA-F]{64})\s+(\S.*)$/.exec(line) ?? [];
-  const hash = Buffer.from(hex, 'hex');
-  if (scope === 'api' || scope === 'admin') return { scope, hash, ...identityOf(rest) };
+  const digest = Buffer.from(hex, 'hex');
+  if (scope === 'api' || scope === 'admin') return { scope, hash: digest, ...identityOf(rest) };
   const [, name, text = ''] = /^([^|]*[^|\s])\s*\|(.*)$/.exec(rest) ?? [];
   const grants = parseGrants(text);
   if (name === undefined || grants === undefined) return undefined;
   for (const warning of text.split(',').map(grantWarning)) if (warning !== undefined) onWarning(warning);
-  return { scope: 'limited', hash, ...identityOf(name), grants };
+  return { scope: 'limited', hash: digest, ...identityOf(name), grants };
 }
 
 export function identityOf(name: string): Pick<TokenEntry, 'name' | 'id'> {
-  const hash = createHash('sha256').update(name).digest().subarray(0, idBytes);
+  const id = hash('sha256', name, 'buffer').toString('base64url', 0, idBytes);
   const { read } = new TextEncoder().encodeInto(name, new Uint8Array(limits.tokenNameMaxBytes));
-  return { name: name.slice(0, read), id: `line:${hash.toString('base64url')}` };
+  return { name: name.slice(0, read), id: `line:${id}` };
 }
 
 /** Parses a file that holds one admin token in plain text, such as a mounted Secret. @throws Error */
@@ -52,5 +52,5 @@ export function parseAdminToken(text: string): TokenEntry {
   const token = text.trim();
   if (!/^[\x21-\x7e]{1,512}$/.test(token))
     throw new Error('the admin token file must contain one token of 1 to 512 visible ASCII characters');
-  return { scope: 'admin', hash: createHash('sha256').update(token).digest(), name: 'admin token', id: 'admin-token' };
+  return { scope: 'admin', hash: hash('sha256', token, 'buffer'), name: 'admin token', id: 'admin-token' };
 }
