@@ -112,7 +112,8 @@ LABEL org.opencontainers.image.title="shortlink node" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}" \
       dev.shortlink.build="${BUILD}"
-ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache SHORTLINK_API=http://127.0.0.1:8081 MALLOC_ARENA_MAX=2
+ENV NODE_COMPILE_CACHE=/opt/shortlink/.compile-cache SHORTLINK_API=http://127.0.0.1:8081 MALLOC_ARENA_MAX=2 \
+  MALLOC_MMAP_THRESHOLD_=262144 MALLOC_TRIM_THRESHOLD_=2097152
 COPY LICENSE ./
 COPY --from=rocksdb /out ./
 COPY --from=node-bundles /out ./

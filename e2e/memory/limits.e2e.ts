@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs nodes in real cgroups, under a load that uses every thread. At the documented minimum, they then get more large
-// requests than fit in memory, which a node with 256 MiB does not survive. MEMORY_SECONDS sets the first phase's duration.
+// Runs nodes in real cgroups, under a load that uses every thread. They then get more large requests than fit in
+// memory. MEMORY_SECONDS sets the first phase's duration.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
@@ -109,12 +109,12 @@ async function seed(node: TestNode, links: number): Promise<string[]> {
 }
 
 test.for([
-  { nodes: 3, limitMib: 512, links: 20_000, pauseMs: 10, overloads: true },
-  { nodes: 1, limitMib: 256, links: 10_000, pauseMs: 500, overloads: false },
+  { nodes: 3, limitMib: 512, links: 20_000, pauseMs: 10 },
+  { nodes: 1, limitMib: 256, links: 10_000, pauseMs: 500 },
 ])(
-  '$nodes nodes with $limitMib MiB each are not killed by a mixed load (overload: $overloads)',
+  '$nodes nodes with $limitMib MiB each are not killed by a mixed load or by overload',
   { timeout: 2 * (mixedMs + overloadMs) + 300_000 },
-  async ({ nodes: count, limitMib, links, pauseMs, overloads }, { skip }) => {
+  async ({ nodes: count, limitMib, links, pauseMs }, { skip }) => {
     const problem = await cgroupProblem();
     if (problem !== undefined) skip(problem);
     await using stack = new AsyncDisposableStack();
@@ -146,7 +146,6 @@ test.for([
     expect(results).toEqual(expect.arrayContaining(Object.keys(mixed).map((name) => `${name} ok`)));
     // A search returns 503 while its index is being built.
     expect(results.filter((result) => !/ (?:ok|503)$/.test(result))).toEqual([]);
-    if (!overloads) return;
 
     const clients = new Map(nodes.map((node) => [node, new Client(node.grpc, ChannelCredentials.createInsecure())]));
     for (const client of clients.values()) stack.defer(() => client.close());
@@ -154,18 +153,15 @@ test.for([
     expect(overloaded).toEqual(expect.arrayContaining(['large batch 503', 'large write 503', 'redirect ok']));
     expect(overloaded.filter((result) => result.endsWith(' 500'))).toEqual([]);
 
-    const succeeds = (request: () => Promise<number>) => async () => (await request()) < 300;
-    const [node, message] = [cluster.node(0), largeValue.repeat(32)];
-    await eventually(
-      'the largest batch',
-      succeeds(async () => api(node, 'POST', 'links:batch', largeBatch)),
-      60_000,
-    );
-    await eventually(
-      'a large message',
-      succeeds(async () => stream(node, 'POST', 'large', message)),
-      60_000,
-    );
+    const node = cluster.node(0);
+    const recovers = async (what: string, request: () => Promise<number>): Promise<void> =>
+      eventually(what, async () => (await request()) < 300, 60_000);
+    await recovers('a large write', async () => api(node, 'PUT', 'keys/large', largeKey));
+    await recovers('a large message', async () => stream(node, 'POST', 'large', largeValue.repeat(32)));
+    // The largest batch needs 40 MiB, which the smaller node does not always have.
+    const batch = async (): Promise<number> => api(node, 'POST', 'links:batch', largeBatch);
+    if (limitMib >= 512) await recovers('the largest batch', batch);
+    else for (let attempt = 0; attempt < 5; attempt++) expect(await batch()).toBeOneOf([200, 503]);
     expect(groups.map((group) => group.oomKills)).toEqual(nodes.map(() => 0));
   },
 );

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskCacheFiles } from '../adapters/chunk-files/disk-cache-files.ts';
 import { GrpcFixture } from '../adapters/peers/testing/grpc-fixture.ts';
@@ -149,7 +148,7 @@ const components: Readonly<Record<string, Component>> = {
   'the memory budget': {
     takes: ['node.memoryBytes'],
     use: async (config) => {
-      const release = newRequestMemory(config)?.reserve('write', limits.httpBodyMaxBytes);
+      const release = newRequestMemory(config)?.reserve('write', 1000);
       expect(release).toBeDefined();
       const { youngMib } = heapSizesOf('engine', memorySizes(config));
       const worker = new Worker('', { eval: true, resourceLimits: { maxYoungGenerationSizeMb: youngMib } });

@@ -39,13 +39,29 @@ test('large requests leave memory for small ones, and a release makes room', () 
   expect(fill(memory, 'write')).toHaveLength(1024);
 });
 
-test('a request that exceeds the whole limit is admitted, one at a time', () => {
-  const memory = knowing({ write: 0 }, () => 0);
-  const [release, ...others] = fill(memory, 'write', 64 * mib);
+test('a request that exceeds the whole limit is admitted alone, unless the process has no memory for it', () => {
+  const memory = knowing({ write: 0 }, () => 32 * mib);
+  const [release, ...others] = fill(memory, 'write', 3 * mib);
   expect(others).toEqual([]);
-  expect(fill(memory, 'write')).toHaveLength(128);
+  expect(fill(memory, 'write')).toHaveLength(1024);
   release?.(0);
-  expect(fill(memory, 'write', 64 * mib)).toHaveLength(1);
+  expect(fill(memory, 'write', 4 * mib)).toHaveLength(0);
+  expect(fill(memory, 'write', 3 * mib)).toHaveLength(1);
+});
+
+test('without spare memory, only some small requests are admitted', () => {
+  const memory = knowing({ write: 0 }, () => 0);
+  expect(fill(memory, 'write', mib)).toHaveLength(0);
+  expect(fill(memory, 'write')).toHaveLength(128);
+});
+
+test('one large response does not block its kind of request for good', () => {
+  expect(
+    fill(
+      knowing({ read: 16 * mib }, () => mib),
+      'read',
+    ),
+  ).toHaveLength(1);
 });
 
 test('a kind of request reserves what recent ones needed', () => {
@@ -58,7 +74,7 @@ test('a kind of request reserves what recent ones needed', () => {
 });
 
 test('an unknown kind is tried once under overload, and otherwise assumed to be large', () => {
-  expect(fill(knowing({}), 'read').length).toBeLessThan(64);
+  expect(fill(knowing({}), 'read').length).toBeLessThan(8);
   const memory = knowing({ write: 0 });
   fill(memory, 'write', 40_000);
   expect(fill(memory, 'status')).toHaveLength(1);

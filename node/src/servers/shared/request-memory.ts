@@ -14,9 +14,10 @@ export const copiesOfRequest = 10;
 export const copiesOfResponse = 4;
 /** Larger bodies and responses are streamed. */
 const bufferedMaxBytes = limits.httpBodyMaxBytes;
-/** Until the first request of some kind has completed, further ones without a declared body reserve this fraction of the limit. */
-const firstGuessShare = 1 / 16;
-const firstGuessMaxBytes = 2 * 1024 * 1024;
+/** A streamed body needs as much memory as a buffered one of this size. */
+const streamedBytes = 1024 * 1024;
+/** Until the first request of some kind has completed, further ones without a body may return the largest value. */
+const firstGuessBytes = copiesOfResponse * limits.kvValueMaxBytes;
 /** An estimate rises at once, and falls by this factor with each smaller request. */
 const decay = 7 / 8;
 /** Requests above this size are large. They leave a quarter of the limit to the small ones. */
@@ -43,21 +44,21 @@ export class RequestMemory {
   }
 
   /**
-   * Reserves memory for a request. One large request at a time is admitted whatever its size, so that a valid request
-   * eventually succeeds.
+   * Reserves memory for a request. One large request at a time may exceed the limit, as long as the process has
+   * memory for it.
    * @param kind names the operation, from a fixed set
    * @throws ServiceError overloaded
    */
   reserve(kind: string, bodyBytes = 0): Release {
-    const guessBytes =
-      bodyBytes === 0 && this.#startedKinds.has(kind)
-        ? Math.min(firstGuessMaxBytes, this.#maxBytes * firstGuessShare)
-        : 0;
+    const guessBytes = bodyBytes === 0 && this.#startedKinds.has(kind) ? firstGuessBytes : 0;
     const bytes = overheadBytes + copiesOfRequest * bodyBytes + (this.#estimates.get(kind) ?? guessBytes);
     const isLarge = bytes > smallMaxBytes;
-    const maxBytes = Math.min(this.#maxBytes, Math.max(this.#maxBytes * guaranteedShare, this.#spareBytes()));
+    const spareBytes = this.#spareBytes();
+    const maxBytes = Math.min(this.#maxBytes, Math.max(this.#maxBytes * guaranteedShare, spareBytes));
     const fits = this.#heldBytes + bytes <= maxBytes * (isLarge ? largeShare : 1);
-    if (!fits && (!isLarge || this.#largeRequests > 0)) throw overloaded();
+    // The estimate is left out, because it falls only when a request of its kind is admitted.
+    const fitsAlone = isLarge && this.#largeRequests === 0 && copiesOfRequest * bodyBytes <= spareBytes;
+    if (!fits && !fitsAlone) throw overloaded();
     // The one request that does not fit must not displace the small ones.
     const heldBytes = fits ? bytes : 0;
     this.#startedKinds.add(kind);
@@ -75,7 +76,7 @@ export class RequestMemory {
     // A response that is already closed would never release the reservation.
     if (response.closed || socket.destroyed) return;
     const declared = headers['transfer-encoding'] === undefined ? Number(headers['content-length'] ?? 0) : undefined;
-    const release = this.reserve(kind, Math.min(declared ?? 0, bufferedMaxBytes));
+    const release = this.reserve(kind, (declared ?? 0) > bufferedMaxBytes ? streamedBytes : declared);
     const { bytesRead, bytesWritten } = socket;
     let isReleased = false;
     const onClose = (): void => {
@@ -98,5 +99,5 @@ export class RequestMemory {
 }
 
 function overloaded(): ServiceError {
-  return new ServiceError('overloaded', 'this node is short of memory for further requests; retry with backoff');
+  return new ServiceError('overloaded', 'this node is short of memory; retry with backoff, or send a smaller request');
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { watchMemory } from './memory-watch.ts';
+import type { MemoryProbe } from './memory-watch.ts';
 
 const mib = 2 ** 20;
 
@@ -32,6 +33,16 @@ test('live objects cause one collection, not a series', () => {
   const collectionsAfter = watch(512);
   expect(collectionsAfter({ liveMib: 200, processMib: 500 })).toBe(1);
   expect(collectionsAfter({ garbageMib: 1 })).toBe(1);
+});
+
+test.each([
+  [380, 'regular'],
+  [450, 'last-resort'],
+])('at %i of 512 MiB, the collection is %s', (processMib, flavor) => {
+  const [collect, sizes] = [vi.fn<MemoryProbe['collect']>(), [20 * mib]];
+  watchMemory(512 * mib, { processBytes: () => processMib * mib, threadBytes: () => sizes.pop() ?? 70 * mib, collect });
+  vi.advanceTimersByTime(1000);
+  expect(collect.mock.calls).toEqual([[flavor]]);
 });
 
 test('without a limit, no timer runs', () => {

@@ -11,6 +11,8 @@ import { collectGarbage } from './idle-heap.ts';
 
 /** Above this fraction of the limit, threads collect their garbage. */
 const collectShare = 0.7;
+/** Above this fraction, they also compact their heaps and release unused pages, which discards optimized code. */
+const shrinkShare = 0.8;
 /** The rest of the limit is left for socket buffers, the program's code and requests that were already admitted. */
 const usableShare = 0.875;
 /** A thread collects only after it has grown by this fraction of the limit, which bounds the CPU time. */
@@ -21,7 +23,7 @@ export interface MemoryProbe {
   readonly processBytes: () => number;
   /** The calling thread's heap and buffers, including garbage. */
   readonly threadBytes: () => number;
-  readonly collect: () => void;
+  readonly collect: typeof collectGarbage;
 }
 
 const systemProbe: MemoryProbe = {
@@ -30,7 +32,7 @@ const systemProbe: MemoryProbe = {
     const { total_physical_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
     return heapBytes + bufferBytes;
   },
-  collect: () => collectGarbage('regular'),
+  collect: collectGarbage,
 };
 
 /** Collects the calling thread's garbage whenever the process nears `limitBytes`. With 0, it does nothing. */
@@ -41,8 +43,9 @@ export function watchMemory(limitBytes: number, probe: MemoryProbe = systemProbe
   const poll = (): void => {
     let bytes = probe.threadBytes();
     const isGrowing = Math.abs(bytes - lastBytes) > limitBytes / 1024;
-    if (bytes - lowestBytes >= limitBytes * growthShare && probe.processBytes() > limitBytes * collectShare) {
-      probe.collect();
+    const usedShare = bytes - lowestBytes >= limitBytes * growthShare ? probe.processBytes() / limitBytes : 0;
+    if (usedShare > collectShare) {
+      probe.collect(usedShare > shrinkShare ? 'last-resort' : 'regular');
       bytes = lowestBytes = probe.threadBytes();
     }
     lowestBytes = Math.min(lowestBytes, bytes);
