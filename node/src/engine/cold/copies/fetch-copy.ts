@@ -7,14 +7,15 @@ import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { ChunkDiskFullError } from '../../../ports/chunk-files.ts';
 import type { ChunkFileWriter } from '../../../ports/chunk-files.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { isUndamaged } from '../object-store/verify-object.ts';
+import { checkObjectBytes, passes } from '../object-store/verify-object.ts';
 import { remoteSource } from './nearest-source.ts';
 
 const pieceBytes = 1024 * 1024;
 
 /**
- * Downloads a chunk from another holder, or else from the object store. The copy is used and reported only after all of
- * its rows have been verified.
+ * Downloads a chunk from another holder, or else from the object store. The copy is used and reported only after its
+ * checksums, which cover every byte, have been verified. Its rows were verified when the chunk was created, and decoding
+ * them again would make a repair many times slower.
  *
  * The download is skipped if the chunk does not fit, and abandoned if the disk fills up. If a generation needs this
  * copy in order to retire, the download may use the reserved disk space, because retiring the generation frees space.
@@ -72,5 +73,5 @@ async function isIntact(context: ChunkContext, object: ChunkObject, file: ChunkF
       return bytes;
     },
   };
-  return isUndamaged(context, object, source);
+  return passes(checkObjectBytes(context, object, source));
 }

@@ -9,7 +9,7 @@ import type { RepairOutcome } from '../../../ports/chunk-maintenance.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { readLifecycleNow } from '../base/read-lifecycle-now.ts';
 import { copySource } from '../copies/nearest-source.ts';
-import { isUndamaged } from '../object-store/verify-object.ts';
+import { passes, verifyObject } from '../object-store/verify-object.ts';
 
 const proposeTimeoutMs = 10_000;
 /** How long to wait for other merges and for the repair itself. Both are limited by `chunks.bytesPerSecond`. */
@@ -83,7 +83,7 @@ async function rewriteChunk(context: ChunkContext, shard: ShardId, chunk: ChunkR
 /** Returns whether any node has an undamaged copy. */
 async function hasCopy(context: ChunkContext, chunk: ChunkRecord): Promise<boolean> {
   for (const node of [context.self, ...chunk.holders.filter((holder) => holder !== context.self)]) {
-    if (await isUndamaged(context, chunk.object, copySource(context, chunk.object, node))) return true;
+    if (await passes(verifyObject(context, chunk.object, copySource(context, chunk.object, node)))) return true;
   }
   return false;
 }

@@ -48,10 +48,10 @@ async function openObject(context: ChunkReading, object: ChunkObject, source: Ch
   return new ChunkReader({ tail, source: paced, codec });
 }
 
-/** Like `verifyObject`, but returns false instead of throwing ChunkCorruptError. */
-export async function isUndamaged(context: ChunkReading, object: ChunkObject, source: ChunkSource): Promise<boolean> {
+/** Returns false if a verification throws ChunkCorruptError. */
+export async function passes(verification: Promise<void>): Promise<boolean> {
   try {
-    await verifyObject(context, object, source);
+    await verification;
     return true;
   } catch (error) {
     if (error instanceof ChunkCorruptError) return false;
