@@ -123,6 +123,9 @@ export const presetLevel = 6;
 /** From this level on, a read can tell whether the tombstone of a link is blocked. */
 export const blockReadLevel = 6;
 
+/** From this level on, every node accepts the cursors of an export that reads a creator's index instead of searching. */
+export const creatorExportLevel = 6;
+
 /** From this level on, shards store SCIM users and deactivations, and a user may have an object ID. */
 export const scimLevel = 6;
 

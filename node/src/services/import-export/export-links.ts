@@ -5,8 +5,9 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { recordLevel } from '@shortlink/common/levels.ts';
+import { creatorExportLevel, recordLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ReadResultOf, RemovedCode } from '../../core/statemachine/reads/reads.ts';
 import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
@@ -78,31 +79,59 @@ async function ownerPage(
   after: string,
   left: () => ReadOptions,
 ): Promise<ExportPage> {
-  const cursor = after.replace(/^(?:links|trash)\./, '') || undefined;
+  if (!after.startsWith('trash.')) {
+    const { entries, next = 'trash.' } = await ownLinksPage(context, creatorId, after, left);
+    return { entries, next };
+  }
+  const cursor = after.slice('trash.'.length) || undefined;
   const read = async (limit: number): Promise<ExportPage> => {
-    if (after.startsWith('trash.')) {
-      const page = await listTrash(context, { creatorId, limit, cursor, includeRetained: true }, left());
-      return {
-        entries: page.removals.map(({ link }) => ({ code: link.code })),
-        next: page.cursor && `trash.${page.cursor}`,
-      };
-    }
-    const page = await listAcrossShards(context, { creatorId, limit, cursor }, left());
-    const entries = page.links.map((link) => ({ code: link.code, link }));
-    return { entries, next: page.cursor === undefined ? 'trash.' : `links.${page.cursor}` };
+    const page = await listTrash(context, { creatorId, limit, cursor, includeRetained: true }, left());
+    return {
+      entries: page.removals.map(({ link }) => ({ code: link.code })),
+      next: page.cursor && `trash.${page.cursor}`,
+    };
   };
-  const { entries, next } = await fittingPage(context.shards, read, left);
+  return ownedBy(creatorId, await fittingPage(context.shards, read, left));
+}
+
+async function ownLinksPage(
+  dependencies: ServiceDependencies,
+  creatorId: string,
+  after: string,
+  left: () => ReadOptions,
+): Promise<ExportPage> {
+  const cursor = after.replace(/^links\./, '') || undefined;
+  const read = async (limit: number): Promise<ExportPage> => {
+    const page = await listAcrossShards(dependencies, { creatorId, limit, cursor }, left());
+    const entries = page.links.map((link) => ({ code: link.code, link }));
+    return { entries, next: page.cursor && `links.${page.cursor}` };
+  };
+  return ownedBy(creatorId, await fittingPage(dependencies.shards, read, left));
+}
+
+/** A link may have been transferred before its history was read. */
+function ownedBy(creatorId: string, { entries, next }: ExportPage): ExportPage {
   return { entries: entries.filter(({ link }) => link?.creatorId === creatorId), next };
 }
 
-/** Exports one page of the results of a search. It fails if the index could omit links. */
+/**
+ * Exports one page of the results of a search. It fails if the search index could omit links. The links of a creator
+ * come from the shards' own index, which has no size limit.
+ */
 export async function exportMatches(
-  { shards, clock }: ServiceDependencies,
+  dependencies: ServiceDependencies,
   search: SearchService,
   query: Omit<SearchQuery, 'limit'>,
   { timeoutMs, ifCreator }: CallOptions & OwnerRestriction,
 ): Promise<ExportPage> {
+  const { shards, clock } = dependencies;
   const left = timeLeft(clock, { timeoutMs, consistency: 'linearizable' } as const);
+  const { creatorId, cursor = 'links.', ...others } = query;
+  const isListable = cursor.startsWith('links.') && Object.values(others).every((value) => value === undefined);
+  if (creatorId !== undefined && isListable && levelOf(shards.map()) >= creatorExportLevel) {
+    if ((ifCreator ?? creatorId) !== creatorId) return { entries: [], next: undefined };
+    return ownLinksPage(dependencies, creatorId, cursor, left);
+  }
   const read = async (limit: number): Promise<ExportPage> => {
     const { links, nextCursor, complete } = await search.links({ ...query, limit }, { ...left(), ifCreator });
     if (!complete)

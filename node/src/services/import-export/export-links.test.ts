@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+import { creatorExportLevel } from '@shortlink/common/levels.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { expect, test } from 'vitest';
+import type { SearchService } from '../search/search.ts';
+import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
+import { newImportExportService } from './import-export.ts';
+
+const options = { timeoutMs: 1000 };
+const policy = {
+  destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() },
+  codeLength: 8,
+  historyMs: 0,
+};
+const fullIndex = {
+  links: async () => ({ links: [], nextCursor: undefined, complete: false }),
+} as unknown as SearchService;
+
+test('the export of one creator is complete even if the search index is not', async () => {
+  const shards = new FakeShards();
+  const service = newImportExportService(fakeDependencies(shards), policy);
+  const codes = Array.from({ length: limits.listMaxLinks + 1 }, (_, i) => `ann-${i}`);
+  const links = [...codes, 'bob-0'].map((code) => ({ code, creatorId: code.slice(0, 3), url: 'https://example.com/' }));
+  while (links.length > 0) await service.import(links.splice(0, 500), { ...options, onConflict: 'skip' });
+  const page = async (query: object) => service.exportMatches(fullIndex, { creatorId: 'ann', ...query }, options);
+
+  const first = await page({});
+  const second = await page({ cursor: first.next });
+  expect([...first.entries, ...second.entries].map(({ code }) => code)).toEqual(codes);
+  expect(second.next).toBeUndefined();
+  await expect(page({ tags: ['a'] })).rejects.toThrow('the search index is incomplete');
+  shards.level = creatorExportLevel - 1;
+  await expect(page({})).rejects.toThrow('the search index is incomplete');
+});
