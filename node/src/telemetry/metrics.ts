@@ -200,6 +200,11 @@ export const nodeMetrics = {
     type: 'counter',
     help: 'Reads of a local chunk copy that blocked a redirect thread for over 5 ms. The thread then reads asynchronously for up to 30 seconds.',
   },
+  shortlink_node_chunk_tail_bytes: {
+    type: 'gauge',
+    merge: 'max',
+    help: 'Memory of the cached chunk filters and indexes. Lookups become slow once it reaches chunks.tailCacheBytes.',
+  },
   shortlink_node_chunk_cache_bytes: {
     type: 'gauge',
     merge: 'max',

@@ -101,6 +101,7 @@ root.run(async () => {
     onFatal: root.fatal,
   });
   root.reportMetrics(reportIntervalMs, () => {
+    root.metrics.set('shortlink_node_chunk_tail_bytes', library.tailBytes);
     garbage.poll();
     void diskCache.releaseIfDiskLow().catch(root.fatal);
   });

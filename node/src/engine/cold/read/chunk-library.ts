@@ -71,6 +71,11 @@ export class ChunkLibrary {
     });
   }
 
+  /** The memory of the cached filters and indexes. */
+  get tailBytes(): number {
+    return this.#tails.bytes;
+  }
+
   /**
    * Calls `use` with a reader for the chunk. If the data turns out to be damaged, calls `use` again with another
    * source.

@@ -44,6 +44,10 @@ export class TailCache {
     };
   }
 
+  get bytes(): number {
+    return this.#tails.bytes;
+  }
+
   async get(name: string, load: () => Promise<ChunkTail>): Promise<ChunkTail> {
     return (await this.#tails.get(keyOf(name), async () => ({ tail: await load() }))).tail;
   }
