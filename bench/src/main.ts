@@ -30,6 +30,7 @@ import { benchRedirects } from './workloads/redirects.ts';
 import { benchRegions } from './workloads/regions.ts';
 import { benchRelease } from './workloads/release.ts';
 import { benchRooms } from './workloads/rooms.ts';
+import { benchScale } from './workloads/scale.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
 import { benchSeries } from './workloads/series.ts';
@@ -45,7 +46,7 @@ import { benchWrites } from './workloads/writes.ts';
 import { benchZipf } from './workloads/zipf.ts';
 
 const exitUsage = 2;
-const exitGrowth = 1;
+const exitFailure = 1;
 
 function note(text: string): void {
   console.error(`bench: ${text}`);
@@ -69,7 +70,7 @@ function planOf({ flags }: Invocation, directory: string): BenchPlan {
     measureMs: flags.seconds * 1000,
     rounds: flags.rounds,
     warmUpWrites: flags['warm-up-writes'],
-    isSelected: (row) => row.toLowerCase().includes(flags.rows.toLowerCase()),
+    isSelected: (row) => flags.rows.split('|').some((text) => row.toLowerCase().includes(text.toLowerCase())),
     progress,
     note,
   };
@@ -114,6 +115,8 @@ async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPl
       return benchStoppedFollower(plan, processes);
     case 'load':
       return benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set });
+    case 'scale':
+      return scale({ ...sized, loaded: flags.loaded, settings: flags.set }, processes);
     case 'size':
       return size({ ...sized, hasRealUrls: flags['real-urls'], sealBytes: flags['seal-bytes'] }, processes);
     case 'search':
@@ -163,13 +166,19 @@ async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPl
 
 async function soak(...args: Parameters<typeof benchSoak>): Promise<Report> {
   const report = await benchSoak(...args);
-  if (Object.values(report.growth).some(({ hasGrown }) => hasGrown)) process.exitCode = exitGrowth;
+  if (Object.values(report.growth).some(({ hasGrown }) => hasGrown)) process.exitCode = exitFailure;
+  return report;
+}
+
+async function scale(...args: Parameters<typeof benchScale>): Promise<Report> {
+  const report = await benchScale(...args);
+  if (report.failed.length > 0) process.exitCode = exitFailure;
   return report;
 }
 
 async function size(...args: Parameters<typeof benchSize>): Promise<Report> {
   const report = await benchSize(...args);
-  if (report.unbounded.length > 0) process.exitCode = exitGrowth;
+  if (report.unbounded.length > 0) process.exitCode = exitFailure;
   return report;
 }
 

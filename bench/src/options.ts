@@ -26,6 +26,7 @@ export const workloads = [
   'events',
   'event-reads',
   'load',
+  'scale',
   'size',
   'search',
   'series',
@@ -63,7 +64,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text (workloads: writes, release, import, everyday).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: writes, release, import, everyday, scale).',
   },
   rounds: { kind: 'int', default: 3, min: 1, max: 100, help: 'Rounds per system; results are medians.' },
   clients: {
@@ -92,7 +93,7 @@ const flags = {
   loaded: {
     kind: 'string',
     default: '',
-    help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, everyday).',
+    help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, scale, everyday).',
   },
   urls: {
     kind: 'string',
@@ -202,6 +203,7 @@ export function usage(): string {
     '  click-cpu  CPU time of capturing a click and of reading statistics, in one process',
     '  click-storage  CPU time, rows and bytes of committing and folding a day of clicks, in one process',
     '  load       time, CPU and memory of loading --links links with real URLs into an object store, which --loaded keeps',
+    '  scale      rebuild, redirects, everyday load, restart, backup, repair, export, console and search of three nodes with the links of load',
     '  size       startup, memory, snapshot, creates and redirects of one node with --links links, and with 10% of that number',
     '  search     build time, memory and query latency of a search index of --links links; creates with and without the index',
     '  import     rows per second and client memory of the shortlink import and export commands',

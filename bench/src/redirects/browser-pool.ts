@@ -10,7 +10,7 @@ import { userAgents } from '../../../e2e/harness/user-agents.ts';
 
 interface Connection {
   readonly socket: Socket;
-  readonly waiting: PromiseWithResolvers<void>[];
+  readonly waiting: PromiseWithResolvers<string>[];
 }
 
 const agents = [userAgents.chrome, userAgents.android, userAgents.iPhone, userAgents.iPad, userAgents.firefox];
@@ -52,15 +52,17 @@ export class BrowserPool implements Disposable {
 
   /**
    * Requests a link on the connection whose index is `number` modulo the pool size. If that connection is busy, the
-   * request is pipelined. The promise rejects if the response is not a redirect.
+   * request is pipelined. The promise rejects if the response is not a redirect, or if `url` is given and is not its destination.
    */
-  async visit(code: string, number: number): Promise<void> {
+  async visit(code: string, number: number, url?: string): Promise<void> {
     const { socket, waiting } = defined(this.#connections[number % this.#connections.length], 'a connection');
     if (socket.destroyed) throw new Error('the connection is closed');
-    const response = Promise.withResolvers<void>();
+    const response = Promise.withResolvers<string>();
     waiting.push(response);
     socket.write(`GET /${code} HTTP/1.1\r\n${fieldSets[this.#sent++ % fieldSets.length]}\r\n\r\n`, 'latin1');
-    return response.promise;
+    const head = await response.promise;
+    if (url !== undefined && /^location: (.*)/im.exec(head)?.[1] !== url)
+      throw new Error(`${code} does not redirect to ${url}: ${head}`);
   }
 
   [Symbol.dispose](): void {
@@ -78,7 +80,7 @@ export class BrowserPool implements Disposable {
       for (const head of heads) {
         if (head.includes('HTTP/1.1 302 ')) {
           this.redirects++;
-          waiting.shift()?.resolve();
+          waiting.shift()?.resolve(head);
         } else waiting.shift()?.reject(new Error('not redirected'));
       }
     });

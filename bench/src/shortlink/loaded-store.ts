@@ -23,6 +23,7 @@ import { defaultBuild } from './build.ts';
 import { bulkLoad } from './bulk-load.ts';
 import type { Loaded } from './bulk-load.ts';
 import { numberedCsv } from './numbered-links.ts';
+import { gauge } from './uploads.ts';
 
 interface StorePlan {
   /** If this directory already holds a complete load, nothing is loaded. */
@@ -90,6 +91,16 @@ export async function openRebuilt(
   const cluster = await TestCluster.open({ data: directory, nodes, basePort, program, isDetached: true });
   processes.add(async () => cluster.stop());
   return cluster;
+}
+
+/** Returns whether every node reports that all chunks have the copies that the ring assigns. */
+export async function hasAllCopies({ nodes }: TestCluster): Promise<boolean> {
+  const ofNodes = async (name: string, label?: string): Promise<number[]> =>
+    Promise.all(nodes.map(async (node) => gauge(node, name, label)));
+  // A node that has not yet seen every shard reports fewer chunks, and no missing copies for the others.
+  const chunks = await ofNodes('shortlink_node_chunks', 'state="retired"');
+  if (chunks.some((count) => count === 0 || count !== chunks[0])) return false;
+  return (await ofNodes('shortlink_node_chunks_moving')).every((count) => count === 0);
 }
 
 /** Within a file system, hard links serve as copies, because a node never changes an object's file in place. */

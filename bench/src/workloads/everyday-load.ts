@@ -16,7 +16,9 @@ import { httpCreateTarget } from '../shortlink/request-targets.ts';
 import { gauge, uploadOnce } from '../shortlink/uploads.ts';
 
 export interface EverydayLoad {
-  readonly codes: readonly string[];
+  readonly links: number;
+  /** Rank 0 is the most popular link. */
+  readonly codeOf: (rank: number) => string;
   readonly createsPerSecond: number;
   readonly redirectsPerSecond: number;
   readonly connections: number;
@@ -52,6 +54,7 @@ const seed = 53;
 const sampleMs = 5000;
 /** With this fraction of the links cached, about as many redirects miss as with a full cache and a million links. */
 const warmShare = 0.15;
+const warmLinksMax = 150_000;
 const warmClients = 32;
 const visitsPerCreate = 15;
 
@@ -63,7 +66,7 @@ export async function runEverydayLoad(cluster: TestCluster, load: EverydayLoad):
     await session.close();
     return { p50Ms: latency.percentileMs(50), p99Ms: latency.percentileMs(99), failures: Object.fromEntries(failures) };
   };
-  await warmCaches(cluster, load.codes);
+  await warmCaches(cluster, load);
   const before = await cacheLookups(cluster);
   const sessions = [await openCreates(cluster), await openRedirects(cluster, load)] as const;
   const [nodes, creates, redirects] = await Promise.all([
@@ -80,14 +83,14 @@ export async function runEverydayLoad(cluster: TestCluster, load: EverydayLoad):
  * Requests the most popular links through every node, and creates some links meanwhile. A node that has been running
  * for a while has those links in its cache, and has compiled its code.
  */
-async function warmCaches(cluster: TestCluster, codes: readonly string[]): Promise<void> {
+async function warmCaches(cluster: TestCluster, { links, codeOf }: EverydayLoad): Promise<void> {
   const creates = await openCreates(cluster);
   const warm = async ({ redirect }: TestNode): Promise<void> => {
     using pool = await BrowserPool.open(redirect, warmClients);
-    let rank = Math.floor(codes.length * warmShare);
+    let rank = Math.min(warmLinksMax, Math.floor(links * warmShare));
     const client = async (_: unknown, number: number): Promise<void> => {
       while (rank-- > 0) {
-        const visit = pool.visit(codes[rank] ?? '', number);
+        const visit = pool.visit(codeOf(rank), number);
         await (rank % visitsPerCreate === 0 ? Promise.all([visit, creates.operate(rank / visitsPerCreate)]) : visit);
       }
     };
@@ -127,13 +130,13 @@ async function openCreates({ nodes, pids }: TestCluster): Promise<Session> {
   return { operate, close: async () => void (await Promise.all(pools.map(async ({ session }) => session.close()))) };
 }
 
-async function openRedirects({ nodes }: TestCluster, { codes, connections }: EverydayLoad): Promise<Session> {
+async function openRedirects({ nodes }: TestCluster, { links, codeOf, connections }: EverydayLoad): Promise<Session> {
   const perNode = Math.ceil(connections / nodes.length);
   const pools = await Promise.all(nodes.map(async ({ redirect }) => BrowserPool.open(redirect, perNode)));
-  const nextRank = zipfRanks(codes.length, seed);
+  const nextRank = zipfRanks(links, seed);
   return {
     operate: async (number) =>
-      defined(pools[number % pools.length], 'a pool').visit(codes[nextRank()] ?? '', Math.floor(number / pools.length)),
+      defined(pools[number % pools.length], 'a pool').visit(codeOf(nextRank()), Math.floor(number / pools.length)),
     close: async () => {
       for (const pool of pools) pool[Symbol.dispose]();
     },

@@ -6,7 +6,7 @@ import { describeMachine } from '../machine/machine.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderMachine, renderTable } from '../report/text.ts';
-import { defaultBuild, latestRelease, releaseBuild } from '../shortlink/build.ts';
+import { latestRelease, releaseBuild } from '../shortlink/build.ts';
 import { startMatureCluster } from '../shortlink/mature-cluster.ts';
 import { runEverydayLoad } from './everyday-load.ts';
 import type { EverydayResult } from './everyday-load.ts';
@@ -52,8 +52,8 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
     const links = Math.min(plan.links, maxLinks);
     const folder = [name.replaceAll(/\W+/g, '-'), links, basePort].join('-');
     plan.progress(`${name}: loading ${links} links`);
-    const { cluster, codes } = await startMatureCluster(processes, {
-      build: isRelease ? await releaseBuild() : defaultBuild(),
+    const { cluster, codeOf } = await startMatureCluster(processes, {
+      release: isRelease ? await releaseBuild() : undefined,
       nodes,
       links,
       basePort,
@@ -62,7 +62,14 @@ export async function benchEveryday(plan: EverydayPlan, processes: Processes): P
       directory: join(plan.directory, folder),
     });
     plan.progress(`${name}: ${measureMs / 1000} s of warm-up, and as long a measurement`);
-    const result = await runEverydayLoad(cluster, { ...rates, codes, connections, warmUpMs: measureMs, measureMs });
+    const result = await runEverydayLoad(cluster, {
+      ...rates,
+      links,
+      codeOf,
+      connections,
+      warmUpMs: measureMs,
+      measureMs,
+    });
     rows.push({ name, links, ...result });
     await processes.stopAll();
   }

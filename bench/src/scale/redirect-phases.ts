@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { assert, defined } from '@shortlink/common/assert.ts';
+import { seededRandom } from '@shortlink/common/seeded-random.ts';
+import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { cpuSeconds } from '../load/cpu-time.ts';
+import { findProgram } from '../machine/processes.ts';
+import { BrowserPool } from '../redirects/browser-pool.ts';
+import { runWrk, writeSamplingScript } from '../redirects/wrk.ts';
+import { interleave, median } from '../report/rounds.ts';
+import { renderTable } from '../report/text.ts';
+import { codeOf } from '../shortlink/numbered-links.ts';
+import { gauge } from '../shortlink/uploads.ts';
+import { runEverydayLoad } from '../workloads/everyday-load.ts';
+import { whole } from './phase.ts';
+import type { Phase, Subject } from './phase.ts';
+
+const seed = 69;
+const verifyClients = 16;
+const everydayRates = { createsPerSecond: 228, redirectsPerSecond: 3508 };
+const everydayMs = 60_000;
+/** wrk holds its codes in memory. So many of them still cover every block of a far larger cluster. */
+const wrkCodesMax = 10_000_000;
+const codesPerWrite = 100_000;
+
+/** Checks the destinations of `--codes` random links, through all nodes. */
+export async function verifySample({ plan, cluster, urlFor }: Subject): ReturnType<Phase> {
+  const random = seededRandom(seed);
+  let left = plan.codes;
+  const verify = async (node: TestNode): Promise<void> => {
+    using pool = await BrowserPool.open(node.redirect, verifyClients);
+    const client = async (_: unknown, connection: number): Promise<void> => {
+      while (left-- > 0) {
+        const number = Math.floor(random() * plan.links);
+        await pool.visit(codeOf(number), connection, urlFor(number));
+      }
+    };
+    await Promise.all(Array.from({ length: verifyClients }, client));
+  };
+  await Promise.all(cluster.nodes.map(verify));
+  return [`${whole(plan.codes)} random links redirect to their URLs`];
+}
+
+export async function everydayLoad({ plan: { links, connections }, cluster }: Subject): ReturnType<Phase> {
+  const load = { ...everydayRates, links, codeOf, connections, warmUpMs: everydayMs, measureMs: everydayMs };
+  const { nodes, missRate, droppedClicks, ...latencies } = await runEverydayLoad(cluster, load);
+  const rows = Object.entries(latencies).map(([name, { p50Ms, p99Ms, failures }]) => [
+    name,
+    p50Ms.toFixed(1),
+    p99Ms.toFixed(1),
+    JSON.stringify(failures),
+  ]);
+  return [
+    renderTable(['operation', 'p50 ms', 'p99 ms', 'failures'], rows),
+    `cores: ${nodes.map(({ cores }) => cores.toFixed(2)).join(' + ')}; link cache misses: ${whole(missRate * 100)}%; clicks dropped: ${droppedClicks}`,
+  ];
+}
+
+/**
+ * Saturates one node at a time, because their rates depend on which chunks they hold. The harmonic mean is the rate at
+ * which the machine serves requests that are spread evenly over the nodes.
+ */
+export async function uniformRedirects({ plan, cluster }: Subject): ReturnType<Phase> {
+  const command = defined(findProgram('wrk'), 'wrk in PATH');
+  const files = writeSamplingScript(plan.directory, writeCodes(plan.directory, plan.links));
+  const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
+  const contenders = cluster.nodes.map((node) => async () => {
+    const load = { command, ...files, url: node.redirect, connections: plan.connections };
+    const reads = async (label: string): Promise<number> => gauge(node, 'shortlink_node_chunk_reads_total', label);
+    const before = { local: await reads('tier="local"'), all: await reads('tier=') };
+    await runWrk({ ...load, seconds: plan.warmUpMs / 1000 });
+    const cpuBefore = cpu();
+    const result = await runWrk({ ...load, seconds: plan.measureMs / 1000 });
+    assert(result.failures === 0, `${result.failures} of ${result.requests} redirects of ${node.name} failed`);
+    const cpuMicros = ((cpu() - cpuBefore) * 1e6) / result.requests;
+    const localPercent = (100 * ((await reads('tier="local"')) - before.local)) / ((await reads('tier=')) - before.all);
+    return { ...result, cpuMicros, localPercent };
+  });
+  const figures = ['requestsPerSecond', 'p99Ms', 'cpuMicros', 'localPercent'] as const;
+  const medians = (await interleave(contenders, plan.rounds)).map((rounds) =>
+    figures.map((figure) => median(rounds.map((round) => round[figure]))),
+  );
+  const mean = medians.length / medians.reduce((sum, [rate = 0]) => sum + 1 / rate, 0);
+  return [
+    renderTable(
+      ['node', 'redirects/s', 'p99 ms', 'CPU µs on all nodes', '% of blocks local'],
+      medians.map((values, i) => [cluster.node(i).name, ...values.map(whole)]),
+    ),
+    `harmonic mean: ${whole(mean)} redirects/s`,
+  ];
+}
+
+function writeCodes(directory: string, links: number): string {
+  const file = join(directory, 'uniform-codes.txt');
+  const count = Math.min(links, wrkCodesMax);
+  for (let first = 0; first < count; first += codesPerWrite) {
+    const line = (_: unknown, i: number): string => `${codeOf(Math.floor(((first + i) * links) / count))}\n`;
+    appendFileSync(file, Array.from({ length: Math.min(codesPerWrite, count - first) }, line).join(''));
+  }
+  return file;
+}
