@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SteadyLoad } from './steady-load.ts';
 
 /** The interval between bundles while group commit is active. */
 const intervalMs = 5;
 /** Group commit is active if the last bundle (writes that are proposed together) had at least this many writes. */
 const groupCommitWrites = 4;
-/** The interval between bundles under a steady load that is too light for group commit; see `SteadyLoad`. */
-const steadyIntervalMs = 15;
 /** A throttle expires after this time unless it is renewed. */
 const throttleForMs = 2000;
 /** Once this many bytes are waiting, the next bundle is proposed immediately. */
@@ -22,15 +19,12 @@ const enoughBytes = 8 * 1024;
 export class ProposalPace {
   #lastStartMs = Number.NEGATIVE_INFINITY;
   #lastWrites = 0;
-  readonly #load = new SteadyLoad();
   #throttle = { intervalMs: 0, untilMs: Number.NEGATIVE_INFINITY };
 
   /** Returns the delay in milliseconds until the next bundle should be proposed, or 0 if it is due. */
   dueInMs(nowMs: number, waitingBytes: number): number {
     if (nowMs < this.#throttle.untilMs) return Math.max(0, this.#lastStartMs + this.#throttle.intervalMs - nowMs);
-    if (waitingBytes >= enoughBytes) return 0;
-    if (this.#load.isSteady) return Math.max(0, this.#lastStartMs + steadyIntervalMs - nowMs);
-    if (this.#lastWrites < groupCommitWrites) return 0;
+    if (this.#lastWrites < groupCommitWrites || waitingBytes >= enoughBytes) return 0;
     return Math.max(0, this.#lastStartMs + intervalMs - nowMs);
   }
 
@@ -39,12 +33,8 @@ export class ProposalPace {
     this.#throttle = { intervalMs: spacingMs, untilMs: nowMs + throttleForMs };
   }
 
-  /**
-   * Records that a bundle with this many writes was proposed.
-   * @param overlaps whether an earlier bundle was still waiting for other nodes
-   */
-  started(nowMs: number, writes: number, overlaps = false): void {
-    this.#load.record(nowMs, writes, overlaps);
+  /** Records that a bundle with this many writes was proposed. */
+  started(nowMs: number, writes: number): void {
     this.#lastStartMs = nowMs;
     this.#lastWrites = writes;
   }

@@ -45,7 +45,6 @@ function propose(replica: Replica, context: StepContext): void {
     return proposals.failWaiting('the leader must step down because its clock differs from the majority’s');
   const dueInMs = replica.pace.dueInMs(context.nowMs, proposals.waitingBytes);
   if (dueInMs > 0) return context.stepLater(replica, dueInMs);
-  const { lastIndex, hardState } = raw.basicStatus();
   let writes = 0;
   while (proposals.waitingCount > 0) {
     const bundle = proposals.takeBundle(replica.machine);
@@ -88,5 +87,5 @@ function propose(replica: Replica, context: StepContext): void {
     });
     proposals.appended(status.lastIndex, status.hardState.term, proposed);
   }
-  replica.pace.started(context.nowMs, writes, lastIndex > hardState.commit);
+  replica.pace.started(context.nowMs, writes);
 }
