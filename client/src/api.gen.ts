@@ -2597,6 +2597,8 @@ export interface Resharding {
   readonly phase?: string;
   /** An estimate of the progress. */
   readonly percent?: number;
+  /** Extrapolated from the rate so far. Absent at the start and near the end. */
+  readonly remainingSeconds?: number;
 }
 
 export interface ReshardingEvent {

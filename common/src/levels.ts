@@ -139,6 +139,12 @@ export const sharedReportLevel = 6;
 export const rulePercentLevel = 6;
 
 /**
+ * From this level on, a split divides the chunks of its source instead of copying their rows, and the time limits of a
+ * split or merge continue under a new leader.
+ */
+export const divisionLevel = 6;
+
+/**
  * A cluster that was created less than this long ago has no earlier release to roll back to, so its feature level is
  * raised immediately. This applies to clusters with an initial node below `formationLevel`.
  */

@@ -39,6 +39,15 @@ export interface Resharding {
   readonly phase?: string | undefined;
   /** An estimate, which stays below 100. */
   readonly percent?: number | undefined;
+  /** Extrapolated from the rate so far. Undefined if there is no basis for an estimate. */
+  readonly remainingSeconds?: number | undefined;
+}
+
+/** Returns, for example, "about 1 h 5 min left". */
+export function remainingText(seconds: number): string {
+  const minutes = Math.round(seconds / 60);
+  if (seconds < 60) return 'less than a minute left';
+  return minutes < 60 ? `about ${minutes} min left` : `about ${Math.floor(minutes / 60)} h ${minutes % 60} min left`;
 }
 
 export const reshardingEventKinds = ['started', 'completed', 'abandoned'] as const;

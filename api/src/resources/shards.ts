@@ -42,6 +42,9 @@ const resharding = z
     isAutomatic: z.boolean(),
     phase: z.string().optional().describe('copying, catchingUp or switching. Absent if the shards did not respond.'),
     percent: natural.optional().describe('An estimate of the progress.'),
+    remainingSeconds: natural
+      .optional()
+      .describe('Extrapolated from the rate so far. Absent at the start and near the end.'),
   })
   .meta({ id: 'Resharding' });
 

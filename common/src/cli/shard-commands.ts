@@ -2,6 +2,7 @@
 // The help, arguments, output and polling shared by the `shard` commands of the CLI and the kubectl plugin.
 import { fromHex, utf8 } from '../bytes.ts';
 import type { OptionTable, RawValues } from '../options.ts';
+import { remainingText } from '../shard-listing.ts';
 import type { Resharding, ShardListing, ShardSummary, SplitRequest } from '../shard-listing.ts';
 import { sizeText } from '../size-text.ts';
 import { CliError } from './exit-codes.ts';
@@ -102,9 +103,10 @@ function rowOf({ id, range, leader = 'unknown', usage }: ShardSummary): readonly
 
 const phases: Readonly<Record<string, string>> = { catchingUp: 'catching up' };
 
-function progressText({ description, isAutomatic, phase, percent = 0 }: Resharding): string {
+function progressText({ description, isAutomatic, phase, percent = 0, remainingSeconds }: Resharding): string {
   const progress = phase === undefined ? 'progress unknown' : `${phases[phase] ?? phase}, ${percent} %`;
-  return `${isAutomatic ? 'automatic ' : ''}${description}: ${progress}`;
+  const remaining = remainingSeconds === undefined ? '' : `, ${remainingText(remainingSeconds)}`;
+  return `${isAutomatic ? 'automatic ' : ''}${description}: ${progress}${remaining}`;
 }
 
 export const startedText = 'started; run shard list to see the progress';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { remainingText } from '@shortlink/common/shard-listing.ts';
 import type { VNode } from 'preact';
 import { capitalize, formatBytes } from '../text/format.ts';
 import { Table } from '../ui/layout.tsx';
@@ -13,6 +14,7 @@ export function ShardLoad({ listing: { shards, resharding } }: { readonly listin
           {capitalize(`${resharding.isAutomatic ? 'automatic ' : ''}${resharding.description}`)}
           <progress max={100} value={resharding.percent ?? 0} />
           {resharding.percent !== undefined && `${resharding.percent} %`}
+          {resharding.remainingSeconds !== undefined && `, ${remainingText(resharding.remainingSeconds)}`}
         </label>
       )}
       <Table

@@ -25,6 +25,7 @@ const branchesByText = new Map([
   ['cluster feature level raised', 'the feature level is raised'],
   ['completed the split', reshardingMarks[0]],
   ['completed the merge', reshardingMarks[1]],
+  ['divided the chunks', 'a split divides chunks'],
   ['abandoning a split or merge', 'a split or merge is abandoned'],
   ['formation is refused', 'the formation guard blocks a new cluster'],
 ]);

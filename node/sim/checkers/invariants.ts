@@ -58,6 +58,7 @@ export const invariants = {
   'one object per generation': 'each generation is stored in one object, and an abandoned object is never reused',
   'garbage grace period': 'an object is deleted only after it has been unreferenced for the grace period',
   'manifest first': 'an object is deleted only after a published manifest has stopped referring to it',
+  erasure: 'a purged link and its history are eventually erased from all chunks',
   'hot state is bounded': 'the rows of retired generations are removed from disk',
   // Scrub, backup and restore
   scrub: 'a scrub finds each damaged copy, and repairs it if an intact copy exists',

@@ -22,7 +22,15 @@ export interface SentCommand {
   readonly command: Command;
 }
 
-const reshardingCommands: readonly Command['type'][] = ['inherit', 'close', 'reopen', 'open'];
+const reshardingCommands: readonly Command['type'][] = [
+  'inherit',
+  'close',
+  'reopen',
+  'open',
+  'pin',
+  'divide',
+  'divided',
+];
 const rememberedCommands = 60;
 
 /** Checks that no two open shards ever overlap (SP-I1), and observes the steps of splits and merges. */
@@ -52,7 +60,7 @@ export class OwnerChecker {
       this.#shards.set(shard, history);
       if (machine.appliedIndex <= history.appliedIndex) continue;
       const wasOpen = history.isOpen;
-      if (!wasOpen || !machine.isOpen)
+      if (!wasOpen || !machine.isOpen || map?.succession !== undefined)
         this.#remember(
           shard,
           entries.filter(({ index }) => index > history.appliedIndex),

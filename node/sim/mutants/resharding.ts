@@ -1,11 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Each of these mutants breaks one rule of splits and merges (docs/spec/splits.md).
+import { defined } from '@shortlink/common/assert.ts';
+import { dividedChunks } from '../run/chunk-profile.ts';
 import type { Mutant } from '../run/mutant.ts';
+import type { Profile } from '../run/profile.ts';
 import { busyShard, popularLinks, quietChunks } from './base/profiles.ts';
 
 const housekeeping = 'engine/machines/shard-housekeeping.ts';
 const filler = 'engine/resharding/filler.ts';
 const splitting = { profile: busyShard([], { hasSplits: true, compactEntries: 200 }) };
+const dividing = {
+  profile: (profile: Profile): Profile => {
+    const quiet = quietChunks({ hasSplits: true, compactEntries: 200, thinkMs: 200, hasLinkOwners: true })(profile);
+    const chunks = dividedChunks(defined(quiet.chunks, 'chunks'));
+    return {
+      ...quiet,
+      chunks: { ...chunks, maxHotBytes: 2 ** 30, settings: { ...chunks.settings, bytesPerSecond: 1e6 } },
+    };
+  },
+};
 const lostRows = {
   breaks: 'linearizability',
   alsoAccepts: ['durability', 'batches', 'revisions', 'unique codes'],
@@ -38,7 +51,7 @@ export const reshardingMutants: readonly Mutant[] = [
     name: 'a closed shard reopens before the split is abandoned',
     knownFrom: 'invariant SP-I1: a source shard reopens only after the meta group has recorded the split as abandoned',
     breaks: 'one owner',
-    source: [{ file: housekeeping, from: 'return isAbandoned ?', to: 'return closure !== undefined ?' }],
+    source: [{ file: housekeeping, from: 'one !== undefined && isAbandoned(one)', to: 'one !== undefined' }],
     mutation: splitting,
   },
   {
@@ -81,5 +94,65 @@ export const reshardingMutants: readonly Mutant[] = [
       },
     ],
     mutation: { profile: quietChunks({ hasSplits: true, isRebuilt: true, compactEntries: 200 }) },
+  },
+  {
+    name: 'a division ends after its first pass',
+    knownFrom: 'invariant SP-I7: every row is either in a divided chunk or hot until the switch',
+    ...lostRows,
+    source: [
+      {
+        file: 'engine/resharding/chunk-division.ts',
+        from: 'if (pin.holdsHotRows && rest.length === 0) {',
+        to: 'if (previous !== undefined || (pin.holdsHotRows && rest.length === 0)) {',
+      },
+    ],
+    mutation: dividing,
+  },
+  {
+    name: 'a division does not copy hot tombstones',
+    knownFrom: 'a row that was deleted in the hot tier must stay hidden in the adopted chunks',
+    ...lostRows,
+    source: [
+      {
+        file: filler,
+        from: '? owned.map(withoutTombstone)',
+        to: '? owned.map(withoutTombstone).filter(({ value }) => value !== undefined)',
+      },
+    ],
+    mutation: dividing,
+  },
+  {
+    name: 'a later pass of a division drops tombstones',
+    knownFrom: 'invariant CL-I12: the chunks of an earlier pass may still hold the key',
+    ...lostRows,
+    source: [
+      {
+        file: 'engine/cold/merge/slice-sources.ts',
+        from: '    chunks,\n    inputs,',
+        to: '    chunks: inputs,\n    inputs,',
+      },
+    ],
+    mutation: dividing,
+  },
+  {
+    name: 'the targets of a division order their creator index by time',
+    knownFrom: 'the adopted chunks contain the index in the form of the source',
+    breaks: 'link owners',
+    alsoAccepts: ['watches', 'responses'],
+    source: [{ file: 'core/cluster/apply-resharding.ts', from: '...origin, ...index }', to: '...origin }' }],
+    mutation: dividing,
+  },
+  {
+    name: 'a split does not copy the markers of purged links',
+    knownFrom: 'only the marker lets a target shard find a purged link in its adopted chunks',
+    breaks: 'erasure',
+    source: [
+      {
+        file: filler,
+        from: 'const key = routingKeyOfRow(namespace, suffix);',
+        to: 'if (namespace === namespaces.record && suffix[0] === 21) return false; const key = routingKeyOfRow(namespace, suffix);',
+      },
+    ],
+    mutation: dividing,
   },
 ];

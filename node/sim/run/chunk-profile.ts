@@ -51,6 +51,11 @@ export function chunkProfileOf(random: SimRandom): ChunkProfile {
   };
 }
 
+/** Makes splits divide chunks, which they do only with a limit on the hot tier, and shortens the rounds of a slice. */
+export function dividedChunks(profile: ChunkProfile): ChunkProfile {
+  return { ...profile, maxHotBytes: profile.maxHotBytes ?? 2 ** 30, settings: { ...profile.settings, roundMs: 250 } };
+}
+
 /** Picks a retention window that is short enough for objects to age out during a run. */
 function windowOf(random: SimRandom): RetentionWindow | undefined {
   if (!random.chance(0.3)) return undefined;

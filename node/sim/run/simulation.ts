@@ -33,6 +33,7 @@ import { LinkOwners } from './link-owners.ts';
 import type { Mutation } from './mutant.ts';
 import { profileOf } from './profile.ts';
 import type { FaultName, Profile } from './profile.ts';
+import { Purgers } from './purgers.ts';
 import { loseAndRebuild } from './rebuild.ts';
 import { addRegion, isPlaced } from './regions.ts';
 import { RoomUsers } from './room-users.ts';
@@ -192,6 +193,7 @@ interface Run {
   readonly clicks: ClickUsers;
   readonly audit: EventUsers;
   readonly owners: LinkOwners;
+  readonly purgers: Purgers;
   readonly watchers: Watchers;
   readonly splitter: Splitter;
   readonly faults: Faults;
@@ -204,7 +206,7 @@ interface Run {
 function usersOf(
   cluster: Cluster,
   { profile, history, violations }: { readonly profile: Profile } & Pick<Run, 'history' | 'violations'>,
-): Pick<Run, 'workload' | 'users' | 'streams' | 'counters' | 'clicks' | 'audit' | 'owners'> {
+): Pick<Run, 'workload' | 'users' | 'streams' | 'counters' | 'clicks' | 'audit' | 'owners' | 'purgers'> {
   const { world, nodes } = cluster;
   const { clients, thinkMs, operationsPerKeySet, popularity, faults } = profile;
   const connections = { world, nodes, gatewayOf: cluster.gatewayOf.bind(cluster), history, violations };
@@ -220,6 +222,7 @@ function usersOf(
   const isAudited = (): boolean => haveShardsReached(cluster, eventLevel);
   const audit = new EventUsers({ ...connections, isAudited, isWanted: profile.hasEvents });
   const owners = new LinkOwners({ ...connections, newestMap, isWanted: profile.hasLinkOwners });
+  const purgers = new Purgers({ cluster, violations, isWanted: profile.hasSplits });
   const users = [
     workload,
     audit,
@@ -238,10 +241,11 @@ function usersOf(
     new KeyWriters({ ...connections, firstProcess: firstWriter, thinkMs, isWanted: profile.hasKeyWriters }),
     new AckWriter({ ...connections, newestMap, isWanted: profile.hasStaleReaders }),
     owners,
+    purgers,
     new RoomUsers({ cluster, violations, isWanted: profile.hasRooms }),
     new StaleReaders({ ...connections, isWanted: profile.hasStaleReaders && areClocksRight }),
   ];
-  return { workload, users, counters, clicks, streams, audit, owners };
+  return { workload, users, counters, clicks, streams, audit, owners, purgers };
 }
 
 async function play(
@@ -287,6 +291,7 @@ async function play(
   if (cluster.hasChunks) {
     await reach(run, 'retirement', retirementUs, () => isCold(cluster));
     checkHotTier(run);
+    await run.purgers.checkErasure();
     if (isScrubbed) await scrubEverything(cluster, run.violations, world.random('scrub'));
     // Sometimes delete all local chunk copies. The copies are only a read optimization, so all data must be readable
     // from the object store alone.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { reshardingMarks } from '../checkers/coverage.ts';
+import { dividedChunks } from '../run/chunk-profile.ts';
 import { productionProfileOf } from '../run/production-profile.ts';
 import { profileOf as denseProfileOf, withRegions } from '../run/profile.ts';
 import type { Profile } from '../run/profile.ts';
@@ -65,10 +66,13 @@ export async function runSeed(
 
 /**
  * Enables splits and makes upgrades rarer. Splits require a newer feature level, and a run with an upgrade usually
- * reaches that level too late to test them.
+ * reaches that level too late to test them. Most runs with chunks divide them, in rounds as frequent as in production.
  */
 function withSplits(profile: Profile, random: SimRandom): Profile {
-  return { ...profile, hasSplits: true, isUpgraded: profile.isUpgraded && random.split('few upgrades').chance(0.3) };
+  const isUpgraded = profile.isUpgraded && random.split('few upgrades').chance(0.3);
+  const chunks =
+    profile.chunks && random.split('divisions').chance(0.8) ? dividedChunks(profile.chunks) : profile.chunks;
+  return { ...profile, hasSplits: true, isUpgraded, chunks };
 }
 
 function describe(report: SimulationReport, { simulatedUs, events, faults, operations }: SeedTotals): string {

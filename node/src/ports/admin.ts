@@ -150,11 +150,10 @@ export interface LoadReport {
 export interface ReshardingProgress {
   readonly id: ShardId;
   readonly phase: 'copying' | 'catchingUp' | 'switching';
-  /** The number of rows copied so far. A row that changes during the copy is counted each time it is copied. */
-  readonly copiedRows: number;
-  readonly copiedBytes: number;
-  /** A rough total, at least `copiedRows`. */
-  readonly estimatedRows: number;
+  /** An estimate of the work that is done, from 0 to 1. */
+  readonly share: number;
+  /** Extrapolated from the rate so far. Undefined if there is no basis for an estimate. */
+  readonly remainingMs?: number | undefined;
 }
 
 export type AdminResponse =

@@ -173,6 +173,7 @@ export function shardListing({ shards, resharding, events }: ListShardsResponse)
       isAutomatic: resharding.isAutomatic,
       phase: resharding.phase,
       percent: resharding.percent,
+      remainingSeconds: resharding.remainingSeconds,
     },
     events: events.flatMap(({ id, reshardingId, kind: name, message }) => {
       const kind = reshardingEventKinds.find((one) => one === name);

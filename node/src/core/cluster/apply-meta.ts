@@ -7,7 +7,13 @@ import { markBack, markOut, putNode, removeNode, setNodeState } from './apply-no
 import { applyOperatorCommand, takeOperatorEpoch } from './apply-operator-commands.ts';
 import { setRegions, setShardHome } from './apply-regions.ts';
 import { addReplica, changeReplicas } from './apply-replicas.ts';
-import { abandonResharding, cleanUpShard, completeResharding, planResharding } from './apply-resharding.ts';
+import {
+  abandonResharding,
+  cleanUpShard,
+  completeResharding,
+  noteResharding,
+  planResharding,
+} from './apply-resharding.ts';
 import { denyTokens } from './apply-revocations.ts';
 import { initialize } from './initialize.ts';
 import type { MetaCommand } from './meta-commands.ts';
@@ -51,6 +57,8 @@ export function applyMetaCommand(before: MetaState, command: MetaCommand, timeMs
       return applyBanCommand(state, map, command);
     case 'planSuccession':
       return planResharding(state, map, { ...command, why });
+    case 'noteSuccession':
+      return noteResharding(state, map, command);
     case 'completeSuccession':
       return completeResharding(state, map, command.id);
     case 'abandonSuccession':

@@ -4,9 +4,9 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { acceptsData } from './cluster-map.ts';
+import { acceptsData, hasTimeIndex } from './cluster-map.ts';
 import type { ClusterMap, ReplicaInfo, ShardInfo } from './cluster-map.ts';
-import type { CleanupStep, MetaCommand } from './meta-commands.ts';
+import type { CleanupStep, MetaCommand, ReshardingTimes } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 import { withoutReaders } from './regions.ts';
@@ -19,6 +19,7 @@ export function planResharding(
     plan,
     isAutomatic,
     keeps,
+    dividesChunks,
     why,
   }: Extract<MetaCommand, { readonly type: 'planSuccession' }> & { readonly why: string },
 ): Outcome {
@@ -26,7 +27,11 @@ export function planResharding(
   if (problem !== undefined) return rejected(state, problem);
   const predecessors = sourceShardsOf(map, plan);
   const from = predecessors.map((shard) => shard.id);
-  const { home, replicas: hosts } = defined(predecessors[0], 'predecessor');
+  const source = defined(predecessors[0], 'predecessor');
+  const { home, replicas: hosts } = source;
+  // Adopted chunks contain the source's creator index, so the targets keep its form.
+  const index = dividesChunks === true &&
+    !hasTimeIndex(source) && { ancestors: [source.id, ...(source.ancestors ?? [])] };
   const voters = withoutReaders(hosts);
   // The target shards start with readers as well as voters. The readers receive the rows through the Raft log, as the
   // voters do, so that their regions can serve the target shards from the start.
@@ -42,13 +47,22 @@ export function planResharding(
       ({ nodeId, role }): ReplicaInfo => ({ id: nextReplicaId++, nodeId, role }),
     );
     const origin = { predecessors: from, createdAtMs: state.timeMs, ...(home !== undefined && { home }) };
-    return { id: id + i, ...range, founders: replicas, replicas, ...origin };
+    return { id: id + i, ...range, founders: replicas, replicas, ...origin, ...index };
   });
-  const resharding = { id, from, into, isAutomatic, keeps, startedAtMs: state.timeMs };
+  const resharding = { id, from, into, isAutomatic, keeps, dividesChunks, startedAtMs: state.timeMs };
   const next = { ...map, succession: resharding, nextShardId: id + into.length };
   const event = { kind: 'successionPlanned', shard: id, reason: `${describeResharding(resharding)}: ${why}` } as const;
   const planned = changed({ ...state, nextReplicaId }, next, event);
   return { ...planned, result: { ok: true, epoch: map.epoch + 1, successionId: id } };
+}
+
+export function noteResharding(
+  state: MetaState,
+  map: ClusterMap,
+  { id, stalledMs, catchingUpMs }: ReshardingTimes,
+): Outcome {
+  if (map.succession?.id !== id) return rejected(state, notRunning);
+  return unchanged({ ...state, reshardingTimes: { id, stalledMs, catchingUpMs } }, map);
 }
 
 /**

@@ -79,6 +79,11 @@ export interface ShardInfo {
   readonly home?: string | undefined;
   /** The source shards of the split or merge that created this shard. Undefined for the cluster's initial shards. */
   readonly predecessors?: readonly ShardId[] | undefined;
+  /**
+   * Set if splits have passed on the creator index of an initial shard, which is ordered by revision. Lists the shards
+   * that held this shard's keys, latest first.
+   */
+  readonly ancestors?: readonly ShardId[] | undefined;
   /** The start time of the split or merge that created this shard. */
   readonly createdAtMs?: number | undefined;
   /** True if an automatic split created the boundary at `start`. Automatic merges remove only such boundaries. */
@@ -104,6 +109,8 @@ export interface Resharding {
   readonly isAutomatic: boolean;
   /** The rule for which keys must stay in one shard. Undefined for a merge and for a forced split. */
   readonly keeps?: CutRule | undefined;
+  /** True if the targets adopt the source's chunks in divided form, and only hot rows pass through their logs. */
+  readonly dividesChunks?: boolean | undefined;
   readonly startedAtMs: number;
 }
 
@@ -284,6 +291,16 @@ export function ringMembers(nodes: readonly NodeInfo[]): readonly RingMember[] {
     ...(machine !== undefined && { machine }),
     ...(region !== undefined && { region }),
   }));
+}
+
+/** Returns whether the shard's creator index is ordered by time instead of by revision. */
+export function hasTimeIndex({ predecessors, ancestors }: Pick<ShardInfo, 'predecessors' | 'ancestors'>): boolean {
+  return predecessors !== undefined && ancestors === undefined;
+}
+
+/** Returns whether a running split divides the chunks of this shard. */
+export function isBeingDivided({ succession }: Pick<ClusterMap, 'succession'>, shard: ShardId): boolean {
+  return succession?.dividesChunks === true && succession.from.includes(shard);
 }
 
 /** Returns the shards that serve or are being filled. */

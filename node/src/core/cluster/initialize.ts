@@ -38,7 +38,7 @@ export function initialize(state: MetaState, record: FormationRecord): Outcome {
 }
 
 /** A shard whose replicas have not been chosen yet. */
-export type ShardRange = Pick<ShardInfo, 'id' | 'start' | 'end' | 'predecessors' | 'isAutoCut'>;
+export type ShardRange = Pick<ShardInfo, 'id' | 'start' | 'end' | 'predecessors' | 'ancestors' | 'isAutoCut'>;
 
 /** Like `initialize`, but with explicit shard ranges. */
 export function initializeWithRanges(
@@ -50,11 +50,18 @@ export function initializeWithRanges(
   const founders = sortedInitialNodes(record);
   let nextReplicaId = founders.length + 1;
   const placement = new InitialPlacement(record);
-  const shards = ranges.map(({ id, start, end, predecessors, isAutoCut }): ShardInfo => {
+  const shards = ranges.map(({ id, start, end, predecessors, ancestors, isAutoCut }): ShardInfo => {
     const replicas = placement.next().map((node) => {
       return { id: nextReplicaId++, nodeId: node.id, role: 'voter' as const };
     });
-    return { id, start, end, founders: replicas, replicas, ...(predecessors && { predecessors, isAutoCut }) };
+    return {
+      id,
+      start,
+      end,
+      founders: replicas,
+      replicas,
+      ...(predecessors && { predecessors, ancestors, isAutoCut }),
+    };
   });
   const map: ClusterMap = { ...bootstrapMap(record), epoch: 1, ringEpoch: 1, shards };
   return {

@@ -81,6 +81,7 @@ const shardFields = {
   replicas: isListOf(isReplica),
   home: isOptional(isText),
   predecessors: isOptional(isListOf(isCount)),
+  ancestors: isOptional(isListOf(isCount)),
   createdAtMs: isOptional(isCount),
   isAutoCut: isOptional(isFlag),
 };
@@ -115,6 +116,7 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
       into: isListOf(isShard),
       isAutomatic: isFlag,
       keeps: isCutRule,
+      dividesChunks: isOptional(isFlag),
       startedAtMs: isCount,
     }),
   ),
@@ -176,7 +178,13 @@ const isMutation = isVariant<'type', MetaMutation>('type', {
   putDomain: hasFields<FieldsOf<'putDomain'>>({ domain: isDomain }),
   setBan: hasFields<FieldsOf<'setBan'>>({ ban: isBan, isBanned: isFlag }),
   deleteDomain: hasFields<FieldsOf<'deleteDomain'>>({ name: isText }),
-  planSuccession: hasFields<FieldsOf<'planSuccession'>>({ plan: isPlan, isAutomatic: isFlag, keeps: isCutRule }),
+  planSuccession: hasFields<FieldsOf<'planSuccession'>>({
+    plan: isPlan,
+    isAutomatic: isFlag,
+    keeps: isCutRule,
+    dividesChunks: isOptional(isFlag),
+  }),
+  noteSuccession: hasFields<FieldsOf<'noteSuccession'>>({ id: isCount, stalledMs: isCount, catchingUpMs: isCount }),
   completeSuccession: hasFields<FieldsOf<'completeSuccession'>>({ id: isCount }),
   abandonSuccession: hasFields<FieldsOf<'abandonSuccession'>>({ id: isCount }),
   cleanUpShard: hasFields<FieldsOf<'cleanUpShard'>>({

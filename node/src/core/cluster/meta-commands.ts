@@ -99,7 +99,9 @@ export type MetaMutation =
       readonly plan: ReshardingPlan;
       readonly isAutomatic: boolean;
       readonly keeps?: CutRule | undefined;
+      readonly dividesChunks?: boolean | undefined;
     }
+  | ({ readonly type: 'noteSuccession' } & ReshardingTimes)
   /** A resharding is either completed or abandoned, depending on which command is applied first. */
   | { readonly type: 'completeSuccession'; readonly id: ShardId }
   | { readonly type: 'abandonSuccession'; readonly id: ShardId }
@@ -122,6 +124,15 @@ export type MetaMutation =
   | { readonly type: 'enlistReader'; readonly shard: ShardId; readonly replicaId: ReplicaId }
   | { readonly type: 'promoteReplica'; readonly shard: ShardId; readonly replicaId: ReplicaId }
   | { readonly type: 'removeReplica'; readonly shard: ShardId; readonly replicaId: ReplicaId };
+
+/** How much of its time limits a split or merge has used. Only the time during which a leader drove it counts. */
+export interface ReshardingTimes {
+  readonly id: ShardId;
+  /** The time since the last progress. */
+  readonly stalledMs: number;
+  /** The time since the scan finished. */
+  readonly catchingUpMs: number;
+}
 
 export type MetaResult =
   | {

@@ -7,7 +7,7 @@ import type { ClusterEvent, EventLog } from './cluster-event.ts';
 import { withEvent } from './cluster-event.ts';
 import { findShard, ringMembers } from './cluster-map.ts';
 import type { ClusterMap, ReplicaInfo } from './cluster-map.ts';
-import type { MetaResult } from './meta-commands.ts';
+import type { MetaResult, ReshardingTimes } from './meta-commands.ts';
 
 /** Keeps a node from being marked OUT until `untilMs`. */
 export interface NodeHold {
@@ -35,6 +35,8 @@ export interface MetaState extends EventLog {
   readonly holds: readonly NodeHold[];
   /** The ring members before the last ring change, used to compute the fraction of chunks that moved. */
   readonly previousRing: readonly RingMember[];
+  /** Not part of the map, because it changes every few seconds. */
+  readonly reshardingTimes?: ReshardingTimes | undefined;
 }
 
 export const emptyMetaState: MetaState = {

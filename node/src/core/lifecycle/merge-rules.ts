@@ -4,6 +4,7 @@
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { candidateOf, runsOf, shareGenerations, shareKeys } from './chunk-set.ts';
 import type { ChunkExtent } from './chunk-set.ts';
+import type { Division } from './division.ts';
 import type { Merge, Merged, Replace } from './merge-events.ts';
 import { isBalanced } from './row-balance.ts';
 import type { IgnoreReason } from './transitions.ts';
@@ -31,15 +32,18 @@ interface MergeContext {
   readonly pending: MergeRecord | undefined;
   readonly chunkSetVersion: number;
   readonly chunks: readonly ChunkRecord[];
+  /** If set, a merge is the next slice of this division, and its inputs belong to another shard. */
+  readonly division?: Division | undefined;
 }
 
 /** Returns the reason why the merge cannot start, or undefined if it can. */
 export function mergeProblem(
   event: Merge,
-  { pending, chunkSetVersion, chunks }: MergeContext,
+  { pending, chunkSetVersion, chunks, division }: MergeContext,
 ): IgnoreReason | undefined {
   if (pending !== undefined) return isSameMerge(event, pending) ? 'late' : 'busy';
   if (event.chunkSetVersion !== chunkSetVersion) return 'stale';
+  if (division !== undefined) return division.place === undefined ? 'late' : undefined;
   const names = new Set(event.inputs);
   const inputs = chunks.filter(({ object }) => names.has(object.name));
   if (inputs.length < names.size) return 'stale';
@@ -103,12 +107,17 @@ export function replaceProblem(
   if (result === undefined) return 'early';
   const existing = inputs.filter((input) => input !== undefined);
   if (existing.length < inputs.length) return 'stale';
-  const { placement, node } = event;
+  const outputs = result.outputs.map(({ object }) => object);
+  return outputsProblem(event, pending) ?? (balances(existing, outputs, result.dropped) ? undefined : 'unbalanced');
+}
+
+/** Returns the reason why the outputs of a merge or slice cannot join the chunk set yet, or undefined if they can. */
+export function outputsProblem({ placement, node }: Replace, pending: MergeRecord): IgnoreReason | undefined {
+  if (pending.result === undefined) return 'early';
   // CL-I10: a node must not verify its own merge, unless it is the only node in the cluster.
   if (node === pending.node && placement.nodes.length > 1) return 'sameNode';
-  if (result.outputs.some(({ holders }) => missingHolders(holders, placement) > 0)) return 'tooFewHolders';
-  const outputs = result.outputs.map(({ object }) => object);
-  return balances(existing, outputs, result.dropped) ? undefined : 'unbalanced';
+  if (pending.result.outputs.some(({ holders }) => missingHolders(holders, placement) > 0)) return 'tooFewHolders';
+  return undefined;
 }
 
 function balances(

@@ -66,6 +66,7 @@ export type MergeWork =
 
 /** If a verifier has not finished within this time, the next node in `verifiers` starts verifying. */
 const verifyTimeoutMs = 5 * 60_000;
+const sliceVerifyTimeoutMs = 60_000;
 /** The leader abandons a merge after this time, even if the merging node is still a member. */
 const mergeTimeoutMs = 12 * 60 * 60_000;
 /**
@@ -80,8 +81,28 @@ export function planMerges(input: MergeInput): MergeWork | undefined {
   if (merge === undefined) return isLeader ? planBegin(input) : undefined;
   if (isLeader && isStuck(merge, input))
     return { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } };
-  if (merge.result !== undefined) return planVerification(merge, merge.result, input);
+  if (merge.result !== undefined) return planVerification(merge, merge.result, input, verifyTimeoutMs);
   return merge.node === self ? { kind: 'merge', record: merge } : undefined;
+}
+
+/**
+ * Like `planMerges`, for the target of a split. `inputs` are the source's chunks that the running pass divides. A
+ * slice is short, so a new leader starts it again instead of waiting for the previous leader.
+ */
+export function planSlice(input: MergeInput, inputs: readonly ChunkRecord[]): MergeWork | undefined {
+  const { merge, self, isLeader, chunkSetVersion } = input;
+  if (merge === undefined) {
+    const command = {
+      type: 'merge',
+      node: self,
+      inputs: inputs.map(({ object }) => object.name),
+      chunkSetVersion,
+    } as const;
+    return isLeader ? { kind: 'propose', command } : undefined;
+  }
+  if (merge.result !== undefined) return planVerification(merge, merge.result, input, sliceVerifyTimeoutMs);
+  if (merge.node === self) return { kind: 'merge', record: merge };
+  return isLeader ? { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } } : undefined;
 }
 
 function planBegin(input: MergeInput): MergeWork | undefined {
@@ -94,12 +115,17 @@ function planBegin(input: MergeInput): MergeWork | undefined {
   return { kind: 'propose', command: { type: 'merge', node: self, inputs, chunkSetVersion } };
 }
 
-function planVerification(record: MergeRecord, result: MergeResult, input: MergeInput): MergeWork | undefined {
+function planVerification(
+  record: MergeRecord,
+  result: MergeResult,
+  input: MergeInput,
+  turnMs: number,
+): MergeWork | undefined {
   const { self, placement, verifiers, verified } = input;
   if (verified !== record.id) {
     const isAlone = placement.nodes.length === 1;
     const turn = verifiers.filter((node) => isAlone || node !== record.node).indexOf(self);
-    const isDue = turn >= 0 && ageOfStep(record, input) >= turn * verifyTimeoutMs;
+    const isDue = turn >= 0 && ageOfStep(record, input) >= turn * turnMs;
     return isDue ? { kind: 'verify', record, result } : undefined;
   }
   if (lacksCopies(result, placement)) return undefined;

@@ -7,14 +7,14 @@ type Counted = DroppedRows;
 /** Checksums are sums modulo 2^256 (core/chunk/rows/row-sum.ts). */
 const modulus = 2n ** 256n;
 
-function sumOf(parts: readonly Counted[]): { readonly rows: number; readonly checksum: bigint } {
+export function sumOf(parts: readonly Counted[]): Counted {
   let rows = 0;
   let checksum = 0n;
   for (const part of parts) {
     rows += part.rows;
     checksum += BigInt(`0x${part.checksum}`);
   }
-  return { rows, checksum: checksum % modulus };
+  return { rows, checksum: (checksum % modulus).toString(16).padStart(64, '0') };
 }
 
 /**

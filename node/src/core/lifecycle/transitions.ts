@@ -47,7 +47,7 @@ export const ignoreReasons = [
   'notRead',
   'notAgreed',
   'tooFewHolders',
-  /** Another merge of the shard is in progress. */
+  /** Another merge of the shard is in progress, or a split has pinned the shard. */
   'busy',
   /** A chunk that is not an input falls between the inputs. */
   'notContiguous',

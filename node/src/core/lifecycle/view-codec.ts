@@ -3,6 +3,7 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { readDivision, writeDivision } from './division.ts';
 import { readList } from './fields-codec.ts';
 import {
   decodeChunkRecord,
@@ -18,6 +19,9 @@ import { generationStates } from './types.ts';
 import type { GenerationState } from './types.ts';
 import type { GenerationSummary, LifecycleRecords, LifecycleView } from './view.ts';
 
+/** The bits of the byte that tells which optional parts follow. */
+const parts = { records: 1, division: 2 };
+
 export function writeLifecycleView(writer: ByteWriter, view: LifecycleView): void {
   writer.varint(view.lifecycleVersion).varint(view.chunkSetVersion).varint(view.timeMs);
   for (const half of [view.voters, view.votersOutgoing]) {
@@ -26,20 +30,26 @@ export function writeLifecycleView(writer: ByteWriter, view: LifecycleView): voi
   }
   writer.varint(view.generations.length);
   for (const generation of view.generations) writeSummary(writer, generation);
-  writer.uint8(view.records === undefined ? 0 : 1);
+  writer.uint8((view.records === undefined ? 0 : parts.records) | (view.division === undefined ? 0 : parts.division));
+  if (view.division !== undefined) writeDivision(writer, view.division);
   if (view.records !== undefined) writeRecords(writer, view.records);
 }
 
 /** @throws DecodeError */
 export function readLifecycleView(reader: ByteReader): LifecycleView {
-  return {
+  const view = {
     lifecycleVersion: reader.varint(),
     chunkSetVersion: reader.varint(),
     timeMs: reader.varint(),
     voters: readList(reader, () => reader.varint()),
     votersOutgoing: readList(reader, () => reader.varint()),
     generations: readList(reader, () => readSummary(reader)),
-    records: reader.uint8() === 0 ? undefined : readRecords(reader),
+  };
+  const present = reader.uint8();
+  return {
+    ...view,
+    ...((present & parts.division) !== 0 && { division: readDivision(reader) }),
+    records: (present & parts.records) === 0 ? undefined : readRecords(reader),
   };
 }
 

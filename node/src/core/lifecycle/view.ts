@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the view of a shard's generations and chunks that nodes use to upload, copy and delete chunks.
 import type { ReplicaId } from '@shortlink/common/ids.ts';
+import type { Division } from './division.ts';
 import type { ChunkRecord, GarbageRecord, GenerationRecord, GenerationState, MergeRecord } from './types.ts';
 
 /** A generation of the hot tier. Corresponds to `GenerationInfo` in the shard's state. */
@@ -22,6 +23,8 @@ export interface LifecycleView {
   readonly votersOutgoing: readonly ReplicaId[];
   /** Newest first. The first one is active. */
   readonly generations: readonly GenerationSummary[];
+  /** Set while the shard is the target of a split, and has taken or is taking chunks from the source. */
+  readonly division?: Division | undefined;
   /** Undefined when the reader already has the records of this lifecycle version. */
   readonly records: LifecycleRecords | undefined;
 }

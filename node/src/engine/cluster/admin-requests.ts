@@ -59,6 +59,7 @@ export interface AdminDeps {
   readonly peers: Pick<Peers, 'isConnected'>;
   readonly departure: Departure;
   readonly health: () => EngineHealth;
+  readonly readNowMs: () => number;
   readonly diskSpace: Pick<DiskSpaceGuard, 'of'>;
 }
 
@@ -84,6 +85,7 @@ export class Admin {
     this.#deps = deps;
     this.inspector = new ShardInspector(deps.router);
     this.#reshardings = new ReshardingRequests({
+      readNowMs: deps.readNowMs,
       diskSpace: deps.diskSpace,
       maxHotBytes: deps.config.maxHotBytes,
       calls: new ShardCalls(deps.router),

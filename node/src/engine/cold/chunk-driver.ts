@@ -57,6 +57,8 @@ export class ChunkDriver {
   readonly #generations: GenerationDriver;
   readonly #erasures: ErasureSchedule;
   readonly #merges: MergeDriver;
+  /** Has its own queues, so that a split does not wait for a long merge in another shard. */
+  readonly #slices: MergeDriver;
   readonly #garbage: CollectionSchedule;
   readonly #retired: RetiredObjects;
   readonly #copies: CopyDriver;
@@ -76,6 +78,7 @@ export class ChunkDriver {
     this.#generations = new GenerationDriver(context, policy);
     this.#erasures = new ErasureSchedule(context, this.watch, erasures);
     this.#merges = new MergeDriver(context, this.watch, this.#erasures, { ...merges, format: policy.format });
+    this.#slices = new MergeDriver(context, this.watch, this.#erasures, { ...merges, format: policy.format });
     this.collector = new GarbageCollector(context, this.backups, collector);
     const orphansEveryMs = Math.min(orphansEveryMaxMs, collector.orphanMinAgeMs);
     this.#garbage = new CollectionSchedule(context, this.collector, orphansEveryMs);
@@ -98,6 +101,7 @@ export class ChunkDriver {
     const parts = [this.backups, this.#generations, this.#erasures, this.#merges, this.#garbage, this.#copies];
     for (const part of parts) part.stop();
     this.#backupJobs?.stop();
+    this.#slices.stop();
     this.#retired.stop();
   }
 
@@ -112,10 +116,11 @@ export class ChunkDriver {
       await this.#generations.round(shards, role);
       if (this.#context.mayWrite()) {
         // Skip chunk merges and garbage collection for new shards into which a shard split or merge is still copying
-        // rows. Such shards only upload generations.
+        // rows. Such shards only take slices of their source's chunks and upload generations.
         const serving = shards.filter(({ shard }) => role.map.shards.some(({ id }) => id === shard));
         this.#erasures.round(serving, role);
         await this.#merges.round(serving, role);
+        await this.#slices.divide(shards, role);
         this.#garbage.round(serving, role);
         this.#retired.round(role, this.backups.publishedEpoch);
       }

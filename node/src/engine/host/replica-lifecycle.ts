@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { hostedShards } from '../../core/cluster/cluster-map.ts';
+import { hasTimeIndex, hostedShards } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { bootstrapMap } from '../../core/cluster/initialize.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
@@ -9,6 +9,7 @@ import { withoutReaders } from '../../core/cluster/regions.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { emptyConfState, targetShardState } from '../../core/statemachine/state/shard-state.ts';
+import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Random } from '../../ports/random.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
@@ -92,7 +93,7 @@ export class ReplicaLifecycle {
     }
   }
 
-  #reconcileShard(shard: ShardId, plan: Pick<ShardInfo, 'replicas' | 'founders' | 'predecessors'>): void {
+  #reconcileShard(shard: ShardId, plan: Pick<ShardInfo, 'replicas' | 'founders' | 'predecessors' | 'ancestors'>): void {
     const assigned = plan.replicas.find((replica) => replica.nodeId === this.#options.nodeId);
     const localReplicas = this.#options.replicas.byShard;
     const running = localReplicas.get(shard);
@@ -105,14 +106,15 @@ export class ReplicaLifecycle {
     const voters = withoutReaders(plan.founders).map((replica) => replica.id);
     const learners = plan.founders.map((replica) => replica.id).filter((id) => !voters.includes(id));
     const initialConfState = isInitialReplica ? { ...emptyConfState, voters, learners } : undefined;
-    this.#create(shard, assigned.id, initialConfState, plan.predecessors !== undefined);
+    const known = plan.predecessors === undefined ? {} : { ...targetShardState, hasTimeIndex: hasTimeIndex(plan) };
+    this.#create(shard, assigned.id, initialConfState, known);
   }
 
   #create(
     shard: ShardId,
     replicaId: ReplicaId,
     initialConfState: ConfState | undefined,
-    isReshardingTarget: boolean,
+    known: Partial<ShardState>,
   ): void {
     const { kv, observer } = this.#options;
     const batch = kv.batch();
@@ -122,8 +124,7 @@ export class ReplicaLifecycle {
     const start = initialConfState === undefined ? { index: 0, term: 0 } : bootstrapEntry;
     const initial = { ...start, confState: initialConfState ?? emptyConfState };
     if (shard === metaShardId) putInitialMetaRow({ ...initial, slot }, batch);
-    else
-      putInitialShardState({ ...initial, scope: { shard, slot } }, batch, isReshardingTarget ? targetShardState : {});
+    else putInitialShardState({ ...initial, scope: { shard, slot } }, batch, known);
     if (initialConfState !== undefined) putBootstrapLog(key, batch);
     const record = { shard, replicaId, highestReplicaId: replicaId, slot };
     putReplicaRecord(record, batch);

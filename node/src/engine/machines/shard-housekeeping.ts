@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { findExpired } from '../../core/statemachine/collect.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
@@ -39,7 +40,8 @@ export class ShardHousekeeping {
   }
 
   isUrgent(state: ShardState): boolean {
-    if (servingStateOf(state) !== 'open') return this.#handOver(state, 0).length > 0;
+    if (this.#handOver(state, 0).length > 0) return true;
+    if (servingStateOf(state) !== 'open') return false;
     return this.#sweep.isBusy || this.#recordSweep.isBusy || this.#options.level() > state.level;
   }
 
@@ -47,10 +49,9 @@ export class ShardHousekeeping {
     // The level is raised first, so that a shard neither opens nor collects links at an outdated level.
     const level = this.#options.level();
     const raise: Command[] = level > state.level ? [{ type: 'raiseLevel', to: level }] : [];
-    if (servingStateOf(state) !== 'open') {
-      const steps = this.#handOver(state, nowMs);
-      return steps.length === 0 ? [] : [...raise, ...steps];
-    }
+    const steps = this.#handOver(state, nowMs);
+    if (steps.length > 0) return [...raise, ...steps];
+    if (servingStateOf(state) !== 'open') return [];
     const { reader, scope, stateHashIntervalEntries, hasObjectStore } = this.#options;
     const commands: Command[] = collects ? findExpired({ reader, state, ...scope, nowMs, limit: collectLimit }) : [];
     const sweeps = collects && !hasObjectStore && !hasOlderRows(state);
@@ -71,14 +72,17 @@ export class ShardHousekeeping {
    * Opens or reopens the shard once the map shows the outcome of the shard's split or merge. Even a stale map can be
    * trusted, because every map is committed state.
    */
-  #handOver({ fill, closure }: ShardState, nowMs: number): readonly Command[] {
+  #handOver({ fill, closure, pin }: ShardState, nowMs: number): readonly Command[] {
+    if (fill === undefined && pin === undefined && closure?.isClosed !== true) return [];
     const map = this.#options.map?.();
     if (map?.shards.some(({ id }) => id === this.#options.scope.shard) !== true) return [];
     if (fill !== undefined) return [{ type: 'open', nowMs }];
-    // If the map does not list the split or merge that closed the shard, that operation was abandoned, unless the map
-    // is older than the operation. The `nextShardId` comparison rules out such an old map.
-    const isAbandoned =
-      closure !== undefined && closure.id < (map.nextShardId ?? 0) && closure.id !== map.succession?.id;
-    return isAbandoned ? [{ type: 'reopen', resharding: closure.id }] : [];
+    // If the map does not list the split or merge that closed or pinned the shard, that operation was abandoned,
+    // unless the map is older than the operation. The `nextShardId` comparison rules out such an old map.
+    const isAbandoned = (id: ShardId): boolean => id < (map.nextShardId ?? 0) && id !== map.succession?.id;
+    const id = [closure?.isClosed === true ? closure.id : undefined, pin?.resharding].find(
+      (one) => one !== undefined && isAbandoned(one),
+    );
+    return id === undefined ? [] : [{ type: 'reopen', resharding: id }];
   }
 }

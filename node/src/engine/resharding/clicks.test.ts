@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { partitionOf } from '../../core/statemachine/rows/click-records.ts';
+import { partitionOf, segmentKey } from '../../core/statemachine/rows/click-records.ts';
 import { ClickFolder } from '../../services/clicks/click-folder.ts';
 import { periodOf } from '../../services/clicks/click-period.ts';
 import { newClickReader } from '../../services/clicks/click-reader.ts';
@@ -13,7 +13,7 @@ import { linkSeries } from '../../services/shared/link-series.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { checkpointed, retire } from '../recovery/backup/testing/checkpoints.ts';
 import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
-import { ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
+import { linearizable, ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
 
 const partition = 7;
 /** Two links on either side of the split, whose visits share their segments. */
@@ -93,24 +93,47 @@ test('a restore keeps folded and unfolded clicks, and does not revive purged one
   expect([await clicks(), await restored.chunks.atRest(inSegments(1))]).toEqual([[0, 0, 4, 4], []]);
 });
 
-test('without a fold, segments in both tiers are divided by a split, reunited by a merge, and folded once', async () => {
-  const cluster = await ReshardingCluster.start({ sealAfterBytes: 1 });
-  const { chunks } = cluster;
-  const { visit, fold, clicks, inSegments } = clicksOn(cluster);
-  await visit();
-  await fold(1);
-  await visit();
-  await cluster.makeCold();
-  await visit();
-  await cluster.complete(splitAt(1, 'm'));
-  expect(await clicks()).toEqual([3, 3, 3, 3]);
-  expect(await chunks.atRest(Promise.all(cluster.ids.map(inSegments)))).toEqual([[series[0]], [series[1]]]);
+test.each([
+  { split: 'copy', config: {} },
+  { split: 'division', config: { maxHotBytes: 1 << 30 } },
+])(
+  'without a fold, segments in both tiers are separated by a $split, reunited by a merge, and folded once',
+  async ({ config }) => {
+    const cluster = await ReshardingCluster.start({ sealAfterBytes: 1, config });
+    const { chunks } = cluster;
+    const { visit, fold, clicks, inSegments } = clicksOn(cluster);
+    await visit();
+    await fold(1);
+    await visit();
+    await cluster.makeCold();
+    await visit();
+    await cluster.complete(splitAt(1, 'm'));
+    expect(await clicks()).toEqual([3, 3, 3, 3]);
+    expect(await chunks.atRest(Promise.all(cluster.ids.map(inSegments)))).toEqual([[series[0]], [series[1]]]);
 
+    await visit();
+    await cluster.complete({ kind: 'merge', shards: [2, 3] });
+    expect(await clicks()).toEqual([4, 4, 4, 4]);
+    await cluster.makeCold();
+    await visit();
+    await fold(cluster.ids[0]);
+    expect([await clicks(), await chunks.atRest(inSegments(4))]).toEqual([[5, 5, 5, 5], []]);
+  },
+);
+
+test('a segment that is folded while its chunk is being divided does not return', async () => {
+  const cluster = await ReshardingCluster.start({ sealAfterBytes: 1e9, config: { maxHotBytes: 1 << 30 } });
+  const { visit, fold, clicks } = clicksOn(cluster);
   await visit();
-  await cluster.complete({ kind: 'merge', shards: [2, 3] });
-  expect(await clicks()).toEqual([4, 4, 4, 4]);
-  await cluster.makeCold();
-  await visit();
-  await fold(cluster.ids[0]);
-  expect([await clicks(), await chunks.atRest(inSegments(4))]).toEqual([[5, 5, 5, 5], []]);
+  await cluster.upload();
+  await cluster.begin(splitAt(1, 'm'));
+  await fold(1);
+  await cluster.untilEnded();
+  const gte = segmentKey(partition, 0);
+  for (const shard of [2, 3]) {
+    const read = cluster.shards.read(shard, [{ type: 'records', gte, limit: 10 }], linearizable);
+    const [page] = await cluster.chunks.atRest(read);
+    expect(page?.kind === 'records' && page.records.filter(({ id }) => id.startsWith(`0${partition}`))).toEqual([]);
+  }
+  expect(await clicks()).toEqual([1, 1, 1, 1]);
 });

@@ -16,12 +16,11 @@ describe('resharding under load', () => {
     const throttle = vi.spyOn(ProposalPace.prototype, 'throttle');
     const lapses: number[] = [];
     let rounds = 0;
-    // These fillers are far behind, and each of their rounds takes five seconds.
-    const open = vi.spyOn(Filler, 'open').mockImplementation(async ({ onProgress }) => {
+    // These fillers are far behind, and each of their rounds waits five seconds for a read.
+    const open = vi.spyOn(Filler, 'open').mockImplementation(async () => {
       const round = async () => {
         for (let step = 0; step < 10; step++) {
           await new Promise<void>((resolve) => void timers.after(500, resolve));
-          await onProgress();
           const renewedAtMs = throttle.mock.lastCall?.[0];
           if (renewedAtMs !== undefined) lapses.push(clock.monotonicMs() - renewedAtMs);
         }
@@ -46,7 +45,7 @@ describe('resharding under load', () => {
     const open = vi.spyOn(Filler, 'open').mockImplementation(async ({ onProgress }) => {
       const round = async () => {
         await new Promise<void>((resolve) => void timers.after(120_000, resolve));
-        await onProgress();
+        onProgress();
         rounds++;
         return { isScanned: true, changedRows: 50_000, changedBytes: 0, finalFor: undefined };
       };
@@ -61,6 +60,26 @@ describe('resharding under load', () => {
     expect(propose).toHaveBeenCalledWith({ type: 'abandonSuccession', id, reason });
     expect(cluster.ids).toEqual([1]);
     expect(await cluster.write(kvPut('k', 'v'))).toMatchObject([{ kind: 'kv' }]);
+  });
+
+  it('keeps the throttle in the quiet rounds after a large batch of clicks', async () => {
+    const cluster = await ReshardingCluster.start();
+    const { timers } = cluster.node.context;
+    const throttle = vi.spyOn(ProposalPace.prototype, 'throttle');
+    let rounds = 0;
+    const open = vi.spyOn(Filler, 'open').mockImplementation(async () => {
+      const round = async () => {
+        await new Promise<void>((resolve) => void timers.after(500, resolve));
+        return { isScanned: false, changedRows: 64, changedBytes: rounds++ === 0 ? 2 ** 24 : 0, finalFor: undefined };
+      };
+      return { round } as Filler;
+    });
+    onTestFinished(() => [throttle, open].forEach((spy) => spy.mockRestore()));
+    await cluster.begin(splitAt(1, 'm'));
+    await cluster.chunks.untilAtRest('five rounds of both fillers', () => rounds >= 10);
+    throttle.mockClear();
+    await cluster.chunks.untilAtRest('five more rounds', () => rounds >= 20);
+    expect(throttle).toHaveBeenCalled();
   });
 
   it('copies many pages and large values while clients keep writing', { tags: ['slow'] }, async () => {

@@ -4,17 +4,21 @@
 // It scans all tiers page by page. Between pages, it finds the changed rows in the source's log, and recopies those
 // that the scan has already passed. With each page, it also stores the scan position and log index in the target, so
 // any node can resume the copy.
+//
+// If the target has adopted the source's chunks (`ChunkDivision`), the filler reads only the hot tier, and also copies
+// the tombstones that hide rows in those chunks.
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, emptyBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { inRange } from '../../core/statemachine/codes/code-space.ts';
+import { isIndexed, staleIndexRows } from '../../core/statemachine/commands/resharding/inherit-row.ts';
 import { copyMaxRows } from '../../core/statemachine/reads/read-copies.ts';
-import type { WantedRows } from '../../core/statemachine/reads/reads.ts';
-import { inheritedClicks } from '../../core/statemachine/rows/click-records.ts';
+import type { ReadResultOf, WantedRows } from '../../core/statemachine/reads/reads.ts';
+import { inheritedClicks, namedAfterSource } from '../../core/statemachine/rows/click-records.ts';
 import { positionAfterNamespace, scanPositionOf, rowAtPosition } from '../../core/statemachine/rows/copied-row.ts';
-import type { CopiedRow, RowName } from '../../core/statemachine/rows/copied-row.ts';
+import type { CopiedRow, IndexTombstone, RowName } from '../../core/statemachine/rows/copied-row.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../core/statemachine/rows/kv-row.ts';
 import { historySuffix } from '../../core/statemachine/rows/link-history.ts';
@@ -58,13 +62,17 @@ export class Filler {
   readonly #calls: ShardCalls;
   readonly #from: ShardId;
   readonly #into: ShardInfo;
-  readonly #onProgress: () => Promise<void>;
+  readonly #onProgress: () => void;
+  /** True if the target already has the rows of the source's chunks. */
+  readonly #isHot: boolean;
   #progress: FillProgress;
   #source: ShardState;
   /** Filters out the rows that a chunk merge would drop. It remembers the head of the stream being scanned. */
   readonly #retained: RetainedRows;
 
-  private constructor({ calls, from, into, onProgress }: FillerOptions, progress: FillProgress, source: ShardState) {
+  private constructor(options: FillerOptions, progress: FillProgress, source: ShardState) {
+    const { calls, from, into, onProgress, dividesChunks } = options;
+    this.#isHot = dividesChunks && source.chunkSetVersion > 0;
     this.#calls = calls;
     this.#from = from;
     this.#into = into;
@@ -77,15 +85,25 @@ export class Filler {
   /** Resumes from the progress stored in the target, or starts a new copy. After any `StepError`, open a new filler. */
   static async open(options: FillerOptions): Promise<Filler> {
     const { calls, from, into } = options;
-    const { state: target } = await calls.read(into.id, { type: 'copyState', after: undefined });
-    const { state: source } = await calls.read(from, { type: 'copyState', after: undefined });
+    const target = await calls.stateOf(into.id);
+    const source = await calls.stateOf(from);
     if (source.fill !== undefined) throw new StepError(`shard ${from} has not opened yet`);
     const stored = target.fill?.find((progress) => progress.from === from);
     const { appliedIndex: index, revision } = source;
     const start = { from, sequence: 0, index, revision, place: emptyBytes, rows: 0, bytes: 0, timeMs: 0 };
     const filler = new Filler(options, stored ?? start, source);
-    if (stored === undefined) await filler.#inherit([], revision, {});
+    if (stored === undefined) await filler.#inherit([], revision, { timeMs: filler.#startMs() });
     return filler;
+  }
+
+  /**
+   * Returns the shard time that the target keeps while it is filled. Chunk merges assume that no hot row is older
+   * (`coveredUntilMs`), and would otherwise expire an adopted stream whose head was refreshed in the hot tier.
+   */
+  #startMs(): number {
+    const { generations, timeMs } = this.#source;
+    const started = this.#isHot ? generations.filter(({ rows }) => rows > 0).map(({ startedAtMs }) => startedAtMs) : [];
+    return Math.max(1, Math.min(timeMs, ...started));
   }
 
   /** Copies the changes since the previous round, and then continues the scan. */
@@ -168,7 +186,7 @@ export class Filler {
       await this.#inherit([], this.#source.revision, reached);
     for (let left = all; left.length > 0;) {
       const wanted = left.slice(0, wantedMax);
-      const { rows, rest, revision } = await this.#calls.read(this.#from, { type: 'copyRows', wanted });
+      const { rows, rest, revision } = await this.#read(wanted);
       left = [...rest, ...left.slice(wantedMax)];
       await this.#inherit(rows.map(withoutTombstone), revision, left.length === 0 ? reached : {});
     }
@@ -180,15 +198,36 @@ export class Filler {
     const { namespace } = next;
     const { gte, lt } = suffixBounds(namespace, this.#into);
     const suffix = compareBytes(next.suffix, gte) > 0 ? next.suffix : gte;
-    const wanted = [{ kind: 'range', namespace, suffix, lt } as const];
-    const { rows, rest, revision } = await this.#calls.read(this.#from, { type: 'copyRows', wanted });
-    const kept = rows.filter((row) => this.#owns(row)).map((row) => withoutTombstone(this.#remainderOf(row)));
+    const { rows, rest, revision } = await this.#read([{ kind: 'range', namespace, suffix, lt }]);
+    const owned = rows.filter((row) => this.#owns(row));
+    const kept = this.#isHot
+      ? owned.map(withoutTombstone)
+      : owned.map((row) => withoutTombstone(this.#remainderOf(row))).filter(({ value }) => value !== undefined);
     const place = rest[0] === undefined ? positionAfterNamespace(namespace) : scanPositionOf(rest[0]);
-    await this.#inherit(
-      kept.filter(({ value }) => value !== undefined),
-      revision,
-      { ...reached, place },
-    );
+    await this.#inherit(kept, revision, { ...reached, place });
+  }
+
+  async #read(rows: readonly WantedRows[]): Promise<ReadResultOf<'copyRows'>> {
+    const wanted = this.#isHot ? rows.map((row) => ({ ...row, isHot: true })) : rows;
+    return this.#calls.read(this.#from, { type: 'copyRows', wanted });
+  }
+
+  /**
+   * Returns the tombstones that `rows` need in the target's indexes. The target derives index rows as it applies an
+   * entry, and cannot look up the previous versions in its chunks then. Without these tombstones, a purged link would
+   * keep its creator's ID in the index.
+   */
+  async #staleIndexRows(rows: readonly CopiedRow[], revision: Revision): Promise<IndexTombstone[]> {
+    const form = { hasTimeIndex: this.#source.hasTimeIndex, revision };
+    const stale: IndexTombstone[] = [];
+    for (let left = rows.filter(isIndexed); left.length > 0;) {
+      const wanted = left.map(({ namespace, suffix }): WantedRows => ({ kind: 'row', namespace, suffix }));
+      const { rows: stored } = await this.#calls.read(this.#into.id, { type: 'copyRows', wanted });
+      for (const [i, { value }] of stored.entries())
+        if (value !== undefined) stale.push(...staleIndexRows(form, defined(left[i], 'row'), value));
+      left = left.slice(stored.length);
+    }
+    return stale;
   }
 
   #remainderOf(row: CopiedRow): CopiedRow {
@@ -199,7 +238,10 @@ export class Filler {
   }
 
   async #inherit(copied: readonly CopiedRow[], revision: Revision, reached: Partial<FillProgress>): Promise<void> {
-    const rows = copied.flatMap((row) => inheritedClicks(row, this.#from, (key) => inRange(this.#into, key)));
+    const divided = copied.flatMap((row) => inheritedClicks(row, (key) => inRange(this.#into, key)) ?? []);
+    // Segments keep their names over adopted chunks, because a tombstone must hide the segment there.
+    const rows = this.#isHot ? divided : divided.map((row) => namedAfterSource(row, this.#from));
+    const stale = this.#isHot ? await this.#staleIndexRows(rows, revision) : [];
     const before = this.#progress;
     const progress = {
       ...before,
@@ -207,13 +249,19 @@ export class Filler {
       sequence: before.sequence + 1,
       rows: before.rows + rows.filter(({ namespace }) => namespace !== namespaces.idempotency).length,
       bytes: rows.reduce((sum, { suffix, value }) => sum + suffix.length + (value?.length ?? 0), before.bytes),
-      timeMs: Math.max(1, this.#source.timeMs),
+      timeMs: reached.timeMs ?? Math.max(1, this.#source.timeMs),
     };
     const batchSpan = spanWithin(this.#into, this.#source.batchSpan);
-    const result = await this.#calls.write(this.#into.id, { type: 'inherit', progress, revision, batchSpan, rows });
+    const result = await this.#calls.write(this.#into.id, {
+      type: 'inherit',
+      progress,
+      revision,
+      batchSpan,
+      rows: [...stale, ...rows],
+    });
     if (result?.kind !== 'nothing') throw new StepError(`another node has advanced shard ${this.#into.id}`);
     this.#progress = progress;
-    await this.#onProgress();
+    this.#onProgress();
   }
 }
 
@@ -221,8 +269,10 @@ export interface FillerOptions {
   readonly calls: ShardCalls;
   readonly from: ShardId;
   readonly into: ShardInfo;
+  /** If true, the `ChunkDivision` must be done. */
+  readonly dividesChunks: boolean;
   /** Called after the target has applied each command. */
-  readonly onProgress: () => Promise<void>;
+  readonly onProgress: () => void;
 }
 
 /**
@@ -244,7 +294,10 @@ function withHistory(row: RowName): readonly RowName[] {
   return [row, { namespace: namespaces.record, suffix: historySuffix(fromUtf8(row.suffix)) }];
 }
 
-/** Drops tombstones, which only hide rows in older tiers. Link tombstones are kept, because they prevent code reuse. */
+/**
+ * Turns a tombstone into a removal, for which the target writes its own tombstone if it has older tiers. Link tombstones
+ * are kept, because they prevent code reuse.
+ */
 function withoutTombstone(row: CopiedRow): CopiedRow {
   const { namespace, value } = row;
   if (value === undefined || namespace === namespaces.link || namespace === namespaces.idempotency) return row;

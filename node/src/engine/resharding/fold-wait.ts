@@ -27,13 +27,11 @@ export class FoldWait {
   /** @throws StepError */
   async isOver({ from, into }: Resharding): Promise<boolean> {
     if (this.#isOver) return true;
-    const stateOf = async (shard: ShardId) =>
-      (await this.#calls.read(shard, { type: 'copyState', after: undefined })).state;
     // An earlier leader may have begun the copy.
-    for (const { id } of into) if ((await stateOf(id)).fill?.length !== 0) return (this.#isOver = true);
+    for (const { id } of into) if ((await this.#calls.stateOf(id)).fill?.length !== 0) return (this.#isOver = true);
     let partitions = 0;
     for (const shard of from) {
-      const revision = this.#revisions.get(shard) ?? (await stateOf(shard)).revision;
+      const revision = this.#revisions.get(shard) ?? (await this.#calls.stateOf(shard)).revision;
       this.#revisions.set(shard, revision);
       const oldest = await oldestSegments(async (operation) => this.#calls.read(shard, operation));
       partitions += [...oldest.values()].filter((segment) => segment.revision <= revision).length;

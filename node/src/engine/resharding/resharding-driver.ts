@@ -1,30 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 // Drives a split or merge (a resharding), on the meta group leader.
 //
-// The target shards are filled through their own logs while the source shards keep serving. When few changes remain,
-// the sources close, the rest is copied, and one meta group entry completes the switch. The driver keeps no durable
-// state of its own, so a new leader resumes where the previous one stopped, and two concurrent drivers are harmless.
-// See docs/spec/splits.md.
+// The target shards are filled while the source shards keep serving: with chunks, if a split can divide them, and then
+// through their own logs. When few changes remain, the sources close, the rest is copied, and one meta group entry
+// completes the switch. All progress is stored in the shards, so a new leader resumes where the previous one stopped,
+// and two concurrent drivers are harmless. See docs/spec/splits.md.
 import type { Clock } from '@shortlink/common/clock.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { clickLevel } from '@shortlink/common/levels.ts';
+import { clickLevel, divisionLevel } from '@shortlink/common/levels.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, Resharding } from '../../core/cluster/cluster-map.ts';
-import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
+import type { MetaCommand, MetaResult, ReshardingTimes } from '../../core/cluster/meta-commands.ts';
 import { describeResharding, validateSourcePlacement } from '../../core/cluster/resharding-steps.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
+import { ChunkDivision } from './chunk-division.ts';
 import { cutObjection } from './cut-check.ts';
 import { Filler } from './filler.ts';
 import type { Round } from './filler.ts';
 import { FoldWait } from './fold-wait.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { allAfterSettled, StepError } from './shard-calls.ts';
+import { stalledMaxMs, TimeLimits } from './time-limits.ts';
 
 export interface ReshardingDriverOptions {
   readonly calls: ShardCalls;
   readonly map: () => ClusterMap | undefined;
   readonly isLeader: () => boolean;
+  readonly storedTimes: () => ReshardingTimes | undefined;
   readonly propose: (command: MetaCommand) => Promise<MetaResult | undefined>;
   /** Tells a shard's leader to leave `intervalMs` between proposals. The throttling is temporary. */
   readonly throttle: (shard: ShardId, intervalMs: number) => Promise<unknown>;
@@ -37,18 +40,13 @@ export interface ReshardingDriverOptions {
 
 /** The source shards close only after a round that copied at most this much, which bounds the write pause. */
 const lastRound = { rows: 2000, bytes: 2 * 1024 * 1024 };
-/** During the scan, writes are throttled once a round has more changed rows than this. */
-const backlogRows = 20_000;
+/** During the scan, writes are throttled once a round has more changes than this. Clicks fill few but large rows. */
+const backlog = { rows: 20_000, bytes: 8 * 1024 * 1024 };
 const throttleMs = { least: 10, most: 250 };
-/** A throttle expires on the source's leader unless it is renewed, and a round can take many seconds. */
-const renewThrottleMs = 500;
+/** A throttle is halved at most this often, so that it outlasts the quiet rounds between two batches of clicks. */
+const easeThrottleMs = 10_000;
 /** How long clients may wait for closed shards before the resharding is abandoned. */
 const closedMaxMs = 5000;
-/**
- * The resharding is abandoned if it makes no progress for this long, or if it is still catching up this long after the
- * scan finished.
- */
-const stalledMaxMs = 5 * 60_000;
 /**
  * How long a replaced shard's replicas are kept. This exceeds any request's deadline, so that the shard can still
  * report whether it applied a write.
@@ -59,11 +57,12 @@ const defaultRetiredKeepMs = 2 * 60_000;
 interface Run {
   readonly resharding: Resharding;
   readonly foldWait: FoldWait;
-  advancedAtMs: number;
-  scannedAtMs?: number | undefined;
+  readonly division: ChunkDivision | undefined;
+  readonly limits: TimeLimits;
   closedAtMs?: number | undefined;
   throttleMs: number;
-  throttledAtMs?: number | undefined;
+  throttleChangedAtMs: number;
+  isStoringTimes: boolean;
 }
 
 export class ReshardingDriver {
@@ -75,43 +74,68 @@ export class ReshardingDriver {
     this.#options = options;
   }
 
-  /** Drives the current resharding until it finishes or a step fails. Rejects only on a bug. */
+  /**
+   * Drives the current resharding until it finishes or a step fails. Rejects only on a bug. Each call also renews the
+   * throttle, which would otherwise expire while an earlier call waits for a long step.
+   */
   async attempt(): Promise<void> {
-    const { calls, map, isLeader, clock } = this.#options;
-    if (this.#isBusy) return;
+    const { map, isLeader } = this.#options;
     const resharding = isLeader() ? map()?.succession : undefined;
-    if (this.#run?.resharding.id !== resharding?.id)
-      this.#run = resharding && {
-        resharding,
-        foldWait: new FoldWait(calls, clock),
-        advancedAtMs: clock.monotonicMs(),
-        throttleMs: 0,
-      };
-    if (!isLeader()) return;
+    if (this.#run?.resharding.id !== resharding?.id) this.#run = resharding && this.#newRun(resharding);
+    const run = this.#run;
+    await Promise.all([this.#work(run), ...(run === undefined ? [] : [this.#throttle(run), this.#storeTimes(run)])]);
+  }
+
+  #newRun(resharding: Resharding): Run {
+    const { calls, clock, storedTimes } = this.#options;
+    const limits = new TimeLimits(resharding.id, clock, storedTimes());
+    const onProgress = (): void => limits.advanced();
+    return {
+      resharding,
+      foldWait: new FoldWait(calls, clock),
+      division:
+        resharding.dividesChunks === true ? new ChunkDivision({ ...this.#options, resharding, onProgress }) : undefined,
+      limits,
+      throttleMs: 0,
+      throttleChangedAtMs: 0,
+      isStoringTimes: false,
+    };
+  }
+
+  async #storeTimes(run: Run): Promise<void> {
+    const { map, storedTimes, propose } = this.#options;
+    const times = run.limits.update(storedTimes());
+    if (times === undefined || run.isStoringTimes || levelOf(map()) < divisionLevel) return;
+    run.isStoringTimes = true;
+    await propose({ type: 'noteSuccession', ...times });
+    run.isStoringTimes = false;
+  }
+
+  async #work(run: Run | undefined): Promise<void> {
+    if (this.#isBusy || !this.#options.isLeader()) return;
     this.#isBusy = true;
     try {
       await this.#cleanUp();
-      if (this.#run !== undefined) await this.#drive(this.#run);
+      if (run !== undefined) await this.#drive(run);
     } finally {
       this.#isBusy = false;
     }
   }
 
   async #drive(run: Run): Promise<void> {
-    const { calls, clock, propose, observer } = this.#options;
-    const { id, from, into } = run.resharding;
-    const onProgress = async (): Promise<void> => {
-      run.advancedAtMs = clock.monotonicMs();
-      if (run.advancedAtMs - (run.throttledAtMs ?? Infinity) >= renewThrottleMs) await this.#throttle(run);
-    };
+    const { calls, propose, observer } = this.#options;
+    const { id, from, into, dividesChunks = false } = run.resharding;
+    const filling = { calls, dividesChunks, onProgress: (): void => run.limits.advanced() };
     try {
       this.#checkViable(run);
       await allAfterSettled(from.map(async (shard) => this.#noteIfClosed(run, shard)));
-      const mayHaveSegments = levelOf(this.#options.map()) >= clickLevel && run.closedAtMs === undefined;
-      if (mayHaveSegments && !(await run.foldWait.isOver(run.resharding))) return await onProgress();
-      const pairs = from.flatMap((source) => into.map((target) => ({ calls, onProgress, from: source, into: target })));
+      if ((await run.division?.isDone()) === false) throw new StepError('the chunks are still being divided');
+      const mayHaveSegments =
+        !dividesChunks && levelOf(this.#options.map()) >= clickLevel && run.closedAtMs === undefined;
+      if (mayHaveSegments && !(await run.foldWait.isOver(run.resharding))) return run.limits.advanced();
+      const pairs = from.flatMap((source) => into.map((target) => ({ ...filling, from: source, into: target })));
       const fillers = await allAfterSettled(pairs.map(async (pair) => Filler.open(pair)));
-      while (this.#options.isLeader() && this.#options.map()?.succession?.id === id) {
+      while (this.#run === run && this.#options.isLeader() && this.#options.map()?.succession?.id === id) {
         const rounds = await allAfterSettled(fillers.map(async (filler) => filler.round()));
         if (rounds.every(({ finalFor }) => finalFor === id)) return await this.#complete(run.resharding);
         this.#checkViable(run);
@@ -135,7 +159,7 @@ export class ReshardingDriver {
    */
   async #noteIfClosed(run: Run, shard: ShardId): Promise<void> {
     const { calls, clock } = this.#options;
-    const { state } = await calls.read(shard, { type: 'copyState', after: undefined });
+    const state = await calls.stateOf(shard);
     if (state.closure?.id === run.resharding.id) run.closedAtMs ??= clock.monotonicMs();
   }
 
@@ -144,9 +168,7 @@ export class ReshardingDriver {
     const map = this.#options.map();
     const misplaced = map && run.resharding.into.map((shard) => validateSourcePlacement(map, shard)).find(Boolean);
     if (misplaced !== undefined) throw new StepError(misplaced, true);
-    const { scannedAtMs = Infinity } = run;
-    if (this.#options.clock.monotonicMs() - scannedAtMs > stalledMaxMs)
-      throw new StepError('writes arrive faster than they can be copied', true);
+    if (run.limits.cannotCatchUp) throw new StepError('writes arrive faster than they can be copied', true);
   }
 
   /** @throws StepError if, during the copy, clients have written keys that the split must not separate. */
@@ -158,10 +180,10 @@ export class ReshardingDriver {
   }
 
   /** Describes the time limit that has been exceeded, if any. */
-  #overdue({ closedAtMs = Infinity, advancedAtMs }: Run): string | undefined {
+  #overdue({ closedAtMs = Infinity, limits }: Run): string | undefined {
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs - closedAtMs > closedMaxMs) return `the switch took more than ${closedMaxMs / 1000} seconds`;
-    return nowMs - advancedAtMs > stalledMaxMs ? `no progress for ${stalledMaxMs / 60_000} minutes` : undefined;
+    return limits.isStalled ? `no progress for ${stalledMaxMs / 60_000} minutes` : undefined;
   }
 
   /** Closes the source shards if little is left to copy, and throttles them if too much is. */
@@ -169,7 +191,7 @@ export class ReshardingDriver {
     const { calls, clock } = this.#options;
     const { id, from } = run.resharding;
     const isScanned = rounds.every((round) => round.isScanned);
-    if (isScanned) run.scannedAtMs ??= clock.monotonicMs();
+    if (isScanned) run.limits.scanned();
     const isShort = rounds.every(
       ({ changedRows, changedBytes }) => changedRows <= lastRound.rows && changedBytes <= lastRound.bytes,
     );
@@ -179,7 +201,11 @@ export class ReshardingDriver {
       await allAfterSettled(from.map(async (shard) => calls.write(shard, { type: 'close', resharding: id })));
       return;
     }
-    const isBehind = isScanned || rounds.some(({ changedRows }) => changedRows > backlogRows);
+    const isBehind =
+      isScanned ||
+      rounds.some(({ changedRows, changedBytes }) => changedRows > backlog.rows || changedBytes > backlog.bytes);
+    if (!isBehind && clock.monotonicMs() - run.throttleChangedAtMs < easeThrottleMs) return;
+    run.throttleChangedAtMs = clock.monotonicMs();
     run.throttleMs = isBehind
       ? Math.min(throttleMs.most, Math.max(throttleMs.least, 2 * run.throttleMs))
       : Math.floor(run.throttleMs / 2);
@@ -188,7 +214,6 @@ export class ReshardingDriver {
 
   async #throttle(run: Run): Promise<void> {
     if (run.throttleMs < throttleMs.least || run.closedAtMs !== undefined) return;
-    run.throttledAtMs = this.#options.clock.monotonicMs();
     await allAfterSettled(run.resharding.from.map(async (shard) => this.#options.throttle(shard, run.throttleMs)));
   }
 

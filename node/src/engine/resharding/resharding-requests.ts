@@ -2,21 +2,25 @@
 // Starts and cancels splits and merges, and reports their progress. It works on any node.
 import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { findShard } from '../../core/cluster/cluster-map.ts';
-import type { ClusterMap, CutRule, ShardInfo } from '../../core/cluster/cluster-map.ts';
-import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
+import { divisionLevel } from '@shortlink/common/levels.ts';
+import { findShard, levelOf } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, CutRule } from '../../core/cluster/cluster-map.ts';
+import type { MetaCommand, MetaResult, ReshardingPlan } from '../../core/cluster/meta-commands.ts';
 import { sourceShardsOf, validateResharding } from '../../core/cluster/resharding-steps.ts';
-import { rowAtPosition } from '../../core/statemachine/rows/copied-row.ts';
-import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
+import { bytesOf } from '../../core/lifecycle/choose-merge.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { Shortage } from '../../ports/peers.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import { cutObjection } from './cut-check.ts';
+import { estimateProgress } from './estimate-progress.ts';
+import type { TierSizes } from './estimate-progress.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { StepError } from './shard-calls.ts';
 
 export interface ReshardingRequestOptions {
   readonly calls: ShardCalls;
+  /** Returns the wall clock time, or 0 while the clock is untrusted. */
+  readonly readNowMs: () => number;
   readonly map: () => ClusterMap | undefined;
   readonly ringReport: () => Promise<RingReport | undefined>;
   readonly propose: (command: MetaCommand) => Promise<MetaResult | undefined>;
@@ -50,11 +54,18 @@ export class ReshardingRequests {
     return orUnavailable(async () => {
       const message =
         validateResharding(map, plan) ??
-        (await this.#capacityObjection(map, sourceShardsOf(map, plan))) ??
+        (await this.#capacityObjection(map, plan)) ??
         (await this.#cutObjection(map, request));
       if (message !== undefined) return { type: 'refused', message };
-      const keeps = cutRuleOf(request);
-      const result = await this.#options.propose({ type: 'planSuccession', plan, isAutomatic, keeps, reason, actor });
+      const rules = { keeps: cutRuleOf(request), ...(this.#dividesChunks(map, plan) && { dividesChunks: true }) };
+      const result = await this.#options.propose({
+        type: 'planSuccession',
+        plan,
+        isAutomatic,
+        ...rules,
+        reason,
+        actor,
+      });
       if (result === undefined) return noLeader;
       if (!result.ok) return { type: 'refused', message: result.message };
       return { type: 'successionBegun', id: defined(result.successionId, 'ID of the resharding') };
@@ -77,30 +88,27 @@ export class ReshardingRequests {
   async progress(): Promise<AdminResponse> {
     const resharding = this.#options.map()?.succession;
     if (resharding === undefined) return { type: 'successionProgress', progress: undefined };
-    const { id, from, into } = resharding;
+    const { calls, readNowMs } = this.#options;
+    const into = resharding.into.map(({ id }) => id);
     return orUnavailable(async () => {
-      const sizes = await Promise.all(from.map(async (shard) => this.#sizeOf(shard)));
-      const sources = await Promise.all(from.map(async (shard) => this.#stateOf(shard)));
+      const sourceSize = await this.#sizeOf(resharding.from);
+      const sources = await Promise.all(resharding.from.map(async (shard) => calls.stateOf(shard)));
       // Tolerate failures, because a newly created target shard has no leader yet.
-      const targets = await Promise.allSettled(into.map(async (shard) => this.#stateOf(shard.id)));
-      const fills = targets.flatMap((target) => (target.status === 'fulfilled' ? (target.value.fill ?? []) : []));
-      const isScanned =
-        fills.filter(({ place }) => rowAtPosition(place) === undefined).length === from.length * into.length;
-      const isClosed = sources.some(({ closure }) => closure?.id === id);
-      const copiedRows = sum(fills.map(({ rows }) => rows));
-      const progress = {
-        id,
-        phase: isClosed ? 'switching' : isScanned ? 'catchingUp' : 'copying',
-        copiedRows,
-        copiedBytes: sum(fills.map(({ bytes }) => bytes)),
-        estimatedRows: Math.max(copiedRows, isScanned ? 0 : sum(sizes.map(({ rows }) => rows))),
-      } as const;
-      return { type: 'successionProgress', progress };
+      const states = await Promise.allSettled(into.map(async (shard) => calls.stateOf(shard)));
+      const targets = states.flatMap((state) => (state.status === 'fulfilled' ? [state.value] : []));
+      const targetSize = await this.#sizeOf(into.filter((_, i) => states[i]?.status === 'fulfilled'));
+      const facts = { resharding, sources, targets, sourceSize, targetSize, nowMs: readNowMs() };
+      return { type: 'successionProgress', progress: estimateProgress(facts) };
     });
   }
 
+  #dividesChunks(map: ClusterMap, { kind }: ReshardingPlan): boolean {
+    return kind === 'split' && this.#options.maxHotBytes !== undefined && levelOf(map) >= divisionLevel;
+  }
+
   /** Checks the nodes that will host the target shards, their disk space, and the object store. */
-  async #capacityObjection(map: ClusterMap, from: readonly ShardInfo[]): Promise<string | undefined> {
+  async #capacityObjection(map: ClusterMap, plan: ReshardingPlan): Promise<string | undefined> {
+    const from = sourceShardsOf(map, plan);
     const { ringReport, diskSpace, maxHotBytes = 0 } = this.#options;
     const report = await ringReport();
     if (report === undefined) throw new StepError('the meta group has no leader at the moment');
@@ -115,12 +123,11 @@ export class ReshardingRequests {
     const short = from.find(({ id }) => diskSpace.of(id) !== undefined);
     if (short !== undefined) return `a node of shard ${short.id} is low on disk space; add space first`;
 
-    const sizes = await Promise.all(from.map(async ({ id }) => this.#sizeOf(id)));
-    const chunkBytes = sum(sizes.map((size) => size.chunkBytes));
-    // The copy needs space for the hot rows, their log entries, the new chunks, and the cold rows that pass through the
+    const { hotBytes, chunkBytes } = await this.#sizeOf(from.map(({ id }) => id));
+    // The copy needs space for the hot rows, their log entries, the new chunks, and any cold rows that pass through the
     // hot tier.
-    const needed =
-      2 * sum(sizes.map(({ hotBytes }) => hotBytes)) + chunkBytes + Math.min(maxHotBytes, expansion * chunkBytes);
+    const passing = this.#dividesChunks(map, plan) ? 0 : Math.min(maxHotBytes, expansion * chunkBytes);
+    const needed = 2 * hotBytes + chunkBytes + passing;
     const full = hosts.find(({ diskFreeBytes = Infinity }) => diskFreeBytes < needed);
     return (
       full &&
@@ -137,18 +144,16 @@ export class ReshardingRequests {
     return objection === undefined || isAutomatic ? objection : `${objection}; choose another key, or use --force`;
   }
 
-  async #stateOf(shard: ShardId): Promise<ShardState> {
-    return (await this.#options.calls.read(shard, { type: 'copyState', after: undefined })).state;
-  }
-
-  async #sizeOf(shard: ShardId): Promise<{ rows: number; hotBytes: number; chunkBytes: number }> {
-    const { view } = await this.#options.calls.read(shard, { type: 'lifecycle', knownVersion: 0 });
-    const chunks = view.records?.chunks.map(({ object }) => object) ?? [];
+  async #sizeOf(shards: readonly ShardId[]): Promise<TierSizes> {
+    const { calls } = this.#options;
+    const results = await Promise.all(shards.map(async (id) => calls.read(id, { type: 'lifecycle', knownVersion: 0 })));
+    const generations = results.flatMap(({ view }) => view.generations);
+    const chunks = results.flatMap(({ view }) => view.records?.chunks ?? []);
     return {
-      // A chunk's row count includes index rows, usually one per link.
-      rows: sum(view.generations.map(({ rows }) => rows)) + Math.ceil(sum(chunks.map(({ rows }) => rows)) / 2),
-      hotBytes: sum(view.generations.map(({ bytes }) => bytes)),
-      chunkBytes: sum(chunks.map(({ sizeBytes }) => sizeBytes)),
+      hotRows: sum(generations.map(({ rows }) => rows)),
+      hotBytes: sum(generations.map(({ bytes }) => bytes)),
+      chunkRows: sum(chunks.map(({ object }) => object.rows)),
+      chunkBytes: bytesOf({ chunks }),
     };
   }
 }

@@ -132,7 +132,7 @@ describe.each([
       else route(request, response);
     };
     await cluster.begin(splitAt(1, 'm'));
-    await cluster.chunks.untilAtRest('the scan', () => held.length > 0);
+    await cluster.until('the scan', () => held.length > 0);
     expect(await cluster.admin({ type: 'successionProgress' })).toMatchObject({
       progress: { id: 2, phase: 'catchingUp' },
     });

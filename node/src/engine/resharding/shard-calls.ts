@@ -8,6 +8,7 @@ import { decodeReadResult, encodeReadOp } from '../../core/statemachine/reads/re
 import type { ReadOp, ReadResult, ReadResultOf } from '../../core/statemachine/reads/reads.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { decodeResult } from '../../core/statemachine/results/result-codec.ts';
+import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { ForwardKind } from '../../ports/peers.ts';
 import type { Router } from '../host/router.ts';
 import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
@@ -40,6 +41,10 @@ export class ShardCalls {
     const [result] = decodeList(await this.#call('read', shard, payload), decodeReadResult);
     if (result?.kind !== operation.type) throw new StepError(`shard ${shard} is not serving yet`);
     return result as ReadResultOf<Type>;
+  }
+
+  async stateOf(shard: ShardId): Promise<ShardState> {
+    return (await this.read(shard, { type: 'copyState', after: undefined })).state;
   }
 
   async write(shard: ShardId, command: Command): Promise<CommandResult | undefined> {

@@ -114,8 +114,9 @@ function reshardingOf(resharding: RunningResharding, progress: ReshardingProgres
   const { id, isAutomatic } = resharding;
   const known = { id, description: describeResharding(resharding), isAutomatic };
   if (progress?.id !== id) return known;
-  const percent = Math.min(99, Math.floor((100 * progress.copiedRows) / Math.max(1, progress.estimatedRows)));
-  return { ...known, phase: progress.phase, percent };
+  const { phase, share, remainingMs } = progress;
+  const remainingSeconds = remainingMs === undefined ? undefined : Math.ceil(remainingMs / 1000);
+  return { ...known, phase, percent: Math.min(99, Math.floor(100 * share)), remainingSeconds };
 }
 
 function eventOf({ id, kind, shard, reason }: ClusterEvent): readonly ReshardingEvent[] {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a creator's links from either form of the creator index. A *place* is the index position after which a page
-// starts. In a cluster's initial shards, a place is a create revision. In shards that result from a split or merge, it
-// is a `creationPosition`.
+// starts: a `creationPosition` if the index is ordered by time (`hasTimeIndex`), and otherwise a create revision.
 import { assert } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { hasTimeIndex } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { creationPosition, getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
@@ -16,20 +16,15 @@ export interface CreatorPage {
   readonly next: Uint8Array | undefined;
 }
 
-type IndexedShard = Pick<ShardInfo, 'predecessors'>;
+type IndexedShard = Pick<ShardInfo, 'predecessors' | 'ancestors'>;
 
 const revisionBytes = 8;
 
 /** An empty `after` starts at the first link. */
-export function creatorRead(
-  { predecessors }: IndexedShard,
-  creatorId: string,
-  after: Uint8Array,
-  limit: number,
-): ReadOp {
-  return predecessors === undefined
-    ? { type: 'links', creatorId, afterRevision: revisionAt(after), limit }
-    : { type: 'linksByTime', creatorId, after, limit };
+export function creatorRead(shard: IndexedShard, creatorId: string, after: Uint8Array, limit: number): ReadOp {
+  return hasTimeIndex(shard)
+    ? { type: 'linksByTime', creatorId, after, limit }
+    : { type: 'links', creatorId, afterRevision: revisionAt(after), limit };
 }
 
 export function creatorPageOf(result: ReadResult | undefined): CreatorPage {
@@ -39,8 +34,8 @@ export function creatorPageOf(result: ReadResult | undefined): CreatorPage {
   return { links, next: nextRevision === undefined ? undefined : placeOfRevision(nextRevision) };
 }
 
-export function placeOfLink({ predecessors }: IndexedShard, link: Link): Uint8Array {
-  return predecessors === undefined ? placeOfRevision(link.createRevision) : positionOfLink(link);
+export function placeOfLink(shard: IndexedShard, link: Link): Uint8Array {
+  return hasTimeIndex(shard) ? positionOfLink(link) : placeOfRevision(link.createRevision);
 }
 
 /** Returns a sort key that orders links across shards, consistently with both forms of the index. */

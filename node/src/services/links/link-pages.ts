@@ -2,7 +2,7 @@
 import { compareBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { reshardingLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { hasTimeIndex, levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
@@ -121,8 +121,10 @@ async function readPage(
  * @throws ServiceError invalid if the shard was created after the cursor was issued, and the cursor has no position
  * that applies to the new shard
  */
-function startOf({ id, predecessors }: ShardInfo, { places, last }: ListCursor): Uint8Array {
-  if (predecessors === undefined) return places.get(id) ?? emptyBytes;
+function startOf(shard: ShardInfo, { places, last }: ListCursor): Uint8Array {
+  const { id, ancestors = [] } = shard;
+  // A shard continues the revisions of its ancestors, so their positions apply to it.
+  if (!hasTimeIndex(shard)) return [id, ...ancestors].map((one) => places.get(one)).find(Boolean) ?? emptyBytes;
   if (last !== undefined) return places.get(id) ?? last;
   const message = `the cursor was issued before feature level ${reshardingLevel}, and its shard has since been split or merged; restart the list`;
   throw new ServiceError('invalid', message, { field: 'cursor' });

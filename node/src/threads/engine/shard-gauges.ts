@@ -52,8 +52,7 @@ export class ShardGauges {
     this.#engine.admin({ type: 'successionProgress' }, (response) => {
       this.#isRequestPending = false;
       if (response.type !== 'successionProgress' || response.progress === undefined) return;
-      const { copiedRows, estimatedRows } = response.progress;
-      this.#metrics.set('shortlink_node_resharding_progress', copiedRows / Math.max(1, estimatedRows));
+      this.#metrics.set('shortlink_node_resharding_progress', response.progress.share);
     });
   }
 }

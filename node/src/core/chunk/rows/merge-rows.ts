@@ -28,6 +28,8 @@ export interface MergeOptions {
    * undefined, rows are kept unchanged.
    */
   readonly retention?: Pick<RetainedRows, 'remainderOf'> | undefined;
+  /** Called in key order with each key and the size of all rows before it. The merge ends once it returns true. */
+  readonly endsBefore?: ((key: Uint8Array, readBytes: number) => boolean) | undefined;
 }
 
 const batchRows = 512;
@@ -49,9 +51,10 @@ export async function* mergeRows(
   try {
     for (const cursor of cursors) await cursor.fill();
     let batch: ChunkRow[] = [];
-    let readBytes = 0;
+    let [readBytes, yieldedBytes] = [0, 0];
     for (let lowest = lowestOf(cursors); lowest.length > 0; lowest = lowestOf(cursors)) {
       const winner = newestOf(lowest, options.describe);
+      if (options.endsBefore?.(winner.row.key, readBytes) === true) break;
       for (const cursor of lowest) {
         const row = cursor.take();
         readBytes += row.key.length + row.value.length;
@@ -60,10 +63,10 @@ export async function* mergeRows(
         if (remainder !== row) options.dropped(row, remainder, cursor.source);
         if (cursor.isEmpty) await cursor.fill();
       }
-      if (batch.length === 0 || (batch.length < batchRows && readBytes < batchBytes)) continue;
+      if (batch.length === 0 || (batch.length < batchRows && readBytes - yieldedBytes < batchBytes)) continue;
       yield batch;
       batch = [];
-      readBytes = 0;
+      yieldedBytes = readBytes;
     }
     if (batch.length > 0) yield batch;
   } finally {

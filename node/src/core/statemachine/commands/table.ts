@@ -43,8 +43,10 @@ import { updateLink } from './links/update-link.ts';
 import { raiseLevel } from './raise-level.ts';
 import { collectRecords } from './records/collect-records.ts';
 import { writeRecord } from './records/write-record.ts';
+import { divide, divided } from './resharding/divide.ts';
 import { close, open, reopen } from './resharding/hand-over.ts';
 import { inherit } from './resharding/inherit.ts';
+import { pin } from './resharding/pin.ts';
 import { addCounts, addCountsOnce } from './series/add-counts.ts';
 import { retainSeries } from './series/retain-series.ts';
 import { stateHashCheck } from './state-hash-check.ts';
@@ -74,7 +76,18 @@ const lifecycleCommands = {
  * The only commands that a target shard applies while it is being filled, and that a source shard applies while it is
  * closed for resharding.
  */
-const maintenanceCommands = { stateHashCheck, raiseLevel, inherit, close, reopen, open, ...lifecycleCommands };
+const maintenanceCommands = {
+  stateHashCheck,
+  raiseLevel,
+  inherit,
+  close,
+  reopen,
+  open,
+  pin,
+  divide,
+  divided,
+  ...lifecycleCommands,
+};
 
 const commands = {
   createLink,

@@ -10,7 +10,6 @@ import type { RowName } from '../rows/copied-row.ts';
 import { namespaces, shardStateKey } from '../rows/keys.ts';
 import {
   readList,
-  readName,
   readOptional,
   readOptionalNumber,
   writeList,
@@ -23,6 +22,8 @@ import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
 import type { ReadOpOf, ReadResultOf, TouchedByLog, WantedRows } from './reads.ts';
 
 const wantedKinds = ['row', 'range', 'tail'] as const;
+/** Added to the number of the kind. */
+const hotFlag = 0x80;
 
 /** A response ends after the first log entry that reaches one of these limits. */
 const touchedMaxRows = 2000;
@@ -116,14 +117,22 @@ export const copyRowsResult: ResultSpec<ReadResultOf<'copyRows'>> = {
 };
 
 function writeWanted(writer: ByteWriter, wanted: WantedRows): void {
-  writeRowName(writer.uint8(wantedKinds.indexOf(wanted.kind)), wanted);
+  writeRowName(writer.uint8(wantedKinds.indexOf(wanted.kind) | (wanted.isHot === true ? hotFlag : 0)), wanted);
   writeOptional(writer, wanted.lt, (lt) => writer.bytes(lt));
   writeOptionalNumber(writer, wanted.afterRevision);
 }
 
 function readWanted(reader: ByteReader): WantedRows {
-  const kind = readName(reader, wantedKinds);
+  const number = reader.uint8();
+  const kind = wantedKinds[number & ~hotFlag];
+  if (kind === undefined) throw new DecodeError(`unknown kind of rows ${number}`);
   const name = readRowName(reader);
   if (kind === 'tail' && name.namespace !== namespaces.stream) throw new DecodeError('only streams have a tail');
-  return { kind, ...name, lt: readOptional(reader, () => reader.bytes()), afterRevision: readOptionalNumber(reader) };
+  return {
+    kind,
+    ...name,
+    lt: readOptional(reader, () => reader.bytes()),
+    afterRevision: readOptionalNumber(reader),
+    ...(number >= hotFlag && { isHot: true }),
+  };
 }

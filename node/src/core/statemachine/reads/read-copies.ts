@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads raw rows from all tiers, to copy them to the target shards of a split or merge.
+// Reads raw rows, to copy them to the target shards of a split or merge.
 import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { CopiedRow } from '../rows/copied-row.ts';
 import { idempotencyKey, keySuffix, namespaces, noGeneration } from '../rows/keys.ts';
@@ -39,7 +39,7 @@ export function readCopies(tiers: Tiers, state: ShardState, wanted: readonly Wan
       continue;
     }
     if (one.kind === 'tail') tails++;
-    const part = readers[one.kind](tiers, one, state);
+    const part = readers[one.kind](one.isHot === true ? { ...tiers, cold: undefined } : tiers, one, state);
     if (part.rest !== undefined) rest.push(part.rest);
     for (const row of part.rows) {
       rows.push(row);
@@ -50,14 +50,14 @@ export function readCopies(tiers: Tiers, state: ShardState, wanted: readonly Wan
 }
 
 const readers: Record<WantedRows['kind'], (tiers: Tiers, wanted: WantedRows, state: ShardState) => CopyPage> = {
-  row(tiers, { namespace, suffix }, { idempotencyEpochs }) {
+  row(tiers, { namespace, suffix, isHot }, { idempotencyEpochs }) {
     const value =
       namespace === namespaces.idempotency
         ? tiers.reader
             .getMany(idempotencyEpochs.map((epoch) => idempotencyKey(tiers.scope, epoch, suffix)))
             .find(Boolean)
         : getRow(tiers, namespace, suffix);
-    return { rows: [{ namespace, suffix, value }] };
+    return { rows: isHot === true && value === undefined ? [] : [{ namespace, suffix, value }] };
   },
 
   range(tiers, wanted, state) {

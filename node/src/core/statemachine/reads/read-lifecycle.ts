@@ -21,7 +21,7 @@ export function readLifecycle(reader: StateReader, scope: ShardScope, knownVersi
   const row = reader.get(shardStateKey(scope));
   if (row === undefined) return undefined;
   const state = decodeShardState(row);
-  const { lifecycleVersion, chunkSetVersion, timeMs, confState, generations } = state;
+  const { lifecycleVersion, chunkSetVersion, timeMs, confState, generations, division } = state;
   const { voters, votersOutgoing } = confState;
   return {
     lifecycleVersion,
@@ -30,6 +30,7 @@ export function readLifecycle(reader: StateReader, scope: ShardScope, knownVersi
     voters,
     votersOutgoing,
     generations,
+    ...(division && { division }),
     records: lifecycleVersion === knownVersion ? undefined : readRecords(reader, scope),
   };
 }

@@ -96,6 +96,8 @@ export interface WantedRows extends RowName {
   readonly kind: 'row' | 'range' | 'tail';
   readonly lt?: Uint8Array | undefined;
   readonly afterRevision?: Revision | undefined;
+  /** Omits the rows that are only in chunks. Requires `divisionLevel`. */
+  readonly isHot?: boolean | undefined;
 }
 
 /** The rows that the log entries up to `index` may have written. */

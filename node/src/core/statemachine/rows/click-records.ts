@@ -101,21 +101,31 @@ export function scanSegment(
 }
 
 /**
- * Returns a copied row as the target of a split or merge stores it. A segment keeps only the target's series. It is
- * renamed after its source, because a later merge can reunite the parts of a segment. The floor is not inherited.
+ * Returns a row as the target of a split or merge stores it. A segment keeps only the target's series, and has no value
+ * if there are none. The floor is not inherited.
  */
-export function inheritedClicks(row: CopiedRow, from: ShardId, owns: (routingKey: Uint8Array) => boolean): CopiedRow[] {
-  const kind = row.namespace === namespaces.record ? row.suffix[0] : undefined;
-  if (kind !== recordKinds.clickSegment) return kind === recordKinds.clickFloor ? [] : [row];
+export function inheritedClicks(row: CopiedRow, owns: (routingKey: Uint8Array) => boolean): CopiedRow | undefined {
+  if (!isSegment(row))
+    return row.namespace === namespaces.record && row.suffix[0] === recordKinds.clickFloor ? undefined : row;
   const record = decodeRecordRow(row.value);
+  if (record === undefined) return row;
   const entries: SegmentEntry[] = [];
-  if (record !== undefined)
-    scanSegment(record, undefined, (series, entry) => {
-      if (owns(seriesRoutingKey(series))) entries.push({ series, cells: addBlock(new Map(), entry) });
-    });
-  const value =
-    record && entries.length > 0 ? encodeRecordRow({ ...record, value: encodeSegment(entries) }) : undefined;
-  return [{ ...row, suffix: concatBytes(row.suffix, utf8(`/${from}`)), value }];
+  scanSegment(record, undefined, (series, entry) => {
+    if (owns(seriesRoutingKey(series))) entries.push({ series, cells: addBlock(new Map(), entry) });
+  });
+  return {
+    ...row,
+    value: entries.length > 0 ? encodeRecordRow({ ...record, value: encodeSegment(entries) }) : undefined,
+  };
+}
+
+/** Renames a segment after its source, because a merge can reunite the parts of a segment. */
+export function namedAfterSource(row: CopiedRow, from: ShardId): CopiedRow {
+  return isSegment(row) ? { ...row, suffix: concatBytes(row.suffix, utf8(`/${from}`)) } : row;
+}
+
+function isSegment({ namespace, suffix }: CopiedRow): boolean {
+  return namespace === namespaces.record && suffix[0] === recordKinds.clickSegment;
 }
 
 export const floorKey: Uint8Array = recordSuffix('clickFloor', 'floor');

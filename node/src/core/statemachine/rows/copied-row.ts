@@ -5,6 +5,7 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { namespaces, pointNamespaces } from './keys.ts';
+import type { Namespace } from './keys.ts';
 import { readOptional, writeOptional } from './wire-fields.ts';
 
 /**
@@ -26,6 +27,27 @@ export interface CopiedRow extends RowName {
   readonly value: Uint8Array | undefined;
 }
 
+const derivedNamespaces = [
+  namespaces.linkByCreator,
+  namespaces.linkByExpiry,
+  namespaces.trash,
+  namespaces.eventByTime,
+  namespaces.expiredLinks,
+] as const;
+
+/** The tombstone of an index row that a target shard has in an adopted chunk. */
+export interface IndexTombstone {
+  readonly namespace: Namespace;
+  readonly suffix: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+export type InheritedRow = CopiedRow | IndexTombstone;
+
+export function isCopiedRow(row: InheritedRow): row is CopiedRow {
+  return copiedNamespaces.some((namespace) => namespace === row.namespace);
+}
+
 /** Returns a row's position in the scan: the index of its namespace in `copiedNamespaces`, followed by its suffix. */
 export function scanPositionOf({ namespace, suffix }: RowName): Uint8Array {
   return concatBytes(Uint8Array.of(copiedNamespaces.indexOf(namespace)), suffix);
@@ -41,19 +63,25 @@ export function positionAfterNamespace(namespace: CopiedNamespace): Uint8Array {
   return Uint8Array.of(copiedNamespaces.indexOf(namespace) + 1);
 }
 
-export function writeRowName(writer: ByteWriter, { namespace, suffix }: RowName): void {
+export function writeRowName(
+  writer: ByteWriter,
+  { namespace, suffix }: Pick<InheritedRow, 'namespace' | 'suffix'>,
+): void {
   writer.uint8(namespace).bytes(suffix);
 }
 
 /** @throws DecodeError */
 export function readRowName(reader: ByteReader): RowName {
-  const number = reader.uint8();
+  return readNameIn(reader, reader.uint8());
+}
+
+function readNameIn(reader: ByteReader, number: number): RowName {
   const namespace = copiedNamespaces.find((one) => one === number);
   if (namespace === undefined) throw new DecodeError(`rows of namespace ${number} are not copied`);
   return { namespace, suffix: reader.bytes() };
 }
 
-export function writeCopiedRow(writer: ByteWriter, row: CopiedRow): void {
+export function writeCopiedRow(writer: ByteWriter, row: InheritedRow): void {
   writeRowName(writer, row);
   writeOptional(writer, row.value, (value) => writer.bytes(value));
 }
@@ -62,4 +90,15 @@ export function writeCopiedRow(writer: ByteWriter, row: CopiedRow): void {
 export function readCopiedRow(reader: ByteReader): CopiedRow {
   const { namespace, suffix } = readRowName(reader);
   return { namespace, suffix, value: readOptional(reader, () => reader.bytes()) };
+}
+
+/** @throws DecodeError */
+export function readInheritedRow(reader: ByteReader): InheritedRow {
+  const number = reader.uint8();
+  const namespace = derivedNamespaces.find((one) => one === number);
+  if (namespace === undefined)
+    return { ...readNameIn(reader, number), value: readOptional(reader, () => reader.bytes()) };
+  const [suffix, value] = [reader.bytes(), readOptional(reader, () => reader.bytes())];
+  if (value === undefined) throw new DecodeError('the tombstone of an index row has no value');
+  return { namespace, suffix, value };
 }

@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines which target shard of a split or merge inherits a row.
-import { emptyBytes } from '@shortlink/common/bytes.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { emptyBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { CopiedNamespace } from './copied-row.ts';
-import { namespaces } from './keys.ts';
-import { recordKinds, recordRoutingKey } from './record-row.ts';
+import { decodeEvent, eventRoutingKey } from './event-row.ts';
+import { decodeIndexRow } from './index-row.ts';
+import { generationNamespaces, linkSuffix, namespaces } from './keys.ts';
+import type { Namespace } from './keys.ts';
+import { decodeRecordRow, recordKinds, recordRoutingKey } from './record-row.ts';
+import { reminderOf, remindersPrefix } from './stream-index.ts';
+import { streamPoint } from './stream-keys.ts';
 
 /** Record kinds that have no routing key. They are copied for every target shard; see also `inheritedClicks`. */
 const sharedRecordKinds: readonly number[] = [
@@ -28,9 +34,46 @@ export function routingKeyOfRow(namespace: CopiedNamespace, suffix: Uint8Array):
   }
 }
 
+/**
+ * Like `routingKeyOfRow`, for any row of a chunk. An index row has the routing key of the link or stream that it names.
+ * Tombstones in the indexes of creators and events name nothing, so every target shard needs them.
+ * @throws DecodeError
+ */
+export function routingKeyInChunk(key: Uint8Array, value: Uint8Array): Uint8Array | undefined {
+  const suffix = key.subarray(1);
+  const namespace = defined(
+    generationNamespaces.find((one) => one === key[0]),
+    'namespace of a chunk row',
+  );
+  switch (namespace) {
+    case namespaces.link:
+    case namespaces.kv:
+    case namespaces.record:
+    case namespaces.stream:
+      return routingKeyOfRow(namespace, suffix);
+    case namespaces.linkByCreator: {
+      const code = decodeIndexRow(value);
+      return code === undefined ? undefined : linkSuffix(code);
+    }
+    // The code follows a time; see `expiryIndexSuffix`.
+    case namespaces.linkByExpiry:
+    case namespaces.trash:
+    case namespaces.expiredLinks:
+      return suffix.subarray(8);
+    case namespaces.eventByTime: {
+      const record = decodeRecordRow(value);
+      return record && utf8(eventRoutingKey(decodeEvent(record.value)));
+    }
+    case namespaces.streamByName: {
+      const name = fromUtf8(suffix);
+      return streamPoint(name.startsWith(remindersPrefix) ? reminderOf(name).name : name);
+    }
+  }
+}
+
 /** Returns suffix bounds that include every row owned by a key range. The bounds may include other rows too. */
 export function suffixBounds(
-  namespace: CopiedNamespace,
+  namespace: Namespace,
   { start, end }: { readonly start: Uint8Array; readonly end: Uint8Array | undefined },
 ): { readonly gte: Uint8Array; readonly lt: Uint8Array | undefined } {
   if (namespace === namespaces.link || namespace === namespaces.kv) return { gte: start, lt: end };

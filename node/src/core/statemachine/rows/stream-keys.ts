@@ -111,6 +111,10 @@ export function parseStreamKey(suffix: Uint8Array): ParsedStreamKey | undefined 
   return isBatch ? { stream: suffix.subarray(0, end), kind: 'batch' } : undefined;
 }
 
+export function headKeyOf({ stream }: ParsedStreamKey): Uint8Array {
+  return concatBytes(stream, Uint8Array.of(rowKinds.head));
+}
+
 /** Returns the first key after all of a stream's batches. */
 export function keyAfterBatches({ stream }: ParsedStreamKey): Uint8Array {
   return concatBytes(stream, Uint8Array.of(rowKinds.batch + 1));

@@ -4,6 +4,8 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { compareBytes, copyBytes, prefixEnd } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { readDivision, writeDivision } from '../../lifecycle/division.ts';
+import type { Division } from '../../lifecycle/division.ts';
 import { readFlag, readList, readOptional, writeFlag, writeList, writeOptional } from '../rows/wire-fields.ts';
 
 /** Only an open shard executes the commands and reads of clients. */
@@ -32,17 +34,27 @@ export interface BatchSpan {
   readonly greatest: Uint8Array;
 }
 
+/** Keeps the chunks of a source shard in place while a split divides them. A pinned shard merges no chunks. */
+export interface SourcePin {
+  readonly resharding: ShardId;
+  /** True if the shard also neither seals nor retires generations, so that no row leaves the hot tier. */
+  readonly holdsHotRows: boolean;
+}
+
 export interface ReshardingState {
   /** Set from a target shard's creation until it opens. */
   fill?: readonly FillProgress[] | undefined;
   /** The latest resharding for which the shard was closed, and whether it is still closed. */
   closure?: { readonly id: ShardId; readonly isClosed: boolean } | undefined;
   /**
-   * True in target shards. Their creator index is ordered by time, because the revisions of two source shards may
-   * collide.
+   * True if the creator index is ordered by time. Target shards that derive their whole index use this form, because
+   * the revisions of two source shards may collide.
    */
   hasTimeIndex?: boolean | undefined;
   batchSpan?: BatchSpan | undefined;
+  pin?: SourcePin | undefined;
+  /** Set from a target shard's first `divide` command until it opens. */
+  division?: Division | undefined;
 }
 
 export function servingStateOf({ fill, closure }: ReshardingState): ServingState {
@@ -90,6 +102,28 @@ export function readReshardingState(reader: ByteReader): ReshardingState {
     hasTimeIndex: readFlag(reader) ? true : undefined,
     batchSpan: readBatchSpan(reader),
   };
+}
+
+export function writeDivisionState(writer: ByteWriter, { pin, division }: ReshardingState): void {
+  writeOptional(writer, pin, (one) => writePin(writer, one));
+  writeOptional(writer, division, (one) => writeDivision(writer, one));
+}
+
+/** @throws DecodeError */
+export function readDivisionState(reader: ByteReader): ReshardingState {
+  return {
+    pin: readOptional(reader, () => readPin(reader)),
+    division: readOptional(reader, () => readDivision(reader)),
+  };
+}
+
+export function writePin(writer: ByteWriter, { resharding, holdsHotRows }: SourcePin): void {
+  writeFlag(writer.varint(resharding), holdsHotRows);
+}
+
+/** @throws DecodeError */
+export function readPin(reader: ByteReader): SourcePin {
+  return { resharding: reader.varint(), holdsHotRows: readFlag(reader) };
 }
 
 export function writeFillProgress(writer: ByteWriter, progress: FillProgress): void {

@@ -9,7 +9,13 @@ import type { GenerationSummary } from '../../lifecycle/view.ts';
 import type { ConfState } from '../../raft/model/types.ts';
 import { firstGeneration } from '../rows/keys.ts';
 import { expectVersion, readFlag, readName, writeFlag } from '../rows/wire-fields.ts';
-import { hasReshardingState, readReshardingState, writeReshardingState } from './resharding-state.ts';
+import {
+  hasReshardingState,
+  readDivisionState,
+  readReshardingState,
+  writeDivisionState,
+  writeReshardingState,
+} from './resharding-state.ts';
 import type { ReshardingState } from './resharding-state.ts';
 import { initialStateHash } from './state-hash.ts';
 
@@ -58,9 +64,10 @@ export interface ShardState extends ReshardingState {
 
 /**
  * The format versions of the state row. `first` is used at the first feature level, and release 0.1 can read it.
- * `withLevel` is used at higher levels, and `withResharding` if the row includes a `ReshardingState`.
+ * `withLevel` is used at higher levels, `withResharding` if the row includes a `ReshardingState`, and `withDivision`
+ * if that has a pin or a division.
  */
-const versions = { first: 2, withLevel: 3, withResharding: 4 };
+const versions = { first: 2, withLevel: 3, withResharding: 4, withDivision: 5 };
 
 export const emptyConfState: ConfState = {
   voters: [],
@@ -101,8 +108,9 @@ export function hasOlderRows({ generations, chunkSetVersion }: ShardState): bool
 
 export function encodeShardState(state: ShardState): Uint8Array {
   const writer = new ByteWriter();
-  const isExtended = hasReshardingState(state);
-  if (isExtended) writer.uint8(versions.withResharding).varint(state.level);
+  const isDividing = state.pin !== undefined || state.division !== undefined;
+  const isExtended = isDividing || hasReshardingState(state);
+  if (isExtended) writer.uint8(isDividing ? versions.withDivision : versions.withResharding).varint(state.level);
   else if (state.level === firstLevel) writer.uint8(versions.first);
   else writer.uint8(versions.withLevel).varint(state.level);
   writer.varint(state.appliedIndex).varint(state.appliedTerm).varint(state.revision).varint(state.timeMs);
@@ -119,6 +127,7 @@ export function encodeShardState(state: ShardState): Uint8Array {
   writeNumbers(writer, state.confState.learnersNext);
   writeFlag(writer, state.confState.autoLeave);
   if (isExtended) writeReshardingState(writer, state);
+  if (isDividing) writeDivisionState(writer, state);
   return writer.finish();
 }
 
@@ -145,7 +154,8 @@ export function decodeShardState(bytes: Uint8Array): ShardState {
       learnersNext: readNumbers(reader),
       autoLeave: readFlag(reader),
     },
-    ...(version === versions.withResharding && readReshardingState(reader)),
+    ...(version >= versions.withResharding && readReshardingState(reader)),
+    ...(version === versions.withDivision && readDivisionState(reader)),
   };
   reader.end();
   return state;

@@ -69,7 +69,7 @@ export class RetiredObjects {
 
   /** Checkpoints are deleted first, so that a restore never starts on a shard whose chunks are missing. */
   async #delete(clusterId: ClusterId, shard: ShardId, dueAtMs: number): Promise<void> {
-    const { supersession, objects, observer, storeClock } = this.#context;
+    const { supersession, objects, observer, storeClock, clock } = this.#context;
     // Confirm the age with the store's clock, because this node's clock may have jumped.
     const maps = await listSequence(this.#context, clusterManifestPrefix(clusterId));
     if ((await storeClock.nowMs(clusterId, maps)) < dueAtMs) return this.#pause();
@@ -83,6 +83,12 @@ export class RetiredObjects {
     };
     for (const prefixOf of [checkpointPrefix, checkpointRowsPrefix, chunkPrefix])
       await removeAll(prefixOf(clusterId, shard));
+    // A node that crashed during an upload has left its parts behind.
+    await supersession.assertNot(clusterId);
+    await objects.abortUploads(
+      { prefix: chunkPrefix(clusterId, shard), startedBeforeMs: clock.nowMs() },
+      { timeoutMs },
+    );
     for (const name of await this.#adoptedObjects(clusterId, shard)) await remove(name);
     await removeAll(shardManifestPrefix(clusterId, shard));
     await this.#record(shard, 'forget');

@@ -11,7 +11,7 @@ import { ErasureSchedule } from './erasure-schedule.ts';
 
 const clusterId = '00000000-0000-4000-8000-000000000001';
 const settings = { rewriteAfterMs: 500_000, searchEveryMs: 100_000 };
-const role = { leads: new Set([1]), lowDiskShards: new Set<number>() };
+const role = { leads: new Set([1]), lowDiskShards: new Set<number>(), map: {} };
 
 function chunk(name: string): MadeChunk {
   return chunkWithDeadMessage(`${chunkPrefix(clusterId, 1)}${name}`, 'events');
@@ -155,4 +155,18 @@ it('a chunk that is no longer in the chunk set is not merged', async () => {
   watch.latest = [shardWith(2, chunk('2'))];
   schedule.round(watch.latest, role);
   expect(schedule.overdueChunk(1)).toBeUndefined();
+});
+
+it('a merge that a split has interrupted is due again without another search', async () => {
+  const made = chunk('1');
+  const { name } = made.record.object;
+  const { schedule, search } = await scheduleOf([made], { ageMs: settings.rewriteAfterMs });
+  await search();
+  const idle = shardWith(1, made);
+  const merge = { id: 9, term: 1, startedAtMs: 0, headsAsOfMs: 0, node: 'n', inputs: [name], result: undefined };
+  schedule.round([{ ...idle, records: { ...idle.records, merge } }], role);
+  expect(schedule.overdueChunk(1)).toBeUndefined();
+  const succession = { id: 2, from: [1], into: [], isAutomatic: false, dividesChunks: true, startedAtMs: 0 };
+  schedule.round([idle], { ...role, map: { succession } });
+  expect(schedule.overdueChunk(1)?.chunk).toBe(name);
 });

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { isBeingDivided } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { Erasure } from '../../../core/lifecycle/plan-merges.ts';
@@ -23,6 +25,8 @@ export interface ErasureSettings {
   /** The interval between scans of a shard for dead messages. */
   readonly searchEveryMs: number;
 }
+
+type ErasureRole = Pick<NodeRole, 'leads' | 'lowDiskShards'> & { readonly map: Pick<ClusterMap, 'succession'> };
 
 interface Found extends Erasure {
   /** The time at which the chunk was written, according to the object store's clock. */
@@ -104,7 +108,7 @@ export class ErasureSchedule {
     this.#work.stop();
   }
 
-  round(shards: readonly WatchedShard[], { leads, lowDiskShards }: Pick<NodeRole, 'leads' | 'lowDiskShards'>): void {
+  round(shards: readonly WatchedShard[], { leads, lowDiskShards, map }: ErasureRole): void {
     for (const shard of this.#tenures.keys()) if (!leads.has(shard)) this.#tenures.delete(shard);
     const { clock, observer } = this.#context;
     for (const { shard, records } of shards) {
@@ -113,6 +117,8 @@ export class ErasureSchedule {
       // The next scan triggers a retry.
       if (found !== undefined && records.merge !== undefined)
         found.wasMerged ||= records.merge.inputs.includes(found.chunk);
+      // A split takes the place of the merge. If the split is abandoned, the merge must start at once.
+      if (found !== undefined && isBeingDivided(map, shard)) found.wasMerged = false;
       if (!records.chunks.some(({ object }) => object.name === found?.chunk)) this.#found.delete(shard);
       if (!leads.has(shard)) continue;
       const period = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);

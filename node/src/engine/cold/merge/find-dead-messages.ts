@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
-import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
 import { RetainedRows } from '../../../core/chunk/rows/retained-rows.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { candidateOf, runsOf } from '../../../core/lifecycle/chunk-set.ts';
-import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import { coveredUntilMs } from '../../../core/lifecycle/merge-rules.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
@@ -15,7 +12,7 @@ import { parseStreamKey } from '../../../core/statemachine/rows/stream-keys.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
-import { rowsOfChunk } from './rows-of-chunk.ts';
+import { rowsOfRun } from './rows-of-chunk.ts';
 
 export interface DeadMessages {
   /**
@@ -117,15 +114,9 @@ async function resumeScan(
       if (chunk !== undefined) found.add(chunk.object.name);
     },
   };
-  const sources = runs.map((run) => rowsOfRun(context, run, gte));
+  const sources = runs.map((run) => rowsOfRun(context, run, [{ gte, lt: Uint8Array.of(namespaces.stream + 1) }]));
   for await (const _ of mergeRows(sources, options)) {
     await context.yieldThread();
     if (!isWanted()) return;
   }
-}
-
-async function* rowsOfRun(context: ChunkContext, { chunks }: ChunkRun, gte: Uint8Array): SortedRows {
-  const range = { gte, lt: Uint8Array.of(namespaces.stream + 1) };
-  for (const chunk of chunks)
-    if (compareBytes(chunk.object.lastKey, gte) >= 0) yield* rowsOfChunk(context, chunk, range);
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { compareBytes, concatBytes, keyAfter } from '@shortlink/common/bytes.ts';
+import { concatBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { candidateOf, runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { rowsOfChunk } from './rows-of-chunk.ts';
+import { rowsOfChunk, rowsOfRun } from './rows-of-chunk.ts';
 
 const marks = {
   gte: Uint8Array.of(namespaces.record, recordKinds.linkPurge),
@@ -41,13 +41,9 @@ export async function findPurgedLinks(
 }
 
 /** Yields the link row's key for each purge marker in a run. */
-async function* purgedKeys(context: ChunkContext, { chunks }: ChunkRun): AsyncGenerator<Uint8Array> {
-  for (const chunk of chunks) {
-    const { firstKey, lastKey } = chunk.object;
-    if (compareBytes(lastKey, marks.gte) < 0 || compareBytes(firstKey, marks.lt) >= 0) continue;
-    for await (const rows of rowsOfChunk(context, chunk, marks))
-      for (const { key } of rows) yield concatBytes(Uint8Array.of(namespaces.link), key.subarray(marks.gte.length));
-  }
+async function* purgedKeys(context: ChunkContext, run: ChunkRun): AsyncGenerator<Uint8Array> {
+  for await (const rows of rowsOfRun(context, run, [marks]))
+    for (const { key } of rows) yield concatBytes(Uint8Array.of(namespaces.link), key.subarray(marks.gte.length));
 }
 
 async function hasRow(context: ChunkContext, chunk: ChunkRecord, key: Uint8Array): Promise<boolean> {

@@ -7,6 +7,7 @@ import type { Merged } from '../../../core/lifecycle/merge-events.ts';
 import { combinedRangeOf } from '../../../core/lifecycle/merge-rules.ts';
 import { isBalanced } from '../../../core/lifecycle/row-balance.ts';
 import type { ChunkFormat } from '../../../core/lifecycle/types.ts';
+import type { Divided } from '../../../core/statemachine/commands/resharding/divide.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { proposeResult } from '../base/propose.ts';
@@ -24,8 +25,8 @@ export interface MergeJob extends MergeSources {
 
 const deleteTimeoutMs = 10_000;
 
-/** Merges chunks, uploads the outputs and proposes MERGED. Abandons the merge on failure. */
-export async function mergeChunks(context: ChunkContext, job: MergeJob): Promise<void> {
+/** Merges chunks, uploads the outputs and proposes MERGED. Returns false if it has abandoned the merge instead. */
+export async function mergeChunks(context: ChunkContext, job: MergeJob): Promise<boolean> {
   const written = { writer: undefined as OutputWriter | undefined };
   await context.supersession.assertNot(job.clusterId);
   try {
@@ -34,13 +35,15 @@ export async function mergeChunks(context: ChunkContext, job: MergeJob): Promise
     // only the garbage collector may delete them (CL-I13).
     written.writer = undefined;
     const verdict = await verdictOn(context, job.shard, merged);
-    if (verdict === 'done' || (verdict === 'late' && (await isRecorded(context, job.shard, merged))))
-      return context.observer.count('merged', sizeOf(merged.outputs));
-    throw new MergeStoppedError('the shard rejected the merge outputs');
+    if (verdict !== 'done' && !(verdict === 'late' && (await isRecorded(context, job.shard, merged))))
+      throw new MergeStoppedError('the shard rejected the merge outputs');
+    context.observer.count('merged', sizeOf(merged.outputs));
+    return true;
   } catch (error) {
     await abandon(context, job, written.writer);
     if (!(error instanceof MergeStoppedError)) throw error;
     context.observer.failed(`merge ${job.record.id} of shard ${job.shard}`, error);
+    return false;
   }
 }
 
@@ -48,7 +51,7 @@ async function buildOutputs(
   context: ChunkContext,
   job: MergeJob,
   written: { writer: OutputWriter | undefined },
-): Promise<Merged> {
+): Promise<Merged | Divided> {
   const { record, clusterId, shard, policy, format } = job;
   const rows = new MergedRows(context, job);
   const { firstGeneration, lastGeneration: generation } = combinedRangeOf(rows.inputs);
@@ -63,6 +66,9 @@ async function buildOutputs(
   written.writer = writer;
   for await (const some of rows.read()) await writer.add(some);
   const outputs = await writer.finish();
+  // Slices are balanced together, once both targets have finished the pass.
+  if (job.slice !== undefined)
+    return { type: 'divided', merge: record.id, outputs, dropped: rows.dropped, end: rows.end };
   const inputs = rows.inputs.map(({ object }) => object);
   // The state machine would also reject outputs that do not match the inputs, but failing here gives a clearer error. A
   // mismatch is caused by a bug, or by an input that differs from its record.
@@ -75,7 +81,11 @@ async function buildOutputs(
  * Returns whether the outputs are recorded. A retried proposal gets the verdict `late` even if its first attempt took
  * effect.
  */
-async function isRecorded(context: ChunkContext, shard: ShardId, { merge, outputs }: Merged): Promise<boolean> {
+async function isRecorded(
+  context: ChunkContext,
+  shard: ShardId,
+  { merge, outputs }: Merged | Divided,
+): Promise<boolean> {
   const { records } = await readLifecycleNow(context.shards, shard);
   const recorded = new Set(
     records.merge?.id === merge ? records.merge.result?.outputs.map(({ object }) => object.name) : [],

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { acceptsData } from '../../../core/cluster/cluster-map.ts';
+import { acceptsData, isBeingDivided } from '../../../core/cluster/cluster-map.ts';
 import { isRemote } from '../../../core/cluster/regions.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
-import { planMerges } from '../../../core/lifecycle/plan-merges.ts';
-import type { MergeWork } from '../../../core/lifecycle/plan-merges.ts';
+import { planMerges, planSlice } from '../../../core/lifecycle/plan-merges.ts';
+import type { MergeInput, MergeWork } from '../../../core/lifecycle/plan-merges.ts';
 import type { ChunkFormat, MergeRecord } from '../../../core/lifecycle/types.ts';
 import { place } from '../../../core/placement/place.ts';
 import { BackgroundWork } from '../base/background-work.ts';
@@ -15,6 +15,8 @@ import { propose } from '../base/propose.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
 import type { ErasureSchedule } from './erasure-schedule.ts';
 import { mergeChunks } from './merge-chunks.ts';
+import type { MergeSources } from './merged-rows.ts';
+import { sliceSources } from './slice-sources.ts';
 import { verifyMerge } from './verify-merge.ts';
 
 export interface MergeSettings {
@@ -27,7 +29,8 @@ export interface MergeSettings {
 /**
  * Drives chunk merges. A merge is due when a point lookup could have to read too many chunks (`chunks.maxCandidates`),
  * or when a chunk has held deleted messages for too long. This class proposes merges for the shards that this node
- * leads, executes the merges assigned to this node, and verifies the merges that other nodes have executed.
+ * leads, executes the merges assigned to this node, and verifies the merges that other nodes have executed. It does
+ * the same for the slices of a split.
  */
 export class MergeDriver {
   readonly #context: ChunkContext;
@@ -38,6 +41,8 @@ export class MergeDriver {
   readonly #verifications: BackgroundWork;
   /** For each shard, the ID of the latest merge that this node has verified. */
   readonly #verified = new Map<ShardId, number>();
+  /** Likewise, the latest merge that it has executed. A round may have read the shard before the result was recorded. */
+  readonly #executed = new Map<ShardId, number>();
   /** The time until which each shard is skipped, on the monotonic clock. */
   readonly #pausedUntilMs = new Map<ShardId, number>();
   /** The lifecycle version at which no merge was due. Planning is skipped until the version changes. */
@@ -71,28 +76,52 @@ export class MergeDriver {
 
   async round(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
     for (const watched of shards) {
-      if (this.#isPaused(watched.shard)) continue;
-      const work = this.#plan(watched, role);
-      if (work !== undefined) await this.#start(watched, work, role);
+      if (this.#isPaused(watched.shard) || isBeingDivided(role.map, watched.shard)) continue;
+      const work = watched.view.division === undefined ? this.#plan(watched, role) : undefined;
+      if (work !== undefined) await this.#start(watched.shard, work, role, { chunks: watched.records.chunks });
     }
   }
 
-  #plan({ shard, view, records }: WatchedShard, role: NodeRole): MergeWork | undefined {
-    const { self, ring, placement, leads } = role;
+  /** Like `round`, for the targets of a split. `shards` must include their source. */
+  async divide(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
+    for (const watched of shards) {
+      const sources = sliceSources(watched, { map: role.map, shards }, this.#settings.policy);
+      if (sources === undefined || this.#isPaused(watched.shard)) continue;
+      const work = planSlice(this.#inputOf(watched, role), sources.inputs);
+      if (work !== undefined) await this.#start(watched.shard, work, role, sources);
+    }
+  }
+
+  #plan(watched: WatchedShard, role: NodeRole): MergeWork | undefined {
+    const { shard, view, records } = watched;
     const { merge } = records;
     const erases = this.#erasures.overdueChunk(shard);
     const isIdle = erases === undefined && this.#idleAt.get(shard) === view.lifecycleVersion;
-    const mayBegin = merge === undefined && leads.has(shard) && !isIdle;
+    const mayBegin = merge === undefined && role.leads.has(shard) && !isIdle;
     if (merge === undefined && !mayBegin) return undefined;
     const work = planMerges({
+      ...this.#inputOf(watched, role),
+      ...(mayBegin && { runs: runsOf(records.chunks), erases, availableBytes: this.#context.files.availableBytes() }),
+    });
+    if (mayBegin && work === undefined) {
+      this.#idleAt.set(shard, view.lifecycleVersion);
+      // There is not enough disk space for the merge that erases messages. Check again after a pause.
+      if (erases !== undefined) this.#pause(shard);
+    }
+    return work;
+  }
+
+  /** Omits the fields that are needed only to choose the inputs of a new merge. */
+  #inputOf({ shard, view, records: { merge } }: WatchedShard, role: NodeRole): MergeInput {
+    const { self, ring, placement, leads } = role;
+    return {
       self,
       isLeader: leads.has(shard),
       chunkSetVersion: view.chunkSetVersion,
-      runs: mayBegin ? runsOf(records.chunks) : [],
+      runs: [],
       merge,
       policy: this.#settings.policy,
-      erases,
-      availableBytes: mayBegin ? this.#context.files.availableBytes() : 0,
+      availableBytes: 0,
       placement,
       remoteNodes: role.map.nodes
         .filter(acceptsData)
@@ -107,13 +136,7 @@ export class MergeDriver {
       verified: this.#verified.get(shard),
       nowMs: this.#context.clock.nowMs(),
       stepForMs: merge === undefined ? 0 : this.#stepForMs(shard, merge),
-    });
-    if (mayBegin && work === undefined) {
-      this.#idleAt.set(shard, view.lifecycleVersion);
-      // There is not enough disk space for the merge that erases messages. Check again after a pause.
-      if (erases !== undefined) this.#pause(shard);
-    }
-    return work;
+    };
   }
 
   #stepForMs(shard: ShardId, { id, result }: MergeRecord): number {
@@ -125,23 +148,28 @@ export class MergeDriver {
     return 0;
   }
 
-  async #start(watched: WatchedShard, work: MergeWork, { clusterId }: NodeRole): Promise<void> {
-    const { shard } = watched;
+  async #start(
+    shard: ShardId,
+    work: MergeWork,
+    { clusterId }: NodeRole,
+    { chunks, slice }: Pick<MergeSources, 'chunks' | 'slice'>,
+  ): Promise<void> {
     if (work.kind === 'propose') {
       await propose(this.#context, shard, work.command);
       return;
     }
     const { record } = work;
     const { policy, format } = this.#settings;
-    const sources = {
-      record,
-      chunks: watched.records.chunks,
-      isWanted: () => this.#isPending(shard, record.id),
-    };
+    const sources = { record, chunks, slice, isWanted: () => this.#isPending(shard, record.id) };
     const name = `${work.kind === 'merge' ? 'merge' : 'verification of merge'} ${record.id} of shard ${shard}`;
     if (work.kind === 'merge') {
       const job = { ...sources, clusterId, shard, policy, format };
-      this.#merges.start(name, async () => this.#withBackoff(shard, async () => mergeChunks(this.#context, job)));
+      if (this.#executed.get(shard) === record.id) return;
+      this.#merges.start(name, async () =>
+        this.#withBackoff(shard, async () => {
+          if (await mergeChunks(this.#context, job)) this.#executed.set(shard, record.id);
+        }),
+      );
       return;
     }
     this.#verifications.start(name, async () =>

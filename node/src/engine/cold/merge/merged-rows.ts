@@ -1,26 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
-import { toHex } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, copyBytes, emptyBytes, keyAfter, toHex } from '@shortlink/common/bytes.ts';
+import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
-import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
+import type { MergeOptions, SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
 import { RetainedRows } from '../../../core/chunk/rows/retained-rows.ts';
 import { RowSum } from '../../../core/chunk/rows/row-sum.ts';
+import { accountsFor, partOfTarget, rangesOfTarget } from '../../../core/chunk/rows/target-rows.ts';
+import type { Target } from '../../../core/chunk/rows/target-rows.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import { nothingOlder } from '../../../core/lifecycle/merge-rules.ts';
 import type { ChunkRecord, DroppedRows, MergeRecord } from '../../../core/lifecycle/types.ts';
+import { namespaces } from '../../../core/statemachine/rows/keys.ts';
+import { headKeyOf, parseStreamKey } from '../../../core/statemachine/rows/stream-keys.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { rowsOfChunk } from './rows-of-chunk.ts';
+import { rowsOfRun } from './rows-of-chunk.ts';
 
 /** The merge has ended or was reassigned to another node, so this node's work on it is obsolete. */
 export class MergeStoppedError extends Error {
   override readonly name = 'MergeStoppedError';
 }
 
+/** The part of its source's chunks that the target of a split takes in one merge; see `Division`. */
+export interface Slice {
+  readonly target: Target;
+  /** A chunk key. */
+  readonly start: Uint8Array;
+  readonly endsBefore: NonNullable<MergeOptions['endsBefore']>;
+}
+
 export interface MergeSources {
   readonly record: MergeRecord;
-  /** The chunk set of the shard. */
+  /** The chunk set of the shard or, for a slice, that of the source. */
   readonly chunks: readonly ChunkRecord[];
+  readonly slice?: Slice | undefined;
   /** Returns false once the merge has ended. */
   readonly isWanted: () => boolean;
 }
@@ -36,6 +50,7 @@ export class MergedRows {
   readonly #sources: MergeSources;
   readonly #sum: RowSum;
   #dropped = 0;
+  #end: Uint8Array | undefined;
 
   /** @throws MergeStoppedError if an input is no longer in the chunk set. */
   constructor(context: ChunkContext, sources: MergeSources) {
@@ -48,21 +63,17 @@ export class MergedRows {
   }
 
   async *read(): AsyncGenerator<readonly ChunkRow[]> {
-    const { isWanted, chunks, record } = this.#sources;
-    // The key ranges within a run do not overlap, so one reader per run is enough.
-    const sources = runsOf(this.inputs).map((run) => this.#rowsOf(run.chunks));
+    const { isWanted, chunks, record, slice } = this.#sources;
+    const retention = new RetainedRows(record.headsAsOfMs);
     const dropped = (row: ChunkRow, remainder: ChunkRow | undefined): void => {
+      if (remainder !== undefined) this.#sum.subtract(remainder);
+      if (slice !== undefined && !accountsFor(slice.target, row)) return;
       this.#sum.add(row);
       if (remainder === undefined) this.#dropped++;
-      else this.#sum.subtract(remainder);
     };
-    const options = {
-      describe: describeStateRow,
-      dropped,
-      nothingOlder: nothingOlder(this.inputs, chunks),
-      retention: new RetainedRows(record.headsAsOfMs),
-    };
-    for await (const rows of mergeRows(sources, options)) {
+    const options = { describe: describeStateRow, dropped, nothingOlder: nothingOlder(this.inputs, chunks), retention };
+    const merged = slice === undefined ? this.#merge([{ gte: emptyBytes }], options) : this.#mergeSlice(slice, options);
+    for await (const rows of merged) {
       await this.#context.yieldThread();
       if (!isWanted()) throw new MergeStoppedError('the merge is no longer active');
       yield rows;
@@ -74,7 +85,47 @@ export class MergedRows {
     return { rows: this.#dropped, checksum: toHex(this.#sum.value()) };
   }
 
-  async *#rowsOf(chunks: readonly ChunkRecord[]): SortedRows {
-    for (const chunk of chunks) yield* rowsOfChunk(this.#context, chunk);
+  /** The first key after a slice that has been read; undefined if it is the last one of its pass. */
+  get end(): Uint8Array | undefined {
+    return this.#end;
+  }
+
+  async *#mergeSlice(
+    { target, start, endsBefore }: Slice,
+    options: MergeOptions & { readonly retention: RetainedRows },
+  ): SortedRows {
+    const { retention } = options;
+    // A slice can begin within a stream, whose head decides which messages are kept.
+    const stream = start[0] === namespaces.stream ? parseStreamKey(start.subarray(1)) : undefined;
+    if (stream !== undefined) {
+      const gte = concatBytes(start.subarray(0, 1), headKeyOf(stream));
+      const newest = { describe: describeStateRow, dropped: () => {}, nothingOlder: () => false };
+      for await (const heads of this.#merge([{ gte, lt: keyAfter(gte) }], newest))
+        for (const head of heads) retention.remainderOf(head);
+    }
+    const ranges = rangesOfTarget(target)
+      .map(({ gte, lt }) => ({ gte: compareBytes(start, gte) > 0 ? start : gte, lt }))
+      .filter(({ gte, lt }) => compareBytes(gte, lt) < 0);
+    yield* this.#merge(ranges, {
+      ...options,
+      retention: {
+        remainderOf(row) {
+          const part = partOfTarget(target, row);
+          return part && retention.remainderOf(part);
+        },
+      },
+      endsBefore: (key, readBytes) => {
+        if (endsBefore(key, readBytes)) this.#end = copyBytes(key);
+        return this.#end !== undefined;
+      },
+    });
+  }
+
+  #merge(ranges: readonly ChunkRange[], options: MergeOptions): SortedRows {
+    // The key ranges within a run do not overlap, so one reader per run is enough.
+    return mergeRows(
+      runsOf(this.inputs).map((run) => rowsOfRun(this.#context, run, ranges)),
+      options,
+    );
   }
 }

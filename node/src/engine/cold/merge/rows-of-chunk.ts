@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a chunk's rows for merges and scans, from the nearest undamaged source.
-import { emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
+import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import { openTail } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkSource } from '../../../core/chunk/chunk-source.ts';
 import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
+import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { copySource, nearestSource } from '../copies/nearest-source.ts';
@@ -48,4 +49,18 @@ export async function* rowsOfChunk(
     }
   }
   yield* remainingRows(objectSource(context.objects, object.name, object.sizeBytes));
+}
+
+/** Yields the rows of a run in these ascending ranges. It opens only the chunks that overlap them. */
+export async function* rowsOfRun(
+  context: ChunkContext,
+  { chunks }: ChunkRun,
+  ranges: readonly ChunkRange[],
+): SortedRows {
+  for (const range of ranges)
+    for (const chunk of chunks) {
+      const { firstKey, lastKey } = chunk.object;
+      if (compareBytes(lastKey, range.gte) >= 0 && (range.lt === undefined || compareBytes(firstKey, range.lt) < 0))
+        yield* rowsOfChunk(context, chunk, range);
+    }
 }

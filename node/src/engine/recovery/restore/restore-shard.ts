@@ -5,6 +5,7 @@ import { reshardingLevel } from '@shortlink/common/levels.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import type { StoredChunk } from '../../../core/backup/manifests.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
+import { hasTimeIndex } from '../../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import { encodeChunkRecord, encodeGarbageRecord } from '../../../core/lifecycle/records-codec.ts';
@@ -56,7 +57,7 @@ export async function restoreShard(
   const { info } = target;
   const copies = volumes.copiesOf(info.id, info.replicas);
   const generation = nextGeneration(shard);
-  const form = info.predecessors === undefined ? {} : { level: reshardingLevel, hasTimeIndex: true };
+  const form = hasTimeIndex(info) ? { level: reshardingLevel, hasTimeIndex: true } : {};
   const hot = new HotTotals(generation, hotSinceMs(shard));
   const { manifest, checkpoint } = shard;
   if (manifest !== undefined && checkpoint !== undefined) {

@@ -6,6 +6,8 @@ import { newestLevel } from '@shortlink/common/levels.ts';
 import { sha256 } from '../../../adapters/system/sha256.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { ReshardingPlan } from '../../../core/cluster/meta-commands.ts';
+import type { FullLifecycle } from '../../../core/lifecycle/object-status.ts';
+import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
 import { specOfRead } from '../../../core/statemachine/reads/table.ts';
@@ -16,6 +18,7 @@ import type { ServiceDependencies } from '../../../services/shared/dependencies.
 import { shardOfKey } from '../../../services/shared/find-shard.ts';
 import { proposeCommand } from '../../../services/shared/propose-command.ts';
 import { ShardsClient } from '../../client/shards-client.ts';
+import { readLifecycleNow } from '../../cold/base/read-lifecycle-now.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
 import type { Engine } from '../../engine.ts';
@@ -96,7 +99,13 @@ export class ReshardingCluster {
   }
 
   async untilEnded(): Promise<void> {
-    await this.chunks.untilAtRest('the end of resharding', () => this.map.succession === undefined);
+    await this.until('the end of resharding', () => this.map.succession === undefined);
+  }
+
+  /** Runs the chunk drivers only if the resharding depends on them. */
+  async until(what: string, done: () => boolean): Promise<void> {
+    if (this.map.succession?.dividesChunks === true) await this.chunks.until(what, done, 2000);
+    else await this.chunks.untilAtRest(what, done);
   }
 
   async complete(plan: ReshardingPlan): Promise<void> {
@@ -105,7 +114,20 @@ export class ReshardingCluster {
     assert(this.ids.includes(id), 'resharding was abandoned');
   }
 
-  /** Moves the rows of all shards into chunks. */
+  /** Seals the active generation of every shard, and waits until it has become a chunk. */
+  async upload(): Promise<void> {
+    for (const shard of this.ids) {
+      const { id: generation } = defined((await this.lifecycle(shard)).generations[0], 'active generation');
+      await this.chunks.atRest(this.shards.write(shard, [{ type: 'seal', generation, format: chunkFormat }], timeout));
+    }
+    await this.makeCold();
+  }
+
+  async lifecycle(shard: ShardId): Promise<FullLifecycle> {
+    return this.chunks.atRest(readLifecycleNow(this.shards, shard));
+  }
+
+  /** Waits until the rows of all shards have moved into chunks. */
   async makeCold(): Promise<void> {
     const isCold = ({ machine }: Replica): boolean => machine.status().generations.every(({ rows }) => rows === 0);
     const { byShard } = this.node.engine.replicas;

@@ -23,6 +23,9 @@ export function applyGenerationEvent(context: ApplyContext, event: GenerationEve
 
 function stepGeneration(context: ApplyContext, event: GenerationEvent): Step {
   const { state } = context;
+  // SP-I7: a split is copying the hot rows. Sealed generations would pile up until the leader rejects writes.
+  if (state.pin?.holdsHotRows === true && (event.type === 'retire' || event.type === 'seal'))
+    return { kind: 'ignored', reason: 'busy' };
   const info = state.generations.find(({ id }) => id === event.generation);
   if (info === undefined) {
     const active = defined(state.generations[0], 'active generation');

@@ -3,10 +3,9 @@
 import type { MergeAbandoned } from '../../../lifecycle/merge-events.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { discardObject } from './chunk-rows.ts';
 import { countProblem } from './field-problems.ts';
 import { lifecycleCommand, verdict } from './lifecycle-command.ts';
-import { readMerge, removeMerge } from './merge-record.ts';
+import { abandonMerge, readMerge } from './merge-record.ts';
 
 export const mergeAbandoned = lifecycleCommand<MergeAbandoned>({
   number: 21,
@@ -18,14 +17,9 @@ export const mergeAbandoned = lifecycleCommand<MergeAbandoned>({
   apply,
 });
 
-/**
- * Marks the recorded outputs as garbage. Unrecorded outputs need no garbage record, because the merge ID in their names
- * identifies them as orphans.
- */
 function apply(context: ApplyContext, event: MergeAbandoned): CommandResult {
   const pending = readMerge(context);
   if (pending?.id !== event.merge) return verdict('late');
-  for (const { object } of pending.result?.outputs ?? []) discardObject(context, object);
-  removeMerge(context);
+  abandonMerge(context, pending);
   return verdict(undefined);
 }

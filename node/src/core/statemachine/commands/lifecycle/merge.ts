@@ -32,13 +32,15 @@ export const merge = lifecycleCommand<Merge>({
 });
 
 function apply(context: ApplyContext, event: Merge): CommandResult {
-  const { chunkSetVersion, timeMs, appliedIndex, generations, level } = context.state;
+  const { chunkSetVersion, timeMs, appliedIndex, generations, level, pin, division } = context.state;
+  if (pin !== undefined) return verdict('busy');
   const chunks = readChunkSet(context);
-  const problem = mergeProblem(event, { pending: readMerge(context), chunkSetVersion, chunks });
+  const problem = mergeProblem(event, { pending: readMerge(context), chunkSetVersion, chunks, division });
   if (problem !== undefined) return verdict(problem);
   const { node, inputs } = event;
   const id = appliedIndex + 1;
-  const headsAsOfMs = level < streamLevel ? 0 : coveredUntilMs(event, { chunks, generations, timeMs });
+  const headsAsOfMs =
+    division?.pass.headsAsOfMs ?? (level < streamLevel ? 0 : coveredUntilMs(event, { chunks, generations, timeMs }));
   putMerge(context, { id, term: context.term, startedAtMs: timeMs, headsAsOfMs, node, inputs, result: undefined });
   return verdict(undefined);
 }

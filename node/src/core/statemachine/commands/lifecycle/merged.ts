@@ -15,7 +15,7 @@ import type { ApplyContext } from '../base/apply-context.ts';
 import { numberProblem } from '../base/field-problems.ts';
 import { checksumProblem, countProblem, distinctNamesProblem, objectProblem } from './field-problems.ts';
 import { lifecycleCommand, verdict } from './lifecycle-command.ts';
-import { inputsOf, putMerge, readMerge } from './merge-record.ts';
+import { inputsOf, putResult, readMerge } from './merge-record.ts';
 
 export const merged = lifecycleCommand<Merged>({
   number: 19,
@@ -43,8 +43,6 @@ function apply(context: ApplyContext, event: Merged): CommandResult {
   const pending = readMerge(context);
   const problem = mergedProblem(event, pending, inputsOf(context, pending));
   if (problem !== undefined) return verdict(problem);
-  const outputs = event.outputs.map((object) => ({ object, holders: [] }));
-  const result = { outputs, dropped: event.dropped, mergedAtMs: context.state.timeMs };
-  putMerge(context, { ...defined(pending, 'merge'), result });
+  putResult(context, defined(pending, 'merge'), event);
   return verdict(undefined);
 }

@@ -10,7 +10,7 @@ export interface Close {
   readonly resharding: ShardId;
 }
 
-/** Undoes `close`. Proposed only after the meta group has committed the abandonment of the resharding. */
+/** Undoes `close` and `pin`. Proposed only after the meta group has committed the abandonment of the resharding. */
 export interface Reopen {
   readonly type: 'reopen';
   readonly resharding: ShardId;
@@ -45,6 +45,7 @@ export const reopen: CommandSpec<Reopen> = {
   read: (reader) => ({ type: 'reopen', resharding: reader.varint() }),
   apply({ state }, { resharding: id }) {
     if (state.closure?.id === id) state.closure = { id, isClosed: false };
+    if (state.pin?.resharding === id) state.pin = undefined;
     return { kind: 'nothing' };
   },
 };
@@ -62,6 +63,7 @@ export const open: CommandSpec<Open> = {
     // Start a new idempotency epoch, so that the inherited idempotency rows are kept for a full idempotency window.
     state.idempotencyEpochs = [state.timeMs, ...state.idempotencyEpochs];
     state.fill = undefined;
+    state.division = undefined;
     return { kind: 'nothing' };
   },
 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { readCopiedRow, writeCopiedRow } from '../../rows/copied-row.ts';
-import type { CopiedRow } from '../../rows/copied-row.ts';
+import { isCopiedRow, readInheritedRow, writeCopiedRow } from '../../rows/copied-row.ts';
+import type { InheritedRow } from '../../rows/copied-row.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { readList, writeList } from '../../rows/wire-fields.ts';
 import {
@@ -29,7 +29,7 @@ export interface Inherit {
   /** The source shard's revision. No copied row has a higher one. */
   readonly revision: Revision;
   readonly batchSpan: BatchSpan | undefined;
-  readonly rows: readonly CopiedRow[];
+  readonly rows: readonly InheritedRow[];
 }
 
 export const inherit: CommandSpec<Inherit> = {
@@ -44,12 +44,14 @@ export const inherit: CommandSpec<Inherit> = {
     revision: reader.varint(),
     progress: readFillProgress(reader),
     batchSpan: readBatchSpan(reader),
-    rows: readList(reader, readCopiedRow),
+    rows: readList(reader, readInheritedRow),
   }),
   problem: ({ progress }) =>
     numberProblem('sequence', progress.sequence, 1) ?? numberProblem('timeMs', progress.timeMs, 1),
   rows: ({ rows }) =>
-    rows.flatMap(({ namespace, suffix }) => (namespace === namespaces.idempotency ? [] : [{ namespace, suffix }])),
+    rows
+      .filter(isCopiedRow)
+      .flatMap(({ namespace, suffix }) => (namespace === namespaces.idempotency ? [] : [{ namespace, suffix }])),
   isHeavy: () => true,
   routingKeys: () => [],
   coldCheck: undefined,

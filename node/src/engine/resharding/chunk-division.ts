@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+// Directs the first part of a split in a cluster with an object store, in which the targets take the source's chunks.
+//
+// The source is pinned, and the targets divide its chunks in a first pass. Further passes take the generations that the
+// source has retired in the meantime. Once few remain, the source holds its hot rows, so that a last pass leaves exactly
+// those rows to copy. The chunk threads do the work, and all progress is in the shards' states (docs/spec/splits.md).
+import { defined } from '@shortlink/common/assert.ts';
+import type { Clock } from '@shortlink/common/clock.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { Resharding } from '../../core/cluster/cluster-map.ts';
+import { bytesOf } from '../../core/lifecycle/choose-merge.ts';
+import { defaultChunkFormat } from '../../core/lifecycle/default-format.ts';
+import { inputsOfPass, isDividedExactly } from '../../core/lifecycle/division.ts';
+import type { Division, Pass } from '../../core/lifecycle/division.ts';
+import { coveredUntilMs } from '../../core/lifecycle/merge-rules.ts';
+import type { ChunkRecord } from '../../core/lifecycle/types.ts';
+import type { LifecycleView } from '../../core/lifecycle/view.ts';
+import type { Command } from '../../core/statemachine/commands/table.ts';
+import type { EngineObserver } from '../contract/engine-observer.ts';
+import type { ShardCalls } from './shard-calls.ts';
+import { allAfterSettled, StepError } from './shard-calls.ts';
+
+export interface ChunkDivisionOptions {
+  readonly calls: ShardCalls;
+  readonly clock: Clock;
+  readonly observer: Pick<EngineObserver, 'log'>;
+  readonly resharding: Resharding;
+  readonly onProgress: () => void;
+}
+
+/** `again` means that the next step is due at once. */
+type Outcome = 'done' | 'again' | 'waiting';
+
+/** The source holds its hot rows once the undivided chunks are this small. */
+const lastPassMaxBytes = 8 * 1024 * 1024;
+/**
+ * A hot tier above `hotMaxBytes` is uploaded before the last pass, because dividing rows costs much less than copying
+ * them. This is only an optimization, so the number of uploads and the wait for each are limited.
+ */
+const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * 60_000 };
+
+export class ChunkDivision {
+  readonly #options: ChunkDivisionOptions;
+  readonly #source: ShardId;
+  /** The sum of the targets' chunk set versions at the previous step. Each pass and each slice raises it. */
+  #versions = Infinity;
+  #uploads = 0;
+  #upload: { readonly generation: number; readonly untilMs: number } | undefined;
+
+  constructor(options: ChunkDivisionOptions) {
+    this.#options = options;
+    this.#source = defined(options.resharding.from[0], 'source');
+  }
+
+  /**
+   * Takes the steps that are due. Returns true once the source holds its hot rows, and the targets have all other rows.
+   * @throws StepError
+   */
+  async isDone(): Promise<boolean> {
+    let outcome: Outcome = 'again';
+    while (outcome === 'again') outcome = await this.#step();
+    return outcome === 'done';
+  }
+
+  async #step(): Promise<Outcome> {
+    const { calls, resharding, onProgress } = this.#options;
+    const targets = await allAfterSettled(resharding.into.map(async ({ id }) => calls.stateOf(id)));
+    if (targets.some(({ fill }) => fill?.length !== 0)) return 'done';
+    const versions = targets.reduce((sum, { chunkSetVersion }) => sum + chunkSetVersion, 0);
+    if (versions > this.#versions) onProgress();
+    this.#versions = versions;
+    // The first target's log decides each pass, so that concurrent drivers cannot give the targets different ones.
+    const pass = targets[0]?.division?.pass;
+    const behind = resharding.into.find((_, i) => targets[i]?.division?.pass.lastGeneration !== pass?.lastGeneration);
+    if (pass !== undefined && behind !== undefined) return this.#begin(behind.id, pass);
+    const divisions = targets.flatMap(({ division }) => division ?? []);
+    if (behind !== undefined || divisions.some(({ place }) => place !== undefined)) return 'waiting';
+    return this.#betweenPasses(divisions);
+  }
+
+  async #betweenPasses(divisions: readonly Division[]): Promise<Outcome> {
+    const { calls, resharding, observer } = this.#options;
+    const { pin } = await calls.stateOf(this.#source);
+    if (pin?.resharding !== resharding.id) return this.#pin(false);
+    const { view } = await calls.read(this.#source, { type: 'lifecycle', knownVersion: 0 });
+    const chunks = view.records?.chunks ?? [];
+    const previous = divisions[0]?.pass;
+    const firstGeneration = (previous?.lastGeneration ?? 0) + 1;
+    const divided = chunks.filter(({ lastGeneration }) => lastGeneration < firstGeneration);
+    if (!isDividedExactly(divided, divisions))
+      throw new StepError(`the rows of the new chunks do not add up to those of shard ${this.#source}`, true);
+    const rest = chunks.filter(({ lastGeneration }) => lastGeneration >= firstGeneration);
+    if (pin.holdsHotRows && rest.length === 0) {
+      if (divided.length > 0)
+        observer.log('info', `divided the chunks of shard ${this.#source}`, { bytes: bytesOf({ chunks: divided }) });
+      return 'done';
+    }
+    if (!pin.holdsHotRows && isLastPass(rest, previous && inputsOfPass(previous, chunks)))
+      return (await this.#awaitsUpload(view)) ? 'waiting' : this.#pin(true);
+    return this.#begin(resharding.id, {
+      firstGeneration,
+      lastGeneration: Math.max(...rest.map(({ lastGeneration }) => lastGeneration)),
+      sourceVersion: view.chunkSetVersion,
+      headsAsOfMs: coveredUntilMs({ inputs: rest.map(({ object }) => object.name) }, { ...view, chunks }),
+    });
+  }
+
+  async #awaitsUpload({ generations }: LifecycleView): Promise<boolean> {
+    const { calls, clock, onProgress } = this.#options;
+    if (this.#upload !== undefined) {
+      const { generation, untilMs } = this.#upload;
+      if (generations.some(({ id }) => id === generation)) return clock.monotonicMs() < untilMs;
+      this.#upload = undefined;
+      onProgress();
+    }
+    const hotBytes = generations.reduce((sum, { bytes }) => sum + bytes, 0);
+    const newest = generations.find(({ rows }) => rows > 0);
+    if (newest === undefined || hotBytes <= upload.hotMaxBytes || this.#uploads >= upload.attemptsMax) return false;
+    await calls.write(this.#source, { type: 'seal', generation: newest.id, format: defaultChunkFormat });
+    this.#uploads++;
+    this.#upload = { generation: newest.id, untilMs: clock.monotonicMs() + upload.waitMaxMs };
+    return true;
+  }
+
+  async #pin(holdsHotRows: boolean): Promise<Outcome> {
+    return this.#propose(this.#source, { type: 'pin', resharding: this.#options.resharding.id, holdsHotRows });
+  }
+
+  async #begin(target: ShardId, pass: Pass): Promise<Outcome> {
+    return this.#propose(target, { type: 'divide', pass });
+  }
+
+  async #propose(shard: ShardId, command: Command): Promise<Outcome> {
+    const result = await this.#options.calls.write(shard, command);
+    return result?.kind === 'lifecycle' && result.verdict === 'done' ? 'again' : 'waiting';
+  }
+}
+
+/** Returns whether further passes would gain little: the remaining chunks are small, or do not shrink quickly. */
+function isLastPass(rest: readonly ChunkRecord[], previous: readonly ChunkRecord[] | undefined): boolean {
+  if (previous === undefined) return rest.length === 0;
+  const bytes = bytesOf({ chunks: rest });
+  return bytes <= lastPassMaxBytes || 2 * bytes > bytesOf({ chunks: previous });
+}

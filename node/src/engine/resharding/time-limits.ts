@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures how long a split or merge has made no progress, and how long it has been catching up.
+//
+// The meta group stores both durations, and the next leader continues from them. They are durations rather than points
+// in time, so that neither a wrong clock nor an outage of the whole cluster discards hours of work.
+import type { Clock } from '@shortlink/common/clock.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
+import type { ReshardingTimes } from '../../core/cluster/meta-commands.ts';
+
+/**
+ * The resharding is abandoned if it makes no progress for this long, or if it is still catching up this long after the
+ * scan finished.
+ */
+export const stalledMaxMs = 5 * 60_000;
+/** Stored durations are rounded up to this unit, so that even a brief leader adds to them. */
+const unitMs = 5000;
+
+export class TimeLimits {
+  readonly #id: ShardId;
+  readonly #clock: Clock;
+  #advancedAtMs: number;
+  #scannedAtMs: number | undefined;
+
+  constructor(id: ShardId, clock: Clock, stored: ReshardingTimes | undefined) {
+    const { stalledMs = 0, catchingUpMs = 0 } = stored?.id === id ? stored : {};
+    const nowMs = clock.monotonicMs();
+    this.#id = id;
+    this.#clock = clock;
+    this.#advancedAtMs = nowMs - stalledMs;
+    this.#scannedAtMs = catchingUpMs === 0 ? undefined : nowMs - catchingUpMs;
+  }
+
+  advanced(): void {
+    this.#advancedAtMs = this.#clock.monotonicMs();
+  }
+
+  scanned(): void {
+    this.#scannedAtMs ??= this.#clock.monotonicMs();
+  }
+
+  get isStalled(): boolean {
+    return this.#since(this.#advancedAtMs) > stalledMaxMs;
+  }
+
+  get cannotCatchUp(): boolean {
+    return this.#since(this.#scannedAtMs) > stalledMaxMs;
+  }
+
+  /** Returns the durations to store, or undefined if `stored` is current. */
+  update(stored: ReshardingTimes | undefined): ReshardingTimes | undefined {
+    const rounded = (atMs: number | undefined): number => Math.ceil(this.#since(atMs) / unitMs) * unitMs;
+    const times = {
+      id: this.#id,
+      stalledMs: Math.max(unitMs, rounded(this.#advancedAtMs)),
+      catchingUpMs: rounded(this.#scannedAtMs),
+    };
+    const isCurrent =
+      stored?.id === times.id && stored.stalledMs === times.stalledMs && stored.catchingUpMs === times.catchingUpMs;
+    return isCurrent ? undefined : times;
+  }
+
+  #since(atMs: number | undefined): number {
+    return atMs === undefined ? 0 : this.#clock.monotonicMs() - atMs;
+  }
+}
