@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compresses and decompresses chunk contents, and computes their checksums.
 import { createHash } from 'node:crypto';
-import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { constants, crc32, zstdDecompressSync } from 'node:zlib';
 import type { ZstdOptions } from 'node:zlib';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { copyBytes } from '@shortlink/common/bytes.ts';
-import type { ChunkCodec, CompressOptions, Sha256 } from '../../core/chunk/format/chunk-codec.ts';
+import type { ChunkCodec, Sha256 } from '../../core/chunk/format/chunk-codec.ts';
 import { sha256 as sha256Of } from './sha256.ts';
+import { zstdCompress } from './zstd-compress.ts';
 
 /**
  * Limits the zstd window to 8 MiB, because no chunk block is larger. Frames with a larger window are rejected before
@@ -22,11 +23,6 @@ function plain(bytes: Uint8Array): Uint8Array {
 
 function withDictionary(options: ZstdOptions, dictionary: Uint8Array | undefined): ZstdOptions {
   return dictionary === undefined ? options : { ...options, dictionary };
-}
-
-function compress(bytes: Uint8Array, { level, dictionary }: CompressOptions): Uint8Array {
-  const params = { [constants.ZSTD_c_compressionLevel]: level, [constants.ZSTD_c_checksumFlag]: 0 };
-  return plain(zstdCompressSync(bytes, withDictionary({ params }, dictionary)));
 }
 
 function decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
@@ -60,7 +56,7 @@ function sha256(): Sha256 {
 
 /** The chunk codec for Node.js: zstd and CRC-32 from node:zlib, and SHA-256 from node:crypto. */
 export const zlibChunkCodec: ChunkCodec = {
-  compress,
+  compress: (bytes, options) => plain(zstdCompress(bytes, options)),
   decompress,
   crc32: (bytes) => crc32(bytes),
   sha256,

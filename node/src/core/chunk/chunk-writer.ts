@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { assert, defined } from '@shortlink/common/assert.ts';
+import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { namespaces, pointNamespaces } from '../statemachine/rows/keys.ts';
 import { BlockCutter } from './blocks/block-cutter.ts';
@@ -119,8 +119,9 @@ export class ChunkWriter {
    */
   add(row: ChunkRow): void {
     const { key, value } = row;
-    assert(key.length > 0 && key.length <= chunkLimits.keyMaxBytes, `key of ${key.length} bytes in a chunk`);
-    assert(value.length <= chunkLimits.valueMaxBytes, `value of ${value.length} bytes in a chunk`);
+    if (key.length === 0 || key.length > chunkLimits.keyMaxBytes)
+      throw new InvariantError(`key of ${key.length} bytes in a chunk`);
+    if (value.length > chunkLimits.valueMaxBytes) throw new InvariantError(`value of ${value.length} bytes in a chunk`);
     assert(
       this.#lastKey === undefined || compareBytes(this.#lastKey, key) < 0,
       'chunk keys are not in ascending order',

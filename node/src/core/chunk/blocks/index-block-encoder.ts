@@ -17,7 +17,7 @@ import type { IndexRowParts } from './index-row-parts.ts';
  */
 export function encodeIndexBlock(rows: readonly ChunkRow[], compression: Compression): Uint8Array {
   const parts = rows.map(splitIndexRow);
-  const codeLength = usualCodeLength(parts.flatMap((one) => (one === undefined ? [] : [one.code])));
+  const codeLength = usualCodeLength(parts.filter((one) => one !== undefined).map(({ code }) => code));
   const encoder = new IndexBlockEncoder(codeLength);
   for (const [i, row] of rows.entries()) {
     const split = parts[i];
@@ -70,7 +70,7 @@ class IndexBlockEncoder {
     writer.varint(this.#runRows.length);
     for (const column of [this.#kinds, this.#runRows, this.#firstNumbers, this.#differences, this.#codes])
       writer.bytes(encodeNumbers(column));
-    writeFrame(writer, this.#heads.raw(this.#others.view()).view(), compression);
+    writeFrame(writer, this.#heads.raw(this.#others.finish()).finish(), compression);
     return writer.finish();
   }
 }

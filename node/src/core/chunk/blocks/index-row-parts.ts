@@ -2,7 +2,7 @@
 // Splits creator and expiry index rows into parts that compress well, and reassembles the rows. This module handles row
 // version 1 (docs/spec/row-format.md). The keys of both indexes contain an eight-byte number. In the creator index, the
 // number follows the creator ID. In the expiry index, the number precedes the code.
-import { equalBytes } from '@shortlink/common/bytes.ts';
+import { equalBytes, newBytes } from '@shortlink/common/bytes.ts';
 import { getUint64, namespaces, setUint64 } from '../../statemachine/rows/keys.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 
@@ -34,11 +34,11 @@ export function splitIndexRow({ key, value }: ChunkRow): IndexRowParts | undefin
   const codeStart = headEnd + numberBytes;
   const isTombstone = value[1] === tombstone;
   if (key.length < codeStart || !isIndexValue(value)) return undefined;
-  const keyCode = key.subarray(codeStart);
   const number = getUint64(key, headEnd);
   const parts = { head: key.subarray(1, headEnd), number, code: value.subarray(valueHeadBytes), isTombstone };
   if (!Number.isSafeInteger(number)) return undefined;
-  if (key[0] === namespaces.linkByCreator) return keyCode.length === 0 ? parts : undefined;
+  if (key[0] === namespaces.linkByCreator) return key.length === codeStart ? parts : undefined;
+  const keyCode = key.subarray(codeStart);
   if (keyCode.length > indexCodeMaxBytes || !(isTombstone || equalBytes(keyCode, parts.code))) return undefined;
   return { ...parts, code: keyCode };
 }
@@ -52,13 +52,13 @@ function isIndexValue(value: Uint8Array): boolean {
 
 export function joinIndexRow(namespace: number, { head, number, code, isTombstone }: IndexRowParts): ChunkRow {
   const keyCode = namespace === namespaces.linkByExpiry ? code : noCode;
-  const key = new Uint8Array(1 + head.length + numberBytes + keyCode.length);
+  const key = newBytes(1 + head.length + numberBytes + keyCode.length);
   key[0] = namespace;
   key.set(head, 1);
   setUint64(key, 1 + head.length, number);
   key.set(keyCode, 1 + head.length + numberBytes);
   if (isTombstone) return { key, value: Uint8Array.of(rowVersion, tombstone) };
-  const value = new Uint8Array(valueHeadBytes + code.length);
+  const value = newBytes(valueHeadBytes + code.length);
   value[0] = rowVersion;
   value[1] = live;
   value[2] = code.length;

@@ -25,12 +25,12 @@ export class BitWriter {
       return;
     }
     this.bits(Math.floor(value / stepValues), count - stepBits);
-    this.#step(value % stepValues, stepBits);
+    this.#step(value & (stepValues - 1), stepBits);
   }
 
   /** Writes `count` ones (0 to 24). */
   ones(count: number): void {
-    this.#step(2 ** count - 1, count);
+    this.#step((1 << count) - 1, count);
   }
 
   finish(): Uint8Array<ArrayBuffer> {

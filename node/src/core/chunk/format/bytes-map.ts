@@ -46,7 +46,9 @@ export class BytesMap<V> {
   }
 
   #find(hash: number, bytes: Uint8Array, length: number): Entry<V> | undefined {
-    return this.#entries.get(hash)?.find(({ key }) => startsWith(bytes, key, length));
+    const entries = this.#entries.get(hash);
+    if (entries !== undefined) for (const entry of entries) if (startsWith(bytes, entry.key, length)) return entry;
+    return undefined;
   }
 }
 

@@ -17,6 +17,8 @@ const riceMode = 64;
  */
 const escapeQuotient = 24;
 const windowBits = 32;
+/** The operator `**` calls a function, which is too slow for every value. */
+const powersOfTwo = Float64Array.from({ length: safeBits + 1 }, (_, exponent) => 2 ** exponent);
 
 export function encodeNumbers(values: readonly number[]): Uint8Array {
   if (values.length === 0) return new Uint8Array(0);
@@ -27,6 +29,7 @@ export function encodeNumbers(values: readonly number[]): Uint8Array {
     if (value > top) top = value;
   }
   const width = bitLength(top - base);
+  if (width === 0) return new ByteWriter().uint8(width).varint(base).finish();
   const rice = bestRice(values, base);
   const isRice = rice.bits < width * values.length;
   const head = new ByteWriter().uint8(isRice ? riceMode + rice.parameter : width).varint(base);
@@ -129,10 +132,10 @@ function bestRice(values: readonly number[], base: number): { readonly parameter
   const middle = Math.round(lengths / values.length);
   let best = { parameter: 0, bits: Infinity };
   for (let parameter = Math.max(0, middle - 3); parameter <= Math.min(middle + 1, safeBits - 1); parameter++) {
-    const scale = 2 ** parameter;
+    const factor = 1 / (powersOfTwo[parameter] ?? 1);
     let bits = 0;
     for (const value of values) {
-      const quotient = Math.floor((value - base) / scale);
+      const quotient = Math.floor((value - base) * factor);
       bits += quotient < escapeQuotient ? quotient + 1 + parameter : escapeQuotient + safeBits;
     }
     if (bits < best.bits) best = { parameter, bits };
@@ -141,7 +144,7 @@ function bestRice(values: readonly number[], base: number): { readonly parameter
 }
 
 function writeRice(bits: BitWriter, value: number, parameter: number): void {
-  const scale = 2 ** parameter;
+  const scale = powersOfTwo[parameter] ?? 1;
   const quotient = Math.floor(value / scale);
   if (quotient >= escapeQuotient) {
     bits.ones(escapeQuotient);
@@ -157,13 +160,14 @@ function readRice(bits: BitReader, parameter: number): number {
   const word = bits.window();
   const quotient = Math.clz32(~word);
   const length = quotient + 1 + parameter;
+  const scale = powersOfTwo[parameter] ?? 1;
   // Fast path for nearly all values: the quotient, terminator and remainder all fit into one `BitReader.window`.
   if (quotient < escapeQuotient && length <= windowBits) {
     bits.position += length;
-    return parameter === 0 ? quotient : quotient * 2 ** parameter + ((word << (quotient + 1)) >>> (32 - parameter));
+    return parameter === 0 ? quotient : quotient * scale + ((word << (quotient + 1)) >>> (32 - parameter));
   }
   bits.position += Math.min(quotient + 1, escapeQuotient);
-  return quotient < escapeQuotient ? quotient * 2 ** parameter + bits.bits(parameter) : bits.bits(safeBits);
+  return quotient < escapeQuotient ? quotient * scale + bits.bits(parameter) : bits.bits(safeBits);
 }
 
 function skipRice(bits: BitReader, parameter: number): void {

@@ -81,8 +81,8 @@ class LinkBlockEncoder {
       .bytes(Uint8Array.from(kinds));
     for (const name of linkColumnNames) writer.bytes(encodeNumbers(this.#columns[name]));
     writer.varint(this.#urls.length);
-    const text = this.#urls.raw(this.#attributes.view()).raw(this.#others.view());
-    writeFrame(writer, text.view(), compression, this.#model.dictionary);
+    const text = this.#urls.raw(this.#attributes.finish()).raw(this.#others.finish());
+    writeFrame(writer, text.finish(), compression, this.#model.dictionary);
     return writer.finish();
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
-import { compareBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, copyBytes, newBytes } from '@shortlink/common/bytes.ts';
 import type { Block } from '../format/block.ts';
 import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
@@ -55,7 +55,7 @@ export class LinkBlock implements Block {
 
   get(key: Uint8Array): Uint8Array | undefined {
     const row = this.#columns.hasKind(linkKinds.namedKey) ? this.#findKey(key) : this.#findCode(key);
-    return row === undefined ? undefined : this.#valueOf(row);
+    return row === undefined ? undefined : this.#valueOf(row, copyBytes);
   }
 
   /** Returns how many rows may have a string besides their URL in the text section. */
@@ -66,7 +66,9 @@ export class LinkBlock implements Block {
 
   rows(): ChunkRow[] {
     const rows: ChunkRow[] = [];
-    for (let row = 0; row < this.rowCount; row++) rows.push({ key: this.#keyOf(row), value: this.#valueOf(row) });
+    // The rows share slabs, because a buffer for each value would take longer than decoding it.
+    for (let row = 0; row < this.rowCount; row++)
+      rows.push({ key: this.#keyOf(row), value: this.#valueOf(row, concatBytes) });
     return rows;
   }
 
@@ -101,7 +103,7 @@ export class LinkBlock implements Block {
   #keyOf(row: number): Uint8Array {
     const isNamed = ((this.#columns.kinds[row] ?? 0) & linkKinds.namedKey) !== 0;
     const named = isNamed ? this.#texts().otherOf(row, 'key') : undefined;
-    const key = new Uint8Array(codeOffset + (named?.length ?? this.#codeLength));
+    const key = newBytes(codeOffset + (named?.length ?? this.#codeLength));
     key[0] = this.#context.namespace;
     if (named === undefined) {
       const code = this.#codes()[this.#columns.valueIndexOf('code', row)] ?? 0;
@@ -112,7 +114,7 @@ export class LinkBlock implements Block {
     return key;
   }
 
-  #valueOf(row: number): Uint8Array {
+  #valueOf(row: number, copy: (bytes: Uint8Array) => Uint8Array): Uint8Array {
     const columns = this.#columns;
     const { timeline } = this.#context.model;
     const kind = columns.kinds[row] ?? 0;
@@ -121,7 +123,7 @@ export class LinkBlock implements Block {
     if ((kind & linkKinds.dead) !== 0) {
       const revision = columns.valueOf('deadRevision', row);
       const timeMs = timeOf(timeline.timeOf(revision), columns.valueOf('deadAt', row));
-      return joinLinkValue({ kind: 'dead', flags, revision, timeMs });
+      return joinLinkValue({ kind: 'dead', flags, revision, timeMs }, copy);
     }
     const isChanged = (kind & linkKinds.changed) !== 0;
     const createRevision = columns.valueOf('createRevision', row);
@@ -134,18 +136,21 @@ export class LinkBlock implements Block {
       throw new DecodeError('a link has an invalid revision or update time');
     const url = this.#texts().urlOf(columns.valueIndexOf('createRevision', row));
     const creator = this.#creatorOf(row);
-    return joinLinkValue({
-      kind: 'live',
-      flags,
-      createRevision,
-      revision,
-      createdAtMs,
-      updatedAtMs,
-      expiresAtMs,
-      creator,
-      url,
-      attributes: (kind & linkKinds.hasAttributes) === 0 ? undefined : this.#texts().attributesOf(row),
-    });
+    return joinLinkValue(
+      {
+        kind: 'live',
+        flags,
+        createRevision,
+        revision,
+        createdAtMs,
+        updatedAtMs,
+        expiresAtMs,
+        creator,
+        url,
+        attributes: (kind & linkKinds.hasAttributes) === 0 ? undefined : this.#texts().attributesOf(row),
+      },
+      copy,
+    );
   }
 
   #creatorOf(row: number): Uint8Array {

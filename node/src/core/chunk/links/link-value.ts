@@ -2,8 +2,8 @@
 // Splits link row values into parts that compress well, and reassembles them. It handles row version 1
 // (docs/spec/row-format.md). Strings are kept as uninterpreted bytes.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
-import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { copyBytes, equalBytes } from '@shortlink/common/bytes.ts';
+import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 
 /** The flags of a link row. */
 export const linkFlags = { dead: 1, expired: 2, hasExpiry: 4, disabled: 8, hasAttributes: 128 } as const;
@@ -39,18 +39,18 @@ const { dead, expired, hasExpiry, disabled, hasAttributes } = linkFlags;
 export function splitLinkValue(value: Uint8Array): LinkValue | undefined {
   try {
     const parts = readParts(new ByteReader(value));
-    if (parts === undefined) return undefined;
-    writeLinkValue(scratch.clear(), parts);
-    return equalBytes(scratch.view(), value) ? parts : undefined;
+    // Only a padded varint would be written differently, and it makes the value longer.
+    return parts !== undefined && sizeOf(parts) === value.length ? parts : undefined;
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;
   }
 }
 
-export function joinLinkValue(parts: LinkValue): Uint8Array {
+/** `copy` allocates the result. */
+export function joinLinkValue(parts: LinkValue, copy: (bytes: Uint8Array) => Uint8Array = copyBytes): Uint8Array {
   writeLinkValue(scratch.clear(), parts);
-  return copyBytes(scratch.view());
+  return copy(scratch.view());
 }
 
 /** Values are assembled in one shared buffer, because allocating an array for each value would dominate the cost. */
@@ -68,6 +68,20 @@ function writeLinkValue(writer: ByteWriter, parts: LinkValue): void {
   if (expiresAtMs !== undefined) writer.varint(expiresAtMs);
   writer.bytes(creator).bytes(url);
   if (parts.attributes !== undefined) writer.bytes(parts.attributes);
+}
+
+/** Returns the number of bytes that `writeLinkValue` writes. */
+function sizeOf(parts: LinkValue): number {
+  if (parts.kind === 'dead') return 2 + varintSize(parts.revision) + varintSize(parts.timeMs);
+  const { createRevision, createdAtMs, expiresAtMs, attributes } = parts;
+  const revisions = varintSize(createRevision) + varintSize(parts.revision - createRevision);
+  const times = varintSize(createdAtMs) + varintSize(parts.updatedAtMs - createdAtMs);
+  const expiry = expiresAtMs === undefined ? 0 : varintSize(expiresAtMs);
+  return 2 + revisions + times + expiry + textSize(parts.creator) + textSize(parts.url) + textSize(attributes);
+}
+
+function textSize(bytes: Uint8Array | undefined): number {
+  return bytes === undefined ? 0 : varintSize(bytes.length) + bytes.length;
 }
 
 function readParts(reader: ByteReader): LinkValue | undefined {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import { decodeIndexRow } from '../../statemachine/rows/index-row.ts';
+import { isIndexTombstone } from '../../statemachine/rows/index-row.ts';
 import { namespaces, revisionInCreatorIndex } from '../../statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../statemachine/rows/kv-row.ts';
 import { decodeLinkLife } from '../../statemachine/rows/link-row.ts';
@@ -40,8 +40,4 @@ export function describeStateRow(key: Uint8Array, value: Uint8Array): RowFacts {
     default:
       throw new DecodeError(`rows of namespace ${key[0]} are not allowed in a chunk`);
   }
-}
-
-function isIndexTombstone(value: Uint8Array): boolean {
-  return decodeIndexRow(value) === undefined;
 }

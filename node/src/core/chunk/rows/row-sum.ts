@@ -51,7 +51,7 @@ export class RowSum {
   }
 
   #change(sum: Uint8Array, sign: 1 | -1): void {
-    assert(sum.length === rowSumBytes, `row sum of ${sum.length} bytes`);
+    assert(sum.length === rowSumBytes, 'a row sum has the wrong length');
     const values = this.#lanes;
     for (let lane = 0, at = 0; lane < lanes; lane++, at += 4) {
       const high = ((sum[at] ?? 0) << 8) | (sum[at + 1] ?? 0);

@@ -151,10 +151,22 @@ export class BlockIndex {
     let high = this.blockCount;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (compareBytes(this.separator(middle), key) <= 0) low = middle + 1;
+      if (this.#compareSeparator(middle, key) <= 0) low = middle + 1;
       else high = middle;
     }
     return low - 1;
+  }
+
+  /** Compares in place, because creating a view would take longer than the comparison. */
+  #compareSeparator(block: number, key: Uint8Array): number {
+    const { separators, starts } = this.#data;
+    const start = starts[block] ?? 0;
+    const length = (starts[block + 1] ?? 0) - start;
+    for (let i = 0; i < length && i < key.length; i++) {
+      const difference = (separators[start + i] ?? 0) - (key[i] ?? 0);
+      if (difference !== 0) return difference;
+    }
+    return length - key.length;
   }
 }
 

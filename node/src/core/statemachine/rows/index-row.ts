@@ -2,6 +2,7 @@
 // Encodes the rows of the creator and expiry indexes. A tombstone shadows the same key in older generations and chunks.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { fromUtf8, isUtf8 } from '@shortlink/common/bytes.ts';
 import { expectVersion } from './wire-fields.ts';
 
 const formatVersion = 1;
@@ -17,11 +18,22 @@ export const indexTombstone: Uint8Array = Uint8Array.of(formatVersion, tombstone
 
 /** Returns the code, or undefined for a tombstone. @throws DecodeError */
 export function decodeIndexRow(value: Uint8Array): string | undefined {
+  const code = codeIn(value);
+  return code && fromUtf8(code);
+}
+
+/** Validates the row without building a string. @throws DecodeError */
+export function isIndexTombstone(value: Uint8Array): boolean {
+  return codeIn(value) === undefined;
+}
+
+function codeIn(value: Uint8Array): Uint8Array | undefined {
   const reader = new ByteReader(value);
   expectVersion(reader, formatVersion, 'index row');
   const kind = reader.uint8();
   if (kind > tombstone) throw new DecodeError(`index row of unknown kind ${kind}`);
-  const code = kind === live ? reader.text() : undefined;
+  const code = kind === live ? reader.bytes() : undefined;
+  if (code !== undefined && !isUtf8(code)) throw new DecodeError('text is not UTF-8');
   reader.end();
   return code;
 }

@@ -45,7 +45,8 @@ export function readName<T>(reader: ByteReader, names: readonly T[]): T {
 /** Reads and returns a format's version byte. @throws DecodeError if it is not one of `known`. */
 export function expectVersion(reader: ByteReader, known: number | readonly number[], what: string): number {
   const actual = reader.uint8();
-  if (![known].flat().includes(actual)) throw new DecodeError(`${what} of unknown version ${actual}`);
+  const isKnown = typeof known === 'number' ? actual === known : known.includes(actual);
+  if (!isKnown) throw new DecodeError(`${what} of unknown version ${actual}`);
   return actual;
 }
 
