@@ -34,7 +34,7 @@ export const importedVersion = z
   .strictObject({ at: timestampMs, action, actor: z.string().optional(), ...importedState })
   .meta({ id: 'ImportedVersion' });
 
-const importedLink = z
+export const importedLink = z
   .strictObject({
     code: linkCode
       .optional()

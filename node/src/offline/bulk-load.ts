@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Imports links into an empty object store instead of a cluster. The import service writes them to a temporary RocksDB,
+// Imports links into an empty object store instead of a cluster. The import service writes them to a temporary file,
 // from which they are copied to chunks in key order. The result looks like the objects of a lost cluster, so a rebuild
 // starts a cluster from it.
 import { addAbortListener } from 'node:events';
@@ -8,23 +8,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { attachReader } from '../adapters/rocksdb/rocks-kv-engine.ts';
-import type { RocksHandle } from '../adapters/rocksdb/rocks-kv-engine.ts';
+import { mergeRuns } from '../adapters/sorter/run-file.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
 import type { ChunkObject } from '../core/lifecycle/types.ts';
 import { mintClusterId } from '../engine/cluster/cluster-ids.ts';
-import type { BackupStore } from '../engine/recovery/backup/documents.ts';
 import { claimTarget, discardLoad, publishLoad, releaseTarget } from '../engine/recovery/load/load-target.ts';
 import { loadedMap, loadedShards } from '../engine/recovery/load/loaded-map.ts';
 import { writeLinkChunks } from '../engine/recovery/load/write-chunks.ts';
+import type { KeyRange } from '../ports/kv-engine.ts';
+import type { ImportOptions, ImportResult } from '../services/import-export/import-links.ts';
+import type { ImportedLink } from '../services/import-export/imported-link.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 import { startStagingThread } from './staging-worker.ts';
-import { newStaging } from './staging.ts';
+import { newStaging, openForChunks } from './staging.ts';
 import type { Staging, StagingSettings } from './staging.ts';
 
-interface LoadRequest extends Pick<StagingSettings, 'config' | 'cacheBytes'> {
+interface LoadRequest extends Pick<StagingSettings, 'config'> {
   /** Normalized host names. */
   readonly domains: readonly string[];
   /** A dry run does not open the target. */
@@ -43,8 +44,12 @@ interface LoadReport {
   readonly chunkBytes: number;
 }
 
-/** Calls must not overlap. */
-export interface BulkLoad extends Pick<Staging, 'importLinks' | 'getLink' | 'totals'> {
+/** Calls must not overlap, and none may follow `commit`. */
+export interface BulkLoad extends Pick<Staging, 'getLink' | 'totals'> {
+  importLinks(
+    links: readonly ImportedLink[],
+    onConflict: ImportOptions['onConflict'],
+  ): Promise<readonly ImportResult[]>;
   /** Writes the links to the target. Returns undefined in a dry run, or if there are none. */
   commit(): Promise<LoadReport | undefined>;
 }
@@ -52,15 +57,13 @@ export interface BulkLoad extends Pick<Staging, 'importLinks' | 'getLink' | 'tot
 interface Load extends LoadRequest {
   readonly map: ClusterMap;
   readonly staging: Staging;
-  readonly handle: RocksHandle;
-  readonly target: BackupStore;
 }
 
 const random = new SystemRandom();
 
 /** Runs a load. Unless `use` commits it, the target is left empty. @throws errors that `loadFailure` describes */
 export async function withBulkLoad<T>(request: LoadRequest, use: (load: BulkLoad) => Promise<T>): Promise<T> {
-  const { config, domains, cacheBytes } = request;
+  const { config, domains } = request;
   const clusterId = mintClusterId(random);
   let report: LoadReport | undefined;
   await using resources = new AsyncDisposableStack();
@@ -79,21 +82,26 @@ export async function withBulkLoad<T>(request: LoadRequest, use: (load: BulkLoad
   const staging = resources.adopt(request.isLarge ? startStagingThread() : newStaging(), async (one) => one.close());
   const policy = { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes };
   const map = loadedMap(clusterId, policy, domains);
-  const handle = await staging.open({ config, map, directory, cacheBytes });
+  await staging.open({ config, map, directory });
   return await use({
     ...staging,
-    commit: async () => (report = target && (await commit({ ...request, map, staging, handle, target }))),
+    importLinks: async (links, onConflict) =>
+      JSON.parse(await staging.importLinks(JSON.stringify(links), onConflict)) as readonly ImportResult[],
+    commit: async () => (report = target && (await commit({ ...request, map, staging }))),
   });
 }
 
 async function commit(load: Load): Promise<LoadReport | undefined> {
-  const { config, map, staging, target, onProgress } = load;
+  const { config, map, staging, onProgress } = load;
   const { clusterId } = map;
   const totals = await staging.totals();
   if (totals.revision === 0) return undefined;
   const shards = loadedShards(totals, { ...config.shards, splitSizeBytes: config.balancing.splitSizeBytes });
   const failed = new AbortController();
   const signal = AbortSignal.any([load.signal, failed.signal]);
+  await using resources = new AsyncDisposableStack();
+  const objects = resources.adopt(await openForChunks(config, signal), async (one) => one.close());
+  const target = { objects, codec: zlibChunkCodec };
   let written = 0;
   const yieldThread = async (): Promise<void> => {
     onProgress('links written', written, totals.revision);
@@ -101,7 +109,10 @@ async function commit(load: Load): Promise<LoadReport | undefined> {
     signal.throwIfAborted();
   };
   const targetBytes = config.chunks.mergeTargetBytes;
-  const context = { ...target, clusterId, staged: attachReader(load.handle), random, targetBytes, yieldThread };
+  const links = await staging.finish();
+  const staged = (range: KeyRange) => mergeRuns(links, range);
+  const verify = async (chunk: ChunkObject) => staging.verify(chunk);
+  const context = { ...target, clusterId, staged, verify, random, targetBytes, yieldThread };
   const chunks = new Map<ShardId, readonly ChunkObject[]>();
   using _ = addAbortListener(signal, () => void staging.cancel());
   for (const shard of shards) {

@@ -17,7 +17,9 @@ export function startStagingThread(): Staging {
     importLinks: async (links, onConflict) => caller.call('importLinks', links, onConflict),
     getLink: async (code) => caller.call('getLink', code),
     totals: async () => caller.call('totals'),
+    finish: async () => caller.call('finish'),
     writeIndexes: async (shard) => caller.call('writeIndexes', shard),
+    verify: async (chunk) => caller.call('verify', chunk),
     cancel: async () => caller.call('cancel'),
     close: async () => {
       await caller.call('close');

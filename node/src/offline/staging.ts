@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of a bulk load that can run on a second thread. It validates and stages links while the first thread parses
-// the file, and later writes index chunks while the first thread writes link chunks.
+// the file. Later, it writes index chunks and verifies all chunks while the first thread writes link chunks.
 import { rm } from 'node:fs/promises';
+import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { RocksKvEngine } from '../adapters/rocksdb/rocks-kv-engine.ts';
-import type { RocksHandle } from '../adapters/rocksdb/rocks-kv-engine.ts';
-import { defaultRocksBudget, rocksCacheMaxBytes } from '../adapters/rocksdb/rocks-options.ts';
+import { RowSorter } from '../adapters/sorter/row-sorter.ts';
+import { mergeRuns } from '../adapters/sorter/run-file.ts';
+import type { SortedRuns } from '../adapters/sorter/run-file.ts';
 import { sha256 } from '../adapters/system/sha256.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
@@ -19,13 +20,16 @@ import type { ClusterMap, ShardInfo } from '../core/cluster/cluster-map.ts';
 import type { ChunkObject } from '../core/lifecycle/types.ts';
 import type { Link } from '../core/statemachine/rows/link.ts';
 import { isDamage } from '../engine/cold/object-store/object-source.ts';
+import { usualRetryPolicy } from '../engine/cold/object-store/retrier.ts';
 import { StagedLinks } from '../engine/recovery/load/staged-links.ts';
 import type { StagedTotals } from '../engine/recovery/load/staged-links.ts';
-import { writeIndexChunks } from '../engine/recovery/load/write-chunks.ts';
-import { StoreCorruptError, StoreFailedError } from '../ports/kv-engine.ts';
+import { verifyLoadedChunk, writeIndexChunks } from '../engine/recovery/load/write-chunks.ts';
+import { StoreCorruptError } from '../ports/kv-engine.ts';
+import type { KeyRange } from '../ports/kv-engine.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
+import type { ObjectStore } from '../ports/object-store.ts';
 import { newImportExportService } from '../services/import-export/import-export.ts';
-import type { ImportOptions, ImportResult } from '../services/import-export/import-links.ts';
+import type { ImportOptions } from '../services/import-export/import-links.ts';
 import type { ImportedLink } from '../services/import-export/imported-link.ts';
 import { knownCode } from '../services/links/link-codes.ts';
 import { getLink } from '../services/links/links.ts';
@@ -38,80 +42,112 @@ export interface StagingSettings {
   readonly map: ClusterMap;
   /** An empty temporary directory. */
   readonly directory: string;
-  /** The cache of the temporary store. Lookups slow down if it has less than about 2 bytes per link. */
-  readonly cacheBytes: number;
 }
 
-/** Only `cancel` may be called during another call. */
+/** Calls must not overlap until `finish` has returned. */
 export interface Staging {
-  open(settings: StagingSettings): Promise<RocksHandle>;
-  importLinks(
-    links: readonly ImportedLink[],
-    onConflict: ImportOptions['onConflict'],
-  ): Promise<readonly ImportResult[]>;
+  open(settings: StagingSettings): Promise<void>;
+  /** Takes `ImportedLink[]` and returns `ImportResult[]` as JSON, which threads exchange faster than objects. */
+  importLinks(links: string, onConflict: ImportOptions['onConflict']): Promise<string>;
   getLink(code: string): Promise<Link>;
   totals(): Promise<StagedTotals>;
+  /** Ends the import. The methods above cannot be called afterwards. */
+  finish(): Promise<SortedRuns>;
   writeIndexes(shard: ShardInfo): Promise<readonly ChunkObject[]>;
-  /** Makes `writeIndexes` fail soon. */
+  verify(chunk: ChunkObject): Promise<void>;
+  /** Makes `writeIndexes` and `verify` fail soon. */
   cancel(): Promise<void>;
   close(): Promise<void>;
 }
+
+interface Finished extends StagingSettings {
+  readonly links: SortedRuns;
+  readonly signal: AbortSignal;
+}
+
+type Target = Parameters<typeof verifyLoadedChunk>[0];
 
 const random = new SystemRandom();
 const options = { timeoutMs: 60_000, consistency: 'linearizable' } as const;
 
 export function newStaging(): Staging {
   const cancelled = new AbortController();
-  let opened: Awaited<ReturnType<typeof openParts>> | undefined;
+  let opened: ReturnType<typeof openParts> | undefined;
+  let finished: Finished | undefined;
+  const done = () => defined(finished, 'sorted links');
   const parts = () => defined(opened, 'open staging store');
+  const close = (): void => {
+    opened?.store[Symbol.dispose]();
+    opened = undefined;
+  };
   return {
-    open: async (settings) => (opened = await openParts(settings)).store.handle,
-    // Write access to the object store implies every permission of an administrator.
-    importLinks: async (links, onConflict) => parts().service.import(links, { ...options, onConflict, isAdmin: true }),
+    open: async (settings) => void (opened = openParts(settings)),
+    importLinks: async (json, onConflict) => {
+      const links = JSON.parse(json) as readonly ImportedLink[];
+      // Write access to the object store implies every permission of an administrator.
+      return JSON.stringify(await parts().service.import(links, { ...options, onConflict, isAdmin: true }));
+    },
     getLink: async (code) => getLink(parts().dependencies, knownCode(code), options),
     totals: async () => parts().dependencies.shards.totals,
-    writeIndexes: async (shard) => writeIndexes(parts(), shard, cancelled.signal),
+    finish: async () => {
+      finished = { ...parts().settings, links: parts().store.finish(), signal: cancelled.signal };
+      close();
+      return finished.links;
+    },
+    writeIndexes: async (shard) => withTarget(done(), async (target) => writeIndexes(done(), target, shard)),
+    verify: async (chunk) => withTarget(done(), async (target) => verifyLoadedChunk(target, chunk)),
     cancel: async () => cancelled.abort(),
-    close: async () => closeTemporary(opened?.store),
+    close: async () => close(),
   };
 }
 
-async function openParts(settings: StagingSettings) {
-  const { config, map, directory, cacheBytes } = settings;
-  const budget = { ...defaultRocksBudget, stateCacheBytes: Math.min(cacheBytes, rocksCacheMaxBytes) };
-  const store = await RocksKvEngine.open({ path: join(directory, 'links'), budget });
+function openParts(settings: StagingSettings) {
+  const { config, map, directory } = settings;
+  const filterMaxBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity) / 4;
+  const store = new RowSorter(join(directory, 'links'), { filterMaxBytes });
   const shards = new StagedLinks(store, map, { clock: systemClock, random });
   const dependencies = { shards, clock: systemClock, random, sha256 };
   const policy = linkPolicy(config, shards, (listener) => listener(map));
-  return { ...settings, store, dependencies, service: newImportExportService(dependencies, policy) };
+  return { settings, store, dependencies, service: newImportExportService(dependencies, policy) };
 }
 
-async function writeIndexes(
-  { config, map, directory, store }: StagingSettings & { readonly store: RocksKvEngine },
-  shard: ShardInfo,
-  signal: AbortSignal,
-): Promise<readonly ChunkObject[]> {
+/** A load cannot resume, so it waits for a long time if the store is unavailable or the process was suspended. */
+export async function openForChunks(config: Config, signal: AbortSignal): Promise<ObjectStore> {
+  const patience = { maxAttempts: 1000, attemptTimeoutMs: 120_000, minTimeoutMs: 30 * 60_000, signal };
+  return openRetryingStore(config.objectStore, { ...usualRetryPolicy, ...patience });
+}
+
+async function withTarget<T>({ config, signal }: Finished, use: (target: Target) => Promise<T>): Promise<T> {
   await using resources = new AsyncDisposableStack();
-  const objects = resources.adopt(await openRetryingStore(config.objectStore), async (one) => one.close());
-  const path = join(directory, 'indexes');
-  resources.defer(async () => rm(path, { recursive: true, force: true }));
-  const sorter = resources.adopt(await RocksKvEngine.open({ path }), closeTemporary);
+  const objects = resources.adopt(await openForChunks(config, signal), async (one) => one.close());
   const yieldThread = async (): Promise<void> => {
     await nextTurn();
     signal.throwIfAborted();
   };
-  const target = {
-    objects,
-    codec: zlibChunkCodec,
-    clusterId: map.clusterId,
-    targetBytes: config.chunks.mergeTargetBytes,
-  };
-  return await writeIndexChunks({ ...target, staged: store, random, yieldThread }, shard, sorter);
+  return await use({ objects, codec: zlibChunkCodec, yieldThread });
 }
 
-/** The data is no longer needed, and a failure to close must not hide the failure that caused it. */
-async function closeTemporary(store: RocksKvEngine | undefined): Promise<void> {
-  await store?.close().catch(() => undefined);
+async function writeIndexes(
+  { config, map, directory, links }: Finished,
+  target: Target,
+  shard: ShardInfo,
+): Promise<readonly ChunkObject[]> {
+  await using resources = new AsyncDisposableStack();
+  const path = join(directory, 'indexes');
+  resources.defer(async () => rm(path, { force: true }));
+  const sorter = resources.use(new RowSorter(path));
+  const context = {
+    ...target,
+    clusterId: map.clusterId,
+    targetBytes: config.chunks.mergeTargetBytes,
+    staged: (range: KeyRange) => mergeRuns(links, range),
+    verify: async (chunk: ChunkObject) => verifyLoadedChunk(target, chunk),
+    random,
+  };
+  return await writeIndexChunks(context, shard, {
+    add: (key, value) => sorter.add(key, value),
+    sorted: (range) => mergeRuns(sorter.finish(), range),
+  });
 }
 
 /** Describes any failure of a load in a form that can be sent to another thread. */
@@ -121,8 +157,7 @@ export function loadFailure(error: unknown): ServiceError {
     return new ServiceError(error.retryable ? 'unavailable' : 'internal', error.message);
   if (isDamage(error))
     return new ServiceError('internal', `the object store did not return what was written: ${error.message}`);
-  const isLocal = error instanceof StoreFailedError || error instanceof StoreCorruptError;
-  const reason = isLocal ? error.message : systemFailure(error);
+  const reason = error instanceof StoreCorruptError ? error.message : systemFailure(error);
   if (reason !== undefined)
     return new ServiceError('internal', `cannot use temporary files: ${reason}; set TMPDIR to another directory`);
   return new ServiceError('internal', (error instanceof Error ? error.stack : undefined) ?? String(error));

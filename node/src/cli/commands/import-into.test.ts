@@ -316,6 +316,20 @@ describe('the target', () => {
     expect(storedFiles()).toEqual([]);
   });
 
+  test('may be unavailable for minutes while chunks are written', async () => {
+    const real = await FileObjectStore.open(target);
+    const [put, monotonicMs] = [real.put.bind(real), systemClock.monotonicMs.bind(systemClock)];
+    let outageMs = 0;
+    vi.spyOn(systemClock, 'monotonicMs').mockImplementation(() => monotonicMs() + outageMs);
+    vi.spyOn(FileObjectStore.prototype, 'put').mockImplementation(async (name, body, options) => {
+      if (!name.includes('/chunks/') || outageMs >= 600_000) return put(name, body, options);
+      outageMs += 200_000;
+      throw new ObjectStoreError('timeout', 'no response');
+    });
+    expect((await load(plainCsv(5))).exitCode).toBe(0);
+    expect([outageMs, (await readTarget()).rows.length]).toEqual([600_000, 10]);
+  });
+
   test('is emptied if it returns a damaged chunk', async () => {
     vi.spyOn(FileObjectStore.prototype, 'getRange').mockImplementation(async (_, { length }) => new Uint8Array(length));
     expect(await load(plainCsv(5))).toMatchObject({ exitCode: 1, err: expect.stringContaining('did not return') });

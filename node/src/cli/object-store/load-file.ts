@@ -14,7 +14,7 @@ import type { Config } from '../../config/options.ts';
 import { withBulkLoad } from '../../offline/bulk-load.ts';
 import type { BulkLoad } from '../../offline/bulk-load.ts';
 import { loadFailure } from '../../offline/staging.ts';
-import { parseImportRequest } from '../../servers/http/import-export-handlers.ts';
+import { newImportParser } from '../../servers/http/import-export-handlers.ts';
 import { linkJson } from '../../servers/http/link-json.ts';
 import { checkHost } from '../../services/links/link-domains.ts';
 import { importFile } from '../client/import-client.ts';
@@ -29,8 +29,6 @@ interface LoadFlags {
   readonly settings: readonly string[];
 }
 
-/** Holds the filters and indexes of about 200 million links. */
-const defaultCacheBytes = 384 * 1024 * 1024;
 /** Every node needs these options, but a load does not use them. */
 const placeholders = {
   name: 'defaults',
@@ -53,7 +51,7 @@ export async function loadFile(io: Io, flags: LoadFlags, importing: ImportReques
   try {
     const domains = domainsOf([...flags.domains, importing.domain ?? defaultDomain]);
     const request = {
-      ...configOf(io, flags),
+      config: configOf(io, flags),
       domains,
       isDryRun: importing.dryRun,
       isLarge: await isLargeInput(importing.path),
@@ -73,19 +71,18 @@ export async function loadFile(io: Io, flags: LoadFlags, importing: ImportReques
 }
 
 function destinationOf(load: BulkLoad, domains: readonly string[], { into, settings }: LoadFlags): Destination {
+  const parse = newImportParser();
   return {
     api: {
       listDomains: async () => ({ domains: [defaultDomain, ...domains].map((name) => ({ name, aliases: [] })) }),
       // A dry run stages its links too, and therefore finds every duplicate.
-      importLinks: async ({ body }) => {
-        const { links, onConflict } = parseImportRequest(body);
-        return { results: await load.importLinks(links, onConflict).catch(rethrow) } as ImportResults;
-      },
+      importLinks: async ({ body: { links, onConflict } }) =>
+        ({ results: await load.importLinks(parse(links), onConflict).catch(rethrow) }) as ImportResults,
       getLink: async ({ code }) => linkJson(await load.getLink(code)) as Link,
     },
     commit: async () => {
-      const report = await load.commit().catch(rethrow);
       const { histories } = await load.totals();
+      const report = await load.commit().catch(rethrow);
       const notices = histories === 0 ? [] : [`the history of links (${histories}) is not imported with --into`];
       if (report === undefined) return { notices };
       const shards = report.shards === 1 ? '1 shard' : `${report.shards} shards`;
@@ -97,14 +94,14 @@ function destinationOf(load: BulkLoad, domains: readonly string[], { into, setti
 }
 
 /** Like a node, the load also reads options from the environment. @throws CliError */
-function configOf(io: Io, { into, settings }: LoadFlags): { readonly config: Config; readonly cacheBytes: number } {
+function configOf(io: Io, { into, settings }: LoadFlags): Config {
   const { given, problems } = parseSettings(settings);
   if (problems.length > 0) throw new CliError('usage', problems.map(formatProblem).join('\n'));
   if (given.has('objectStore.url')) throw new CliError('usage', '--into replaces --set objectStore.url');
   const argv = [...settings, `objectStore.url=${into}`].map((pair) => `--${pair.replace(/^\s*(.*?)\s*=/, '$1=')}`);
   const loaded = loadConfig({ argv, env: io.env, file: placeholders });
   if ('problems' in loaded) throw new CliError('usage', loaded.problems.map(formatProblem).join('\n'));
-  return { config: loaded.config, cacheBytes: Number(given.get('rocksdb.cacheBytes') ?? defaultCacheBytes) };
+  return loaded.config;
 }
 
 /** @throws CliError, ServiceError */

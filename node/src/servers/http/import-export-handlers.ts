@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the import and export of links.
 import type { InputOf, Json } from '@shortlink/api/operation.ts';
-import { importExportOperations } from '@shortlink/api/resources/import-export.ts';
+import { importedLink, importExportOperations } from '@shortlink/api/resources/import-export.ts';
 import type { importedVersion } from '@shortlink/api/resources/import-export.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { validate } from '@shortlink/api/validate.ts';
@@ -60,12 +60,24 @@ export function importExportHandlers(
 
 type ImportBody = InputOf<typeof importExportOperations.importLinks>['body'];
 
-/** Validates the body of an import request that did not arrive over HTTP. @throws ServiceError invalid */
-export function parseImportRequest(
-  body: unknown,
-): Pick<ImportBody, 'onConflict'> & { readonly links: readonly ImportedLink[] } {
-  const { links, onConflict } = validate(defined(importExportOperations.importLinks.body, 'schema'), body);
-  return { links: links.map(importedLinkOf), onConflict };
+type FieldName = keyof typeof importedLink.shape;
+
+/**
+ * Returns a function that validates the links of an import that did not arrive over HTTP. A schema spends as much time
+ * on an absent field as on a present one, so the function first tries one with only the fields that it has seen.
+ * @throws ServiceError invalid
+ */
+export function newImportParser(): (links: readonly object[]) => readonly ImportedLink[] {
+  const seen: Partial<Record<FieldName, true>> = {};
+  let narrow = importedLink.pick({}).array();
+  return (links) => {
+    const parsed = narrow.safeParse(links);
+    if (parsed.success) return parsed.data.map(importedLinkOf);
+    const body = validate(defined(importExportOperations.importLinks.body, 'schema'), { links });
+    for (const link of links) for (const name of Object.keys(link)) seen[name as FieldName] = true;
+    narrow = importedLink.pick(seen).array();
+    return body.links.map(importedLinkOf);
+  };
 }
 
 function importedLinkOf(row: ImportBody['links'][number]): ImportedLink {

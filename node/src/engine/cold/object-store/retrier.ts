@@ -13,6 +13,10 @@ export interface RetryPolicy {
   readonly attemptTimeoutMs: number;
   /** The lowest acceptable transfer rate. Slower attempts time out. */
   readonly minBytesPerSecond: number;
+  /** Replaces any shorter timeout of a call. */
+  readonly minTimeoutMs?: number;
+  /** Once it is aborted, no further attempt starts after a failure. */
+  readonly signal?: AbortSignal;
 }
 
 /** Six attempts with about five seconds of backoff in total. After that, the call fails. */
@@ -50,7 +54,8 @@ export class Retrier {
    * allowance, large objects would fail on every retry.
    */
   deadline(timeoutMs: number, bytes = 0): DeadlineMs {
-    return this.#deps.clock.monotonicMs() + timeoutMs + this.#transferMs(bytes);
+    const { minTimeoutMs = 0 } = this.#policy;
+    return this.#deps.clock.monotonicMs() + Math.max(timeoutMs, minTimeoutMs) + this.#transferMs(bytes);
   }
 
   /**
@@ -66,7 +71,8 @@ export class Retrier {
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || !error.retryable) throw error;
         const pauseMs = this.#pauseMs(attempts);
-        if (attempts >= this.#policy.maxAttempts || pauseMs >= this.#leftMs(deadline)) {
+        const { maxAttempts, signal } = this.#policy;
+        if (attempts >= maxAttempts || signal?.aborted === true || pauseMs >= this.#leftMs(deadline)) {
           throw attempts === 1
             ? error
             : new ObjectStoreError(error.kind, `${error.message} (attempt ${attempts})`, { cause: error });

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds the links of a bulk load in a temporary key-value store, which sorts them. To the import service it is a cluster
+// Holds the links of a bulk load in a temporary store, which sorts them. To the import service it is a cluster
 // with one shard, so duplicates, generated codes and links to other links are resolved as in an ordinary import
 // (docs/adr/0071-a-bulk-load-runs-the-importer-against-a-temporary-store.md).
-import { assert, defined } from '@shortlink/common/assert.ts';
+import { assert } from '@shortlink/common/assert.ts';
 import { concatBytes, copyBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
@@ -19,7 +19,6 @@ import { linkSuffix, namespaces } from '../../../core/statemachine/rows/keys.ts'
 import { encodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
 import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import type { KvEngine } from '../../../ports/kv-engine.ts';
 import type { Random } from '../../../ports/random.ts';
 import type { Shards } from '../../../ports/shards.ts';
 
@@ -35,6 +34,11 @@ export interface StagedTotals {
   readonly histories: number;
 }
 
+interface StagingStore {
+  add(key: Uint8Array, value: Uint8Array): void;
+  get(key: Uint8Array): Uint8Array | undefined;
+}
+
 /** Even 1,024 shards get at least 32 codes each. */
 const sampleMax = 65_536;
 const linkPrefix = Uint8Array.of(namespaces.link);
@@ -46,7 +50,7 @@ export function stagedKey(code: Uint8Array): Uint8Array {
 
 /** Supports only one import request at a time: `write` relies on the caller's lookup of each code. */
 export class StagedLinks implements Shards {
-  readonly #store: KvEngine;
+  readonly #store: StagingStore;
   readonly #map: ClusterMap;
   readonly #clock: Clock;
   readonly #random: Random;
@@ -54,7 +58,11 @@ export class StagedLinks implements Shards {
   #sampleEveryBytes = 64;
   #nextSampleBytes = 0;
 
-  constructor(store: KvEngine, map: ClusterMap, { clock, random }: { readonly clock: Clock; readonly random: Random }) {
+  constructor(
+    store: StagingStore,
+    map: ClusterMap,
+    { clock, random }: { readonly clock: Clock; readonly random: Random },
+  ) {
     this.#store = store;
     this.#map = map;
     this.#clock = clock;
@@ -72,7 +80,6 @@ export class StagedLinks implements Shards {
   async write(_shard: ShardId, commands: readonly Command[]): Promise<readonly CommandResult[]> {
     const totals = this.#totals;
     const state = { level: levelOf(this.#map), timeMs: this.#advanceTime() };
-    const batch = this.#store.batch();
     for (const command of commands) {
       assert(command.type === 'importLink', 'a bulk load only imports links');
       const problem = importLink.problem(command);
@@ -80,24 +87,21 @@ export class StagedLinks implements Shards {
       const revision = ++totals.revision;
       const key = stagedKey(linkSuffix(command.code));
       const value = encodeLinkRow(importedRow(state, command, revision, revision));
-      batch.put('state', key, value);
+      this.#store.add(key, value);
       if (command.versions.length > 1 || (command.versions.length > 0 && command.link === undefined))
         totals.histories++;
       totals.bytes += key.length + value.length;
       if (totals.bytes >= this.#nextSampleBytes) this.#sample(key.subarray(1));
     }
-    this.#store.write(batch, { sync: false });
     return commands.map(() => ({ kind: 'nothing' }));
   }
 
   async read(_shard: ShardId, operations: readonly ReadOp[]): Promise<readonly ReadResult[]> {
-    const codes = operations.map((operation) => {
-      assert(operation.type === 'link', 'a bulk load only reads links');
-      return operation.code;
-    });
-    const keys = codes.map((code) => stagedKey(linkSuffix(code)));
     const timeMs = this.#advanceTime();
-    return this.#store.getMany('state', keys).map((value, i) => linkResultOf(defined(codes[i], 'code'), value, timeMs));
+    return operations.map((operation) => {
+      assert(operation.type === 'link', 'a bulk load only reads links');
+      return linkResultOf(operation.code, this.#store.get(stagedKey(linkSuffix(operation.code))), timeMs);
+    });
   }
 
   async resolve(shard: ShardId, codes: readonly string[]): Promise<readonly LinkResolution[]> {

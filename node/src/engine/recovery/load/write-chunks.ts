@@ -8,7 +8,7 @@ import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { linkIndexes } from '../../../core/statemachine/rows/indexes.ts';
 import { firstGeneration, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
-import type { KeyRange, KvEngine, KvReader, Row } from '../../../ports/kv-engine.ts';
+import type { KeyRange, Row } from '../../../ports/kv-engine.ts';
 import type { Random } from '../../../ports/random.ts';
 import { OutputWriter } from '../../cold/merge/output-writer.ts';
 import { objectSource } from '../../cold/object-store/object-source.ts';
@@ -18,15 +18,23 @@ import { stagedKey } from './staged-links.ts';
 
 export interface WriteContext extends BackupStore {
   readonly clusterId: ClusterId;
-  readonly staged: KvReader;
+  /** Yields the staged rows of a range in key order. */
+  readonly staged: (range: KeyRange) => Iterable<readonly Row[]>;
   readonly random: Random;
   /** The size at which a chunk is closed. */
   readonly targetBytes: number;
+  /** Runs `verifyLoadedChunk`, possibly on another thread. Calls do not overlap. */
+  readonly verify: (chunk: ChunkObject) => Promise<void>;
   /** Throws if the load was cancelled. */
   readonly yieldThread: () => Promise<void>;
 }
 
-const pageRows = 4096;
+interface Sorter {
+  add(key: Uint8Array, value: Uint8Array): void;
+  /** Called once, after the last `add`. */
+  sorted(range: KeyRange): Iterable<readonly Row[]>;
+}
+
 const allKeys: KeyRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 
 /** `onLinks` receives the number of links written since its last call. @throws ObjectStoreError, ChunkCorruptError */
@@ -35,40 +43,49 @@ export async function writeLinkChunks(
   shard: ShardInfo,
   onLinks: (count: number) => void,
 ): Promise<readonly ChunkObject[]> {
-  return writeChunks(context, shard, pagesOf(context.staged, rangeOf(shard)), onLinks);
+  return writeChunks(context, shard, context.staged(rangeOf(shard)), onLinks);
 }
 
 /** Sorts the index rows in `sorter`, which must be empty. @throws ObjectStoreError, ChunkCorruptError */
 export async function writeIndexChunks(
   context: WriteContext,
   shard: ShardInfo,
-  sorter: KvEngine,
+  sorter: Sorter,
 ): Promise<readonly ChunkObject[]> {
-  const indexes = linkIndexes({});
-  for (const page of pagesOf(context.staged, rangeOf(shard))) {
-    const batch = sorter.batch();
+  const indexes = linkIndexes({}).map((index) => ({ index, prefix: Uint8Array.of(index.namespace) }));
+  for (const page of context.staged(rangeOf(shard))) {
     for (const { key, value } of page) {
       const row = decodeLinkRow(fromUtf8(key.subarray(1)), value);
-      for (const index of indexes) {
+      for (const { index, prefix } of indexes) {
         const entry = index.entryOf(row);
-        if (entry !== undefined)
-          batch.put('state', concatBytes(Uint8Array.of(index.namespace), entry.key), entry.value);
+        if (entry !== undefined) sorter.add(concatBytes(prefix, entry.key), entry.value);
       }
     }
-    sorter.write(batch, { sync: false });
     await context.yieldThread();
   }
-  return writeChunks(context, shard, pagesOf(sorter, allKeys));
+  return writeChunks(context, shard, sorter.sorted(allKeys));
 }
 
-/** Reads each chunk back, because a rebuild checks only the checksums of chunks, and not their rows. */
+/**
+ * Reads a chunk back, because a rebuild checks only the checksums of chunks, and not their rows.
+ * @throws ObjectStoreError, ChunkCorruptError
+ */
+export async function verifyLoadedChunk(
+  context: Pick<WriteContext, 'objects' | 'codec' | 'yieldThread'>,
+  chunk: ChunkObject,
+): Promise<void> {
+  const source = objectSource(context.objects, chunk.name, chunk.sizeBytes);
+  await verifyObject({ ...context, pace: async () => {} }, chunk, source);
+}
+
+/** Each chunk is verified while the next one is written. */
 async function writeChunks(
   context: WriteContext,
   { id: shard }: ShardInfo,
   pages: Iterable<readonly Row[]>,
   onRows?: (count: number) => void,
 ): Promise<readonly ChunkObject[]> {
-  const { clusterId, objects, targetBytes, yieldThread } = context;
+  const { clusterId, targetBytes, verify, yieldThread } = context;
   // Nothing can supersede a cluster before it has a manifest.
   const unlimited = { ...context, pace: async () => {}, supersession: { assertNot: async () => {} } };
   const writer = new OutputWriter(unlimited, {
@@ -78,25 +95,32 @@ async function writeChunks(
     format: defaultChunkFormat,
     targetBytes,
   });
-  for (const page of pages) {
-    await writer.add(page);
-    onRows?.(page.length);
-    await yieldThread();
+  let verified = Promise.resolve();
+  let started = 0;
+  const verifyNewChunks = async (): Promise<void> => {
+    for (const chunk of writer.outputs.slice(started)) {
+      await verified;
+      started++;
+      verified = verify(chunk);
+      // A later `await` reports a failure.
+      verified.catch(() => {});
+    }
+  };
+  try {
+    for (const page of pages) {
+      await writer.add(page);
+      await verifyNewChunks();
+      onRows?.(page.length);
+      await yieldThread();
+    }
+    await writer.finish();
+    await verifyNewChunks();
+    return writer.outputs;
+  } finally {
+    await verified;
   }
-  const chunks = await writer.finish();
-  for (const chunk of chunks) await verifyObject(unlimited, chunk, objectSource(objects, chunk.name, chunk.sizeBytes));
-  return chunks;
 }
 
 function rangeOf({ start, end }: ShardInfo): KeyRange {
   return { gte: stagedKey(start), lt: end === undefined ? Uint8Array.of(namespaces.link + 1) : stagedKey(end) };
-}
-
-function* pagesOf(store: KvReader, range: KeyRange): Generator<readonly Row[]> {
-  const cursor = store.cursor('state', range);
-  try {
-    for (let page = cursor.next(pageRows); page.length > 0; page = cursor.next(pageRows)) yield page;
-  } finally {
-    cursor.close();
-  }
 }
