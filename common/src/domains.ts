@@ -26,6 +26,7 @@ export function joinCode(path: string, domain: string | undefined): string {
 
 /** `domain` is undefined for the default domain. */
 export function splitCode(code: string): { readonly path: string; readonly domain: string | undefined } {
-  const at = code.lastIndexOf('@');
+  // Most codes have no domain, and `includes` is several times faster than `lastIndexOf`.
+  const at = code.includes('@') ? code.lastIndexOf('@') : -1;
   return at === -1 ? { path: code, domain: undefined } : { path: code.slice(0, at), domain: code.slice(at + 1) };
 }

@@ -240,10 +240,19 @@ export function apiNameOf(name: LinkAttributeName): string {
   return spec.apiName ?? name;
 }
 
+const attributeNames: ReadonlySet<string> = new Set(linkAttributeNames);
+
+/** Most links have no attributes. Listing their fields is several times faster than looking up every attribute. */
+export function hasAnyAttribute(link: LinkAttributeChanges): boolean {
+  for (const name in link) if (link[name as LinkAttributeName] !== undefined && attributeNames.has(name)) return true;
+  return false;
+}
+
 /** Returns the highest feature level that the attributes need, and the field that needs it. */
 export function requiredLevelOf(
   attributes: LinkAttributes,
 ): { readonly level: number; readonly field: string } | undefined {
+  if (!hasAnyAttribute(attributes)) return undefined;
   if (hasPercent(attributes.rules)) return { level: rulePercentLevel, field: 'rules[].percent' };
   const name = linkAttributeNames.findLast((one) => attributes[one] !== undefined);
   return name && { level: linkAttributes[name].level, field: apiNameOf(name) };
@@ -275,6 +284,7 @@ function pick(link: LinkAttributes, names: readonly LinkAttributeName[]): LinkAt
 
 /** Returns an upper bound for the size of the attributes in a row or a protobuf message. */
 export function attributeBytes(link: LinkAttributes): number {
+  if (!hasAnyAttribute(link)) return 0;
   const framingBytes = 8;
   let bytes = link.rules === undefined ? 0 : rulesBytes(link.rules);
   for (const name of linkAttributeNames) {

@@ -26,7 +26,9 @@ export function hasBooleanRestriction(link: { readonly [Name in BooleanOptionNam
 
 /** Returns an object with one property for each boolean option. */
 export function mapBooleanOptions<T>(valueOf: (name: BooleanOptionName) => T): Record<BooleanOptionName, T> {
-  return Object.fromEntries(booleanOptionNames.map((name) => [name, valueOf(name)])) as Record<BooleanOptionName, T>;
+  const values = {} as Record<BooleanOptionName, T>;
+  for (const name of booleanOptionNames) values[name] = valueOf(name);
+  return values;
 }
 `;
   return { path: 'client/src/boolean-options.gen.ts', text };

@@ -44,8 +44,10 @@ export function isChannelHeading(name: string): boolean {
 export function withCampaign(url: string, fields: Fields, warn: (message: string) => void): string {
   let result = url;
   for (const field of /^(?:https?:|\/)/i.test(url) ? utmFields : []) {
-    const [name, value = ''] = [utmParameters[field], fields[field]?.trim()];
-    const former = isNull(value) ? value : parameterOf(url, name);
+    const value = fields[field]?.trim() ?? '';
+    if (isNull(value)) continue;
+    const name = utmParameters[field];
+    const former = parameterOf(url, name);
     if (former === value) continue;
     if (former !== '')
       warn(`${name} was changed from ${excerpt(former)} to ${excerpt(value)}, the value in its column`);

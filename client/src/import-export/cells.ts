@@ -42,7 +42,7 @@ export function isHttpStatus(text: string): boolean {
 
 /** Spreadsheets write TRUE and FALSE in their user's language. */
 export function isOff(text = ''): boolean {
-  return /^(?:0|0\.0|f|false|n|no|off|falsch|faux|falso|onwaar|nein|non)$/i.test(text);
+  return text !== '' && /^(?:0|0\.0|f|false|n|no|off|falsch|faux|falso|onwaar|nein|non)$/i.test(text);
 }
 
 /** Under a heading that grants something, "none" and "never" withhold it instead of being absent values. */

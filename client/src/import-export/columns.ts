@@ -167,7 +167,8 @@ function fieldsOf(
     return !isAbsent;
   };
   const merge = (field: Field, index = -1): void => {
-    const [earlier, cell = ''] = [values[field], cells[index]];
+    const earlier = values[field];
+    const cell = cells[index] ?? '';
     if (cell === '' || (field === 'password' && !isPassword(index, cell))) return;
     if (field === 'status' || field === 'enabled') values[field] = stricterStatus(earlier ?? cell, cell);
     else if (!isSet(earlier)) [values[field], sources[field]] = [cell, index];
@@ -176,7 +177,7 @@ function fieldsOf(
       conflict ??= `the columns ${first} and ${second} differ; pass --ignore ${first}, or pass --ignore ${second}`;
     }
   };
-  for (const field of fields) if (mapping[field] !== undefined) merge(field, mapping[field]);
+  for (const field of Object.keys(mapping) as Field[]) merge(field, mapping[field]);
   for (const [field, index] of fallbacks) merge(field, index);
   return { values, conflict };
 }

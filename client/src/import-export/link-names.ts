@@ -15,7 +15,7 @@ export interface LinkName {
 
 /** A Bitly row with a custom link has two names. */
 export function namesOf(
-  { code, shortUrl, customLink = '', domain }: Fields,
+  { code, shortUrl, customLink, domain }: Fields,
   warn: (message: string) => void,
 ): readonly LinkName[] {
   const short = shortUrl === undefined ? undefined : splitShortUrl(shortUrl);
@@ -31,7 +31,7 @@ export function namesOf(
     short?.host ??
     given?.host ??
     (/^\d+$/.test(domain ?? '') ? `domain ${domain}` : isNull(domain) ? undefined : domain);
-  const custom = customLink.split(/[\s,;|]+/).flatMap((text) => (isNull(text) ? [] : [splitShortUrl(text)]));
+  const custom = (customLink?.split(/[\s,;|]+/) ?? []).filter((text) => !isNull(text)).map(splitShortUrl);
   const others = custom.filter((one) => one.code !== main?.code || (one.host ?? host) !== host);
   return main === undefined && others.length > 0
     ? others
@@ -59,7 +59,7 @@ function splitShortUrl(cell: string): Split {
 }
 
 export function pathCode(path: string): string {
-  const code = percentDecoded(path.replace(/^\//, '').replace(/\/$/, ''));
+  const code = percentDecoded(path.includes('/') ? path.replace(/^\//, '').replace(/\/$/, '') : path);
   // Normalization takes quadratic time, and a longer text cannot be a code.
   return code.length > 1024 ? code : code.normalize('NFC');
 }

@@ -136,19 +136,21 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     maxVisits,
     // Other products count every click towards the limit.
     usedVisits: usedVisits ?? (maxVisits === undefined ? undefined : clicks),
-    ...mapBooleanOptions((name) => isSet(fields[name]) || undefined),
     urlTemplate: templateIn(fields.urlTemplate, reading),
     rules: rulesOf(fields, reading),
     removalReason,
     removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
     history: listIn(fields.history, () => reading.warn('the field history was ignored: it is not a JSON array')),
+    ...mapBooleanOptions((name) => isSet(fields[name]) || undefined),
   };
 }
 
 function withoutUndefined(fields: LinkFields): ImportedLink {
   const link: Record<string, unknown> = {};
-  for (const name of Object.keys(fields) as (keyof LinkFields)[])
-    if (fields[name] !== undefined) link[name] = fields[name];
+  for (const name in fields) {
+    const value = fields[name as keyof LinkFields];
+    if (value !== undefined) link[name] = value;
+  }
   return link;
 }
 

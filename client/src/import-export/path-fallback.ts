@@ -11,9 +11,10 @@ export const pathsLost = 'longer paths are not redirected';
 
 /** Like `linksOf`, but applies the fallback to an invalid row, and passes it on to the links. */
 export function linksWithFallback(row: SourceRow, context: RowContext): readonly LinkRow[] {
-  const { fallback, fields: { urlTemplate, ...fields } = {} } = row;
+  const { fallback } = row;
   const rows = linksOf(row, context);
   if (fallback === undefined) return rows;
+  const { urlTemplate, ...fields } = row.fields ?? {};
   if (fallback === 'withoutPaths' && urlTemplate !== undefined && rows.some(({ link }) => link === undefined))
     return linksOf(withWarning({ ...row, fields }, pathsLost), context);
   return rows.map((one) => (one.link === undefined ? orSkipped(one, fallback) : { ...one, fallback }));
@@ -33,17 +34,21 @@ interface Sent {
 
 /** Sends the links of the rows, and then again those whose path options were rejected, without these options. */
 export async function sendWithFallback(rows: readonly LinkRow[], send: Send): Promise<readonly Sent[]> {
-  const results = (await send(rows.flatMap(({ link }) => link ?? []))).values();
+  const results = (await send(linksIn(rows))).values();
   const sent = rows.map((row): Sent => {
     if (row.link === undefined) return { row, result: row };
     const result = results.next().value;
     return { row, result: result && orSkipped(result, row.fallback) };
   });
   const retries = sent.map(withoutPaths);
-  const links = retries.flatMap((row) => row?.link ?? []);
+  const links = linksIn(retries);
   if (links.length === 0) return sent;
   const retried = (await send(links)).values();
   return sent.map((first, i) => (retries[i] === undefined ? first : { row: retries[i], result: retried.next().value }));
+}
+
+function linksIn(rows: readonly (LinkRow | undefined)[]): readonly ImportedLink[] {
+  return rows.map((row) => row?.link).filter((link) => link !== undefined);
 }
 
 function withoutPaths({ row, result }: Sent): LinkRow | undefined {

@@ -173,13 +173,23 @@ async function* batchesOf(rows: AsyncIterable<readonly LinkRow[]>): AsyncGenerat
   let length = 0;
   for await (const some of rows) {
     for (const row of some) {
-      length += JSON.stringify(row.link ?? null).length;
+      length += lengthOf(row.link ?? {});
       if (batch.push(row) < batchMaxLinks && length < batchMaxLength) continue;
       yield batch;
       [batch, length] = [[], 0];
     }
   }
   if (batch.length > 0) yield batch;
+}
+
+/** Returns the length of the link in JSON, not counting escapes in its texts. */
+function lengthOf(link: ImportedLink): number {
+  let length = 2;
+  for (const name in link) {
+    const value = link[name as keyof ImportedLink];
+    length += name.length + 6 + (typeof value === 'string' ? value : JSON.stringify(value ?? null)).length;
+  }
+  return length;
 }
 
 function asIfWritten(
@@ -211,6 +221,7 @@ function reportOf(
 ): readonly RowReport[] {
   const { host, warnings = [] } = row.link !== undefined && isImported(status) ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
+  if (message === undefined && warnings.length === 0) return [];
   const messages = [...(message === undefined ? [] : [message]), ...(status === 'exists' ? [] : warnings)];
   return messages.length === 0
     ? []

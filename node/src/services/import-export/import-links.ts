@@ -21,6 +21,7 @@ import { creationErrors } from '../links/write-rules.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import type { LevelRequirement } from '../shared/require-level.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { truncated } from './fit-descriptions.ts';
@@ -102,25 +103,25 @@ async function atCurrentLevel(
   rows: readonly Row[],
   left: () => ImportOptions,
 ): Promise<readonly Row[]> {
-  const checks = new Map<string, Promise<void>>();
-  const check = async (row: Row): Promise<Row> => {
-    if ('status' in row) return row;
-    try {
-      for (const { link } of [row, ...row.versions]) {
-        const requirement = requirementOf({ attributes: link });
-        if (requirement === undefined) continue;
-        if (!checks.has(requirement.feature))
-          checks.set(requirement.feature, requireLevel(context, requirement, left()));
-        await checks.get(requirement.feature);
-      }
-      return row;
-    } catch (thrown) {
+  const needs = rows.map((row) => ('status' in row ? [] : requirementsOf(row)));
+  const distinct = new Map<string, LevelRequirement>();
+  for (const some of needs) for (const requirement of some) distinct.set(requirement.feature, requirement);
+  const rejected = new Map<string, ImportResult>();
+  const checks = Array.from(distinct, async ([feature, requirement]) =>
+    requireLevel(context, requirement, left()).catch((thrown: unknown) => {
       const error = asServiceError(thrown);
       if (error.kind !== 'preconditionFailed') throw error;
-      return { status: 'invalid', message: error.message };
-    }
-  };
-  return Promise.all(rows.map(check));
+      rejected.set(feature, { status: 'invalid', message: error.message });
+    }),
+  );
+  await Promise.all(checks);
+  if (rejected.size === 0) return rows;
+  return rows.map((row, i) => needs[i]?.map(({ feature }) => rejected.get(feature)).find(Boolean) ?? row);
+}
+
+function requirementsOf(row: Candidate): readonly LevelRequirement[] {
+  const all = [row, ...row.versions].map(({ link }) => requirementOf({ attributes: link }));
+  return all.filter((requirement) => requirement !== undefined);
 }
 
 async function inKnownDomains(
@@ -129,7 +130,9 @@ async function inKnownDomains(
   left: () => ImportOptions,
 ): Promise<readonly Row[]> {
   const rejected = new Map<string | undefined, ImportResult>();
-  const domains = new Set(rows.flatMap((row) => ('status' in row ? [] : (row.domain ?? []))));
+  const domains = new Set(
+    rows.map((row) => ('status' in row ? undefined : row.domain)).filter((one) => one !== undefined),
+  );
   const checks = Array.from(domains, async (domain) =>
     requireDomain(shards, domain, left()).catch((thrown: unknown) => {
       const error = asServiceError(thrown);
@@ -151,11 +154,19 @@ async function importRows(
   const results = plans.map(({ status, code, message }): ImportResult => ({ status, code, message }));
   if (left().dryRun === true) return results;
   const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
-  const commands = plans.flatMap(({ create, code = '' }): ImportLink[] => {
-    if (create === undefined) return [];
+  const commands: ImportLink[] = [];
+  for (const { create, code = '' } of plans) {
+    if (create === undefined) continue;
     const { link, removal, versions } = create;
-    return [{ type: 'importLink', code, link, removal: link === undefined ? removal : undefined, versions, keepMs }];
-  });
+    commands.push({
+      type: 'importLink',
+      code,
+      link,
+      removal: link === undefined ? removal : undefined,
+      versions,
+      keepMs,
+    });
+  }
   const taken = await writeImports(context.shards, commands, left());
   if (taken.size === 0) return results;
   if (round === roundsMax)
@@ -178,15 +189,17 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
     };
   });
   const errors = await creationErrors(context, creations, options);
-  const errorOf = new Map(creating.map((plan, i) => [plan, errors[i]]));
+  let next = 0;
   return plans.map((plan) => {
-    const { code = '', create, message = [] } = plan;
-    const error = errorOf.get(plan);
+    const { code = '', create, message } = plan;
+    const error = create && errors[next++];
     if (error?.kind === 'forbidden') return { status: 'invalid', message: error.message };
     if (error !== undefined) throw error;
     if (create?.link === undefined) return plan;
-    const { warnings = [] } = withWarnings(context.policy, { ...create.link, code }, true);
-    return { ...plan, message: [message, warnings].flat().join('; ') || undefined };
+    const { warnings } = withWarnings(context.policy, { ...create.link, code }, true);
+    return warnings === undefined
+      ? plan
+      : { ...plan, message: [message ?? [], warnings].flat().join('; ') || undefined };
   });
 }
 
@@ -222,9 +235,11 @@ function planOf(row: Candidate, codes: Iterable<string>, taken: Holders, tried: 
     const holder = taken.get(code);
     const isSame = typeof holder === 'object' ? holder.url === link?.url : holder === 'removed' && link === undefined;
     if (holder !== undefined && !isSame) continue;
-    const note =
-      row.code === undefined ? `the code for ${link?.url} was generated` : `the code "${row.code}" is in use`;
-    const notes = code === row.code ? [] : [note];
+    const notes: string[] = [];
+    if (code !== row.code)
+      notes.push(
+        row.code === undefined ? `the code for ${link?.url} was generated` : `the code "${row.code}" is in use`,
+      );
     if (typeof holder === 'object' && restrictions.some((name) => Boolean(link?.[name]) && !holder[name]))
       return {
         status: 'conflict',

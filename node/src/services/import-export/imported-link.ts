@@ -80,7 +80,8 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const creatorId = row.creatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
   const warnings: string[] = [];
-  const whole = { ...row, ...fitDescriptions(row, warnings), creatorId };
+  const { title, notes, tags } = fitDescriptions(row, warnings);
+  const whole = { ...row, title, notes, tags, creatorId };
   const link =
     row.removalReason === undefined ? withBlock(linkOf(context, whole, whole), row.blocked === true) : undefined;
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
@@ -148,6 +149,7 @@ function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLi
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const url = checkUrl(state.url, policy.destinations);
   const given = { ...state, importedVisits: row.importedVisits, origin: encodeOrigin(row) };
+  const attributes = checkAttributes(given, policy.destinations);
   return {
     code: '',
     url,
@@ -158,7 +160,7 @@ function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLi
     disabled: state.disabled === true || lacksHash(state),
     createRevision: 0,
     revision: 0,
-    ...attributesOf(checkAttributes(given, policy.destinations) ?? {}),
+    ...(attributes && attributesOf(attributes)),
   };
 }
 

@@ -26,7 +26,7 @@ export async function writeImports(
     proposalsOf(own).map(async (proposal) => {
       const results = await shards.write(
         shard,
-        proposal.map((command) => ({ ...command, actors })),
+        actors === undefined ? proposal : proposal.map((command) => ({ ...command, actors })),
         { timeoutMs },
       );
       for (const [i, result] of results.entries()) {

@@ -29,6 +29,7 @@ export type Destination =
  * differ from the visible URL.
  */
 const controlCharacter = /\p{Cc}/u;
+const tooLong = `must be at most ${limits.urlMaxBytes} bytes`;
 
 /** Returns the normalized URL. @throws ServiceError invalid if it is not an allowed destination */
 export function checkUrl(url: string, policy: DestinationPolicy, field = 'url'): string {
@@ -43,10 +44,9 @@ export function checkUrl(url: string, policy: DestinationPolicy, field = 'url'):
  * output (Punycode host, percent-encoded path) is stored, so that every client reaches the same destination.
  */
 export function parseDestination(input: string, policy: DestinationPolicy): Destination {
-  const tooLong = `must be at most ${limits.urlMaxBytes} bytes`;
   if (!fitsUtf8(input, limits.urlMaxBytes)) return rejected(tooLong);
   // A line from a file may come with a byte order mark and a line ending.
-  const trimmed = input.trimStart().replace(/(?<![ \t\r\n])[ \t\r\n]+$/, '');
+  const trimmed = input.trim() === input ? input : input.trimStart().replace(/(?<![ \t\r\n])[ \t\r\n]+$/, '');
   const [control] = controlCharacter.exec(trimmed) ?? [];
   if (control !== undefined)
     return rejected(`must not contain a control character, but contains ${describeCharacter(control)}`);
@@ -70,11 +70,12 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
  * `Location` header must not contain any.
  */
 export function encodeSpaces(url: string): string {
-  return url.replaceAll(' ', '%20');
+  return url.includes(' ') ? url.replaceAll(' ', '%20') : url;
 }
 
 /** `go.example.com.` is the same host as `go.example.com`. */
 function isOwnHost(url: URL, { ownHosts, domainHosts }: DestinationPolicy): boolean {
+  if (ownHosts.size === 0 && (domainHosts?.size ?? 0) === 0) return false;
   const hostname = url.hostname.replace(/\.$/, '');
   if (domainHosts?.has(hostname) === true) return true;
   const port = url.port === '' ? defaultPort(url.protocol) : url.port;

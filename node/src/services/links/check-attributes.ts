@@ -6,6 +6,7 @@ import { recordLevel } from '@shortlink/common/levels.ts';
 import {
   apiNameOf,
   attributeProblem,
+  hasAnyAttribute,
   linkAttributeNames,
   normalizeAttribute,
   requiredLevelOf,
@@ -32,6 +33,7 @@ export function checkAttributes(
   destinations: DestinationPolicy,
 ): LinkAttributes | undefined {
   assert(request.password === undefined, 'a password is hashed before its link is checked');
+  if (!hasAnyAttribute(request)) return undefined;
   // Reject zero, because the stored format uses it for "no limit", which is the opposite of what the caller asked for.
   if (request.maxVisits === 0)
     throw new ServiceError('invalid', 'maxVisits must be at least 1', { field: 'maxVisits' });

@@ -45,6 +45,7 @@ export function normalizeCode(code: string): string {
  * proxies, which resolve `.` and `..` and merge double slashes. @throws ServiceError invalid
  */
 export function checkNewCode(given: string): string {
+  if (given.length <= limits.codeMaxBytes && /^[\w-]+$/.test(given)) return given;
   const code = normalizeCode(given);
   const problem = codeProblem(code);
   if (problem !== undefined) throw new ServiceError('invalid', `the code ${problem}`, { field: 'code' });

@@ -5,6 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import {
   attributeProblem,
+  hasAnyAttribute,
   isEmptyValue,
   linkAttributeNames,
   linkAttributes,
@@ -84,6 +85,7 @@ function tagOf(name: LinkAttributeName, attributes: LinkAttributes): number {
 
 /** Returns no bytes if no attribute is set. */
 export function encodeAttributes(attributes: LinkAttributes): Uint8Array {
+  if (!hasAnyAttribute(attributes)) return emptyBytes;
   let writer: ByteWriter | undefined;
   for (const { tag, name, codec } of fields) {
     const value = attributes[name];
@@ -134,6 +136,7 @@ export function withAttributeChanges<T extends LinkAttributes>(link: T, changes:
 }
 
 export function attributesProblem(attributes: LinkAttributes): string | undefined {
+  if (!hasAnyAttribute(attributes)) return undefined;
   for (const name of linkAttributeNames) {
     const value = attributes[name];
     const problem = value === undefined ? undefined : attributeProblem(name, value);

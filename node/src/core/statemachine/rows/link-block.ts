@@ -8,8 +8,8 @@ const wasDisabled = 2;
 
 /** Returns the link itself if it is already in the requested state. */
 export function withBlock(link: Link, isBlocked: boolean): Link {
-  const { block, ...rest } = link;
-  if (isBlocked === (block !== undefined)) return link;
+  if (isBlocked === (link.block !== undefined)) return link;
   if (isBlocked) return { ...link, disabled: true, block: link.disabled ? wasDisabled : wasEnabled };
+  const { block, ...rest } = link;
   return { ...rest, disabled: block === wasDisabled };
 }
