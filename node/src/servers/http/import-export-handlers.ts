@@ -32,7 +32,8 @@ export function importExportHandlers(
     },
     exportLinks: async ({ cursor = '', ...given }, { options, principal }) => {
       const filter = filterOf(given);
-      const { entries, next } = Object.values(filter).every((value) => value === undefined)
+      const isAll = Object.values(filter).every((value) => value === undefined);
+      const { entries, next } = isAll
         ? await importExport.export(cursor, options)
         : await importExport.exportMatches(search, { ...filter, cursor: cursor || undefined }, options);
       // Export the visit count even if only an earlier version of the link has a visit limit, because restoring that
@@ -41,8 +42,10 @@ export function importExportHandlers(
         const maxVisits = link?.maxVisits ?? versions?.find((one) => one.link.maxVisits !== undefined)?.link.maxVisits;
         return link === undefined ? [] : [maxVisits === link.maxVisits ? link : { ...link, maxVisits }];
       });
+      const page = cursor === '' ? 'first' : 'next';
+      const orderedPage = isAll && options.ifCreator === undefined ? page : undefined;
       const [totals, used] = await Promise.all([
-        clicks.totals(links, options),
+        clicks.totals(links, { ...options, orderedPage }),
         importExport.usedVisits(links, options),
       ]);
       const counts = new Map(

@@ -2,12 +2,16 @@
 // Reads and adds up click series. A query can scan millions of cells, so nodes run this on the clicks thread. All
 // arguments and results can be cloned.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { clickLevel } from '@shortlink/common/levels.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { addBlock, termsOf } from '../../core/statemachine/rows/click-cells.ts';
 import type { Cells } from '../../core/statemachine/rows/click-cells.ts';
+import { seriesRoutingKey } from '../../core/statemachine/rows/series-row.ts';
 import type { CallOptions, ReadOptions } from '../../ports/shards.ts';
 import { NodeReachability } from '../series/node-reachability.ts';
+import { StoredClicks } from '../series/stored-clicks.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
-import { retryMoved } from '../shared/find-shard.ts';
+import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { timeLeft } from '../shared/time-left.ts';
 import { Matcher, matches } from './click-filter.ts';
@@ -21,6 +25,7 @@ import type { Profile } from './combinations.ts';
 import { addDailySums } from './daily-sums.ts';
 import { listLinkSeries } from './list-link-series.ts';
 import type { SeriesPage, SeriesPageQuery } from './list-link-series.ts';
+import { OrderedTotals } from './ordered-totals.ts';
 import { PeriodSums } from './period-sums.ts';
 import type { PeriodCounts, PeriodStats } from './period-sums.ts';
 import { readSeries } from './read-series.ts';
@@ -69,9 +74,14 @@ export interface CombinationPage {
   readonly isFilterIncomplete: boolean;
 }
 
+export interface TotalsOptions extends CallOptions {
+  /** Set if the series are a page of all links in code order. Pages after the first may lack the last minute's clicks. */
+  readonly orderedPage?: 'first' | 'next' | undefined;
+}
+
 export interface ClickReader {
   /** Returns the all-time clicks of each series. */
-  totals(series: readonly string[], options: CallOptions): Promise<readonly number[]>;
+  totals(series: readonly string[], options: TotalsOptions): Promise<readonly number[]>;
   sum(query: SumQuery, options: CallOptions): Promise<Summed>;
   combinations(query: SeriesQuery & Span, options: CallOptions): Promise<CombinationPage>;
   /** Lists the series of all links that have visits, including deleted links. */
@@ -89,14 +99,24 @@ type Dependencies = Pick<ServiceDependencies, 'shards' | 'clock'>;
 
 export function newClickReader({ shards, clock }: Dependencies): ClickReader {
   const nodes = new NodeReachability(shards, clock);
+  const ordered = new OrderedTotals(clock);
   const confirmed = ({ timeoutMs }: CallOptions) =>
     timeLeft(clock, { timeoutMs, consistency: 'linearizable' } as const);
   return {
     async totals(series, options) {
       const [totals, left] = [new Map<string, number>(), confirmed(options)];
+      if (options.orderedPage === 'first') ordered.reset();
       await retryMoved(async () => {
-        for await (const part of readSeries(shards, [...new Set(series)], noDays, left))
-          totals.set(part.series, kindCounts(part.allTime).clicks);
+        const map = currentMap(shards);
+        if (options.orderedPage === undefined || levelOf(map) < clickLevel) {
+          for await (const part of readSeries(shards, [...new Set(series)], noDays, left))
+            totals.set(part.series, kindCounts(part.allTime).clicks);
+          return;
+        }
+        for (const [shard, own] of Map.groupBy(series, (one) => shardOfKey(map, seriesRoutingKey(one)))) {
+          const clicks = await ordered.read(new StoredClicks(shards, shard, left), own);
+          for (const [i, one] of own.entries()) totals.set(one, clicks[i] ?? 0);
+        }
       });
       return series.map((one) => totals.get(one) ?? 0);
     },

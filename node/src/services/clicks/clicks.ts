@@ -6,7 +6,6 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { recordLevel } from '@shortlink/common/levels.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
-import type { CallOptions } from '../../ports/shards.ts';
 import type { MutationOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { requireLevel } from '../shared/require-level.ts';
@@ -18,7 +17,7 @@ import { periodOf } from './click-period.ts';
 import type { Period, PeriodQuery, Span } from './click-period.ts';
 import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
-import type { ClickReader, SumQuery, Summed } from './click-reader.ts';
+import type { ClickReader, SumQuery, Summed, TotalsOptions } from './click-reader.ts';
 import { dayMs, firstKeptDay, overviewSeries } from './click-series.ts';
 import type { KindCounts, Visits } from './click-series.ts';
 import { deletedLinks, linksOverLimit } from './excluded-links.ts';
@@ -191,8 +190,8 @@ export class ClickService {
   }
 
   /** Returns the all-time clicks of each link. The caller must be allowed to see these links. */
-  async totals(links: readonly Link[], { timeoutMs }: CallOptions): Promise<readonly number[]> {
-    const totals = await this.#dependencies.reader.totals(links.map(linkSeries), { timeoutMs });
+  async totals(links: readonly Link[], { timeoutMs, orderedPage }: TotalsOptions): Promise<readonly number[]> {
+    const totals = await this.#dependencies.reader.totals(links.map(linkSeries), { timeoutMs, orderedPage });
     return totals.map((clicks, i) => clicks + importedClicks(links[i] ?? {}));
   }
 

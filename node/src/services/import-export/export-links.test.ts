@@ -2,7 +2,6 @@
 import { creatorExportLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { expect, test } from 'vitest';
-import type { SearchService } from '../search/search.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { newImportExportService } from './import-export.ts';
 
@@ -12,9 +11,7 @@ const policy = {
   codeLength: 8,
   historyMs: 0,
 };
-const fullIndex = {
-  links: async () => ({ links: [], nextCursor: undefined, complete: false }),
-} as unknown as SearchService;
+const fullIndex = { links: async () => ({ links: [], nextCursor: undefined, complete: false }) };
 
 test('the export of one creator is complete even if the search index is not', async () => {
   const shards = new FakeShards();

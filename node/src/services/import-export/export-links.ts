@@ -120,7 +120,7 @@ function ownedBy(creatorId: string, { entries, next }: ExportPage): ExportPage {
  */
 export async function exportMatches(
   dependencies: ServiceDependencies,
-  search: SearchService,
+  search: Pick<SearchService, 'links'>,
   query: Omit<SearchQuery, 'limit'>,
   { timeoutMs, ifCreator }: CallOptions & OwnerRestriction,
 ): Promise<ExportPage> {

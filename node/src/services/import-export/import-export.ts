@@ -17,7 +17,7 @@ export interface ImportExportService {
   /** `after` is empty, or the cursor of the previous page. */
   export(after: string, options: CallOptions & OwnerRestriction): Promise<ExportPage>;
   exportMatches(
-    search: SearchService,
+    search: Pick<SearchService, 'links'>,
     query: Omit<SearchQuery, 'limit'>,
     options: CallOptions & OwnerRestriction,
   ): Promise<ExportPage>;
