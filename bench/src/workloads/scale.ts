@@ -9,15 +9,15 @@ import { describeMachine } from '../machine/machine.ts';
 import { memoryOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { renderMachine } from '../report/text.ts';
-import { stopwatch, until, whole } from '../scale/phase.ts';
-import type { Phase, Subject } from '../scale/phase.ts';
-import { consoleRequests, exportLinks, searchLimit } from '../scale/query-phases.ts';
-import { crashRestart, firstBackup, replaceNode } from '../scale/recovery-phases.ts';
-import { everydayLoad, uniformRedirects, verifySample } from '../scale/redirect-phases.ts';
 import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import { realStore } from './load.ts';
 import type { LoadPlan } from './load.ts';
+import { stopwatch, until, whole } from './scale-phase.ts';
+import type { Phase, Subject } from './scale-phase.ts';
+import { consoleRequests, exportLinks, searchLimit } from './scale-queries.ts';
+import { crashRestart, firstBackup, replaceNode } from './scale-recovery.ts';
+import { everydayLoad, uniformRedirects, verifySample } from './scale-redirects.ts';
 
 interface ScaleReport {
   /** The names of the phases that failed. */

@@ -10,8 +10,8 @@ import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { renderTable } from '../report/text.ts';
 import { codeOf, creatorOf } from '../shortlink/numbered-links.ts';
 import { gauge } from '../shortlink/uploads.ts';
-import { apiOf, stopwatch, until, whole } from './phase.ts';
-import type { Phase, Subject } from './phase.ts';
+import { apiOf, stopwatch, until, whole } from './scale-phase.ts';
+import type { Phase, Subject } from './scale-phase.ts';
 
 interface ExportedLink {
   readonly code: string;

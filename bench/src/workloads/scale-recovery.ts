@@ -9,8 +9,8 @@ import { LatencyHistogram } from '../load/latency.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
 import { hasAllCopies } from '../shortlink/loaded-store.ts';
 import { codeOf } from '../shortlink/numbered-links.ts';
-import { apiOf, stopwatch, until, whole } from './phase.ts';
-import type { Phase, Subject } from './phase.ts';
+import { apiOf, stopwatch, until, whole } from './scale-phase.ts';
+import type { Phase, Subject } from './scale-phase.ts';
 
 const visitPauseMs = 20;
 /** So many random links need the filter and index of nearly every chunk. */

@@ -12,9 +12,9 @@ import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { codeOf } from '../shortlink/numbered-links.ts';
 import { gauge } from '../shortlink/uploads.ts';
-import { runEverydayLoad } from '../workloads/everyday-load.ts';
-import { whole } from './phase.ts';
-import type { Phase, Subject } from './phase.ts';
+import { runEverydayLoad } from './everyday-load.ts';
+import { whole } from './scale-phase.ts';
+import type { Phase, Subject } from './scale-phase.ts';
 
 const seed = 69;
 const verifyClients = 16;

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@shortlink/client';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
-import type { LoadPlan } from '../workloads/load.ts';
+import type { LoadPlan } from './load.ts';
 
 export interface Subject {
   readonly plan: LoadPlan;
