@@ -51,8 +51,8 @@ const withProcesses = {
 const isolated = '{client,node}/**/*.isolated.test.ts';
 
 // `unit` and `operator` contain the tests that start no nodes. `charts` renders the charts with Helm and tests their
-// alerts. `object-store` starts real S3 servers, and `processes` starts real nodes; both run one file at a time, so that
-// tests do not compete for ports and CPU. `kubernetes` runs its scenarios on a real Kubernetes cluster.
+// alerts. `object-store` starts real S3 servers, and `processes` starts real nodes; by default both run one file at a time,
+// so that tests do not compete for CPU. `kubernetes` runs its scenarios on a real Kubernetes cluster.
 export default defineConfig({
   test: {
     projects: [

@@ -57,7 +57,7 @@ jobs:
         run: make test
       - if: runner.os == 'macOS'
         run: make test STAGE=three-nodes
-      - run: make test-integration STAGE=released-data
+      - run: tools/bin/node24 node_modules/.bin/vitest run --project bundles compat/released-data.e2e.ts
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

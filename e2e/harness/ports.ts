@@ -7,8 +7,10 @@ import { defined } from '@shortlink/common/assert.ts';
 const offsets = [0, 100, 200, 300, 400, 500, 600];
 const firstBase = 21_000;
 // All ports stay below 32,768, which is the start of Linux's ephemeral port range.
-const bases = 16;
+const bases = 8;
 const stepPorts = 700;
+/** Two Vitest workers use separate ranges, because a port is also free while its node is starting or stopped. */
+const workerBase = firstBase + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 2) * bases * stepPorts;
 
 let given = 0;
 
@@ -19,7 +21,7 @@ let given = 0;
 export async function freeBasePort(nodes: number): Promise<number> {
   const start = process.pid + given;
   for (let i = 0; i < bases; i++) {
-    const base = firstBase + ((start + i) % bases) * stepPorts;
+    const base = workerBase + ((start + i) % bases) * stepPorts;
     const ports = offsets.flatMap((offset) => Array.from({ length: nodes }, (_, n) => base + offset + n));
     const free = await Promise.all(ports.map(isFree));
     if (!free.every(Boolean)) continue;

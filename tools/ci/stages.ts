@@ -15,6 +15,8 @@ const kindLab = process.env['KIND_LAB'] ?? '';
 
 const fast = '--tagsFilter=!slow';
 const slow = '--tagsFilter=slow';
+/** Process scenarios spend much of their time waiting. `freeBasePort` gives each of the two workers its own ports. */
+const inPairs = ['--fileParallelism', '--maxWorkers=2'];
 
 /** Process scenarios that run in separate stages. */
 const files = {
@@ -63,10 +65,8 @@ export function integrationStages(): Stage[] {
     onKind(stage('build-kind', ['kind', 'version'])),
     vitest('s3', ['object-store']),
     vitest('charts', ['charts']),
-    vitest('released-data', ['bundles'], files.releasedData),
-    vitest('node-20', ['bundles'], files.node20),
-    vitest('mixed-versions', ['bundles'], fast, files.mixedVersions),
-    vitest('features', ['bundles'], '--tagsFilter=smoke', ...smokeFiles()),
+    vitest('compatibility', ['bundles'], ...inPairs, fast, files.mixedVersions, files.releasedData, files.node20),
+    vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...smokeFiles()),
     vitest('browser', ['processes'], files.browser),
     onKind(vitest('kind', ['kubernetes'], ...scenarios.map((name) => `${name}.k8s.ts`)), 'smoke'),
   ];
