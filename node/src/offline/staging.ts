@@ -8,9 +8,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { RowSorter } from '../adapters/sorter/row-sorter.ts';
-import { mergeRuns } from '../adapters/sorter/run-file.ts';
-import type { SortedRuns } from '../adapters/sorter/run-file.ts';
 import { sha256 } from '../adapters/system/sha256.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
@@ -35,6 +32,9 @@ import { knownCode } from '../services/links/link-codes.ts';
 import { getLink } from '../services/links/links.ts';
 import { linkPolicy } from '../threads/gateway/link-policy.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
+import { RowSorter } from './sorter/row-sorter.ts';
+import { mergeRuns } from './sorter/run-file.ts';
+import type { SortedRuns } from './sorter/run-file.ts';
 
 export interface StagingSettings {
   /** The options of the future nodes. `objectStore` is the target. */

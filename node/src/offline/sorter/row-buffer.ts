@@ -14,25 +14,25 @@ export interface BufferLimits {
   readonly maxBytes: number;
 }
 
-function keyLengthAt(bytes: Uint8Array, offset: number): number {
+function uint16At(bytes: Uint8Array, offset: number): number {
   return ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
 }
 
 /** Returns the offset of the next row. */
 export function rowEnd(bytes: Uint8Array, offset: number): number {
-  const valueLength = (keyLengthAt(bytes, offset + 2) << 16) | keyLengthAt(bytes, offset + 4);
-  return offset + headerBytes + keyLengthAt(bytes, offset) + valueLength;
+  const valueLength = (uint16At(bytes, offset + 2) << 16) | uint16At(bytes, offset + 4);
+  return offset + headerBytes + uint16At(bytes, offset) + valueLength;
 }
 
 /** Returns views of the bytes. */
 export function rowAt(bytes: Uint8Array, offset: number): Row {
-  const keyEnd = offset + headerBytes + keyLengthAt(bytes, offset);
+  const keyEnd = offset + headerBytes + uint16At(bytes, offset);
   return { key: bytes.subarray(offset + headerBytes, keyEnd), value: bytes.subarray(keyEnd, rowEnd(bytes, offset)) };
 }
 
 /** Compares the key of the row at `offset` with `key`. */
 export function compareKeyAt(bytes: Uint8Array, offset: number, key: Uint8Array): number {
-  const length = keyLengthAt(bytes, offset);
+  const length = uint16At(bytes, offset);
   for (let i = 0; i < length && i < key.length; i++) {
     const difference = (bytes[offset + headerBytes + i] ?? 0) - (key[i] ?? 0);
     if (difference !== 0) return difference;
@@ -83,7 +83,7 @@ export class RowBuffer {
 
 /** Returns a byte of a row's key plus one, or 0 after the end of the key. */
 function digitAt(bytes: Uint8Array, offset: number, depth: number): number {
-  return depth < keyLengthAt(bytes, offset) ? (bytes[offset + headerBytes + depth] ?? 0) + 1 : 0;
+  return depth < uint16At(bytes, offset) ? (bytes[offset + headerBytes + depth] ?? 0) + 1 : 0;
 }
 
 /** A most-significant-digit radix sort. The keys of each pending part have their first `depth` bytes in common. */

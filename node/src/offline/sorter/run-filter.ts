@@ -39,6 +39,7 @@ export class RunFilter {
 
   endRun(number: number): void {
     (this.#groups[this.#group] ??= []).push(number);
+    // Runs of large rows have few keys, so several of them share a filter.
     if (this.#keys < 0.6 * this.#groupKeys) return;
     this.#group = (this.#group + 1) % this.#groupsMax;
     this.#keys = 0;
