@@ -36,8 +36,8 @@ test('live objects cause one collection, not a series', () => {
 });
 
 test.each([
-  [380, 'regular'],
-  [450, 'last-resort'],
+  [440, 'regular'],
+  [460, 'last-resort'],
 ])('at %i of 512 MiB, the collection is %s', (processMib, flavor) => {
   const [collect, sizes] = [vi.fn<MemoryProbe['collect']>(), [20 * mib]];
   watchMemory(512 * mib, { processBytes: () => processMib * mib, threadBytes: () => sizes.pop() ?? 70 * mib, collect });

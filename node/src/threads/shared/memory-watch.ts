@@ -11,9 +11,10 @@ import { collectGarbage } from './idle-heap.ts';
 
 /** Above this fraction of the limit, threads collect their garbage. */
 const collectShare = 0.7;
-/** Above this fraction, they also compact their heaps and release unused pages, which discards optimized code. */
-const shrinkShare = 0.8;
-/** The rest of the limit is left for socket buffers, the program's code and requests that were already admitted. */
+/**
+ * The rest of the limit is left for socket buffers, the program's code and requests that were already admitted. Above
+ * this fraction, a collection also releases unused pages, which discards optimized code.
+ */
 const usableShare = 0.875;
 /** A thread collects only after it has grown by this fraction of the limit, which bounds the CPU time. */
 const growthShare = 1 / 64;
@@ -45,7 +46,7 @@ export function watchMemory(limitBytes: number, probe: MemoryProbe = systemProbe
     const isGrowing = Math.abs(bytes - lastBytes) > limitBytes / 1024;
     const usedShare = bytes - lowestBytes >= limitBytes * growthShare ? probe.processBytes() / limitBytes : 0;
     if (usedShare > collectShare) {
-      probe.collect(usedShare > shrinkShare ? 'last-resort' : 'regular');
+      probe.collect(usedShare > usableShare ? 'last-resort' : 'regular');
       bytes = lowestBytes = probe.threadBytes();
     }
     lowestBytes = Math.min(lowestBytes, bytes);
