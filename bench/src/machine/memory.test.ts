@@ -10,10 +10,12 @@ test('parses process memory from smaps_rollup', () => {
     'Pss_Dirty:          1000 kB',
     'Private_Clean:       200 kB',
     'Private_Dirty:      1000 kB',
+    'Anonymous:           900 kB',
     '',
   ].join('\n');
   expect(parseRollup(text)).toEqual({
     ownBytes: 1200 * 1024,
+    anonymousBytes: 900 * 1024,
     proportionalBytes: 1500 * 1024,
     residentBytes: 2000 * 1024,
   });

@@ -5,6 +5,8 @@ import { readFileSync } from 'node:fs';
 export interface ProcessMemory {
   /** Private memory, which would be freed if the process exited. */
   readonly ownBytes: number;
+  /** Private memory without mapped files, which count as private while no other process runs the same executable. */
+  readonly anonymousBytes: number;
   /** Private memory plus a proportional share of shared memory, such as the executable (PSS). */
   readonly proportionalBytes: number;
   /** All resident memory, including shared pages (RSS). */
@@ -26,6 +28,7 @@ export function parseRollup(text: string): ProcessMemory {
     Number(new RegExp(String.raw`^${name}:\s+(\d+) kB$`, 'm').exec(text)?.[1] ?? 0) * 1024;
   return {
     ownBytes: bytes('Private_Clean') + bytes('Private_Dirty'),
+    anonymousBytes: bytes('Anonymous'),
     proportionalBytes: bytes('Pss'),
     residentBytes: bytes('Rss'),
   };

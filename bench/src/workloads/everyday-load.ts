@@ -148,7 +148,7 @@ async function usageOf(pids: readonly number[], ms: number, upload: Promise<void
   const meters = pids.map((pid) => ({ pid, before: threadCpuSeconds(pid), privateBytes: 0 }));
   const sample = (): void => {
     for (const meter of meters)
-      meter.privateBytes = Math.max(meter.privateBytes, memoryOf(meter.pid)?.ownBytes ?? Number.NaN);
+      meter.privateBytes = Math.max(meter.privateBytes, memoryOf(meter.pid)?.anonymousBytes ?? Number.NaN);
   };
   const sampler = setInterval(sample, sampleMs);
   await Promise.all([sleep(ms), upload]).finally(() => clearInterval(sampler));
