@@ -9,6 +9,7 @@ import type { Config } from '../../config/options.ts';
 import { watchEventLoop } from '../../telemetry/event-loop.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
+import { collectEarly } from './background-garbage.ts';
 import { keepTicksFast } from './fast-ticks.ts';
 import { IdleHeap } from './idle-heap.ts';
 import { watchMemory } from './memory-watch.ts';
@@ -40,6 +41,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
     this.data = workerData as Data;
     const { log, node } = this.data.config;
     watchMemory(node.memoryBytes);
+    if (name === 'chunk' || name === 'clicks') collectEarly();
     this.#name = name;
     this.#needsNoStack = needsNoStack;
     this.logger = newLogger({ level: log.level, node: node.name, thread: name });
