@@ -241,6 +241,15 @@ describe('the new cluster', () => {
     ]);
   });
 
+  test('has every row once if a shard needs several chunks', async () => {
+    const random = new SystemRandom();
+    const rows = Array.from({ length: 600 }, (_, i) => `c${i},${url}${toHex(random.bytes(600))}`);
+    await load(['code,url', ...rows].join('\n'), '--set=chunks.mergeTargetBytes=64KiB');
+    const keys = (await readTarget()).rows.map(({ key }) => toHex(key));
+    expect([keys.length, keys]).toEqual([1200, [...new Set(keys)].toSorted()]);
+    expect(storedFiles().filter((name) => name.endsWith('.chunk')).length).toBeGreaterThan(3);
+  });
+
   test('has shards of similar size, each with the index rows of its links, even if the codes share a prefix', async () => {
     const settings = ['--set=balancing.splitSizeBytes=64KiB', '--set=shards.streams=1'];
     await load(
