@@ -16,7 +16,7 @@ import { runWrk, writeSamplingScript } from '../redirects/wrk.ts';
 import { renderTable } from '../report/text.ts';
 import { unboundedParts } from '../shortlink/hot-tier.ts';
 import type { HotTier } from '../shortlink/hot-tier.ts';
-import { createLinks } from '../shortlink/seed-links.ts';
+import { createLinks, seedLinks } from '../shortlink/seed-links.ts';
 import type { LinkRow, SeededLink } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
@@ -64,6 +64,8 @@ const partLinks = 100_000;
 const creates = 64;
 const snapshotLimitMs = 600_000;
 const pollMs = 250;
+/** The shortest window that a node accepts. */
+const idempotencyMs = 60_000;
 /**
  * Merging is considered finished when the node has been idle for this long. The value exceeds the pause between two
  * merges.
@@ -78,7 +80,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
       directory: join(plan.directory, `shortlink-${links}`),
       nodes: 1,
       basePort: plan.basePort,
-      settings: [`chunks.sealAfterBytes=${plan.sealBytes}`],
+      settings: [`chunks.sealAfterBytes=${plan.sealBytes}`, `idempotency.windowMs=${idempotencyMs}`],
     });
     const node = defined(cluster.nodes[0], 'the node');
     const nextRow = plan.hasRealUrls ? await realRows(plan.packages, links) : rowSource(seed);
@@ -90,6 +92,7 @@ export async function benchSize(plan: SizePlan, processes: Processes): Promise<S
     const settledPerSecond = (links / (performance.now() - startedMs - mergesQuietMs)) * 1000;
     const hotKeys = await gauge(node, 'shortlink_node_hot_keys');
     const measured = await measureAt({ ...plan, links }, { cluster, node, sample });
+    await expireResults(node);
     results.push({
       links,
       filledPerSecond,
@@ -129,9 +132,21 @@ async function fill(node: TestNode, plan: SizePlan, nextRow: () => LinkRow): Pro
   return sample;
 }
 
+/**
+ * A snapshot includes the results of recent writes, which grow with their rate and not with the number of links. They
+ * expire after two windows, each of which a write must end.
+ */
+async function expireResults(node: TestNode): Promise<void> {
+  for (const window of [1, 2]) {
+    await sleep(idempotencyMs + pollMs);
+    await seedLinks(node, 1, window);
+  }
+  await untilRetired(node);
+}
+
 /** Starts a second node, and waits until it has the snapshot of the shard. */
 async function measureSnapshot(cluster: TestCluster): Promise<Pick<SizeResult, 'snapshotMs' | 'snapshotBytes'>> {
-  const node = await cluster.addNode();
+  const node = await cluster.addNode(cluster.node(0).program);
   const startedMs = performance.now();
   await node.startUntilReady();
   while ((await gauge(node, 'shortlink_node_raft_commit_index', 'shard="1"')) === 0) {
