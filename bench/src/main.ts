@@ -126,7 +126,7 @@ async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPl
     case 'import':
       return benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes);
     case 'split':
-      return benchSplit({ ...sized, nodes: flags.nodes, settings: flags.set }, processes);
+      return benchSplit({ ...sized, loaded: flags.loaded, nodes: flags.nodes, settings: flags.set }, processes);
     case 'regions':
       return benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes);
     case 'tiers':

@@ -93,7 +93,7 @@ const flags = {
   loaded: {
     kind: 'string',
     default: '',
-    help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, scale, everyday).',
+    help: 'Directory that keeps the loaded links, so that later runs copy them (workloads: load, scale, everyday, split).',
   },
   urls: {
     kind: 'string',

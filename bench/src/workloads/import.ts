@@ -14,7 +14,13 @@ import type { Processes } from '../machine/processes.ts';
 import { renderTable } from '../report/text.ts';
 import { bulkLoad } from '../shortlink/bulk-load.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
-import type { SplitPlan } from './split.ts';
+import type { BenchPlan } from './plan.ts';
+
+interface ImportPlan extends BenchPlan {
+  readonly links: number;
+  readonly nodes: number;
+  readonly settings: readonly string[];
+}
 
 /** Code that makes the command report its own peak resident size in KiB, and its CPU time in microseconds. */
 const peakProbe = `process.on('exit',()=>{const u=process.resourceUsage();console.error('peak',u.maxRSS,u.userCPUTime+u.systemCPUTime)})`;
@@ -22,7 +28,7 @@ const probedEnv = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript
 
 const head = ['command', 'rows/s', 'peak MB', 'seconds', 'client CPU s', 'node CPU s', 'load'];
 
-export async function benchImport(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
+export async function benchImport(plan: ImportPlan, processes: Processes): Promise<{ readonly text: string }> {
   const rows = [
     ...(plan.isSelected('import --into') ? [await measureInto(plan)] : []),
     ...(plan.isSelected('import and export') ? await measureCluster(plan, processes) : []),
@@ -30,7 +36,7 @@ export async function benchImport(plan: SplitPlan, processes: Processes): Promis
   return { text: `${plan.links} rows, ${plan.nodes} nodes\n${renderTable(head, rows)}` };
 }
 
-async function measureInto({ directory, settings, links, note }: SplitPlan): Promise<string[]> {
+async function measureInto({ directory, settings, links, note }: ImportPlan): Promise<string[]> {
   const into = pathToFileURL(join(directory, 'objects')).href;
   const { created, chunkBytes, seconds, log } = await bulkLoad({ into, csv: csvOf(links), settings, env: probedEnv });
   assert(created === links, `only ${created} of ${links} links were created`);
@@ -38,7 +44,7 @@ async function measureInto({ directory, settings, links, note }: SplitPlan): Pro
   return ['import --into', ...cellsOf(links, seconds, log, 0)];
 }
 
-async function measureCluster(plan: SplitPlan, processes: Processes): Promise<string[][]> {
+async function measureCluster(plan: ImportPlan, processes: Processes): Promise<string[][]> {
   const { directory, basePort, settings, nodes, links } = plan;
   const cluster = await startCluster(processes, { directory: join(directory, 'shortlink'), nodes, basePort, settings });
   const input = join(directory, 'links.csv');

@@ -1,97 +1,105 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits a shard under load while half of the shard's links are in the cold tier. Measures the duration, CPU time and
-// memory of the split. Also measures the latency and errors that clients see.
-import { Agent, get } from 'node:http';
+// Splits a bulk-loaded shard under load. Measures the duration, CPU time and memory of the split, the latency and errors
+// that clients see, and how well the cluster predicts the remaining time.
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@shortlink/client';
-import { defined } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
 import type { Operation } from '../load/closed-loop.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import { LatencyHistogram } from '../load/latency.ts';
 import { runOpenLoop } from '../load/open-loop.ts';
 import { residentBytesOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
+import { BrowserPool } from '../redirects/browser-pool.ts';
 import { renderTable } from '../report/text.ts';
-import { seedLinks } from '../shortlink/seed-links.ts';
-import type { SeededLink } from '../shortlink/seed-links.ts';
-import { startCluster } from '../shortlink/start-cluster.ts';
+import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
+import { codeOf } from '../shortlink/numbered-links.ts';
 import { createTarget } from '../shortlink/targets.ts';
-import { uploadOnce } from '../shortlink/uploads.ts';
-import type { BenchPlan } from './plan.ts';
+import { realStore } from './load.ts';
+import type { LoadPlan } from './load.ts';
 
-export interface SplitPlan extends BenchPlan {
-  readonly links: number;
+interface SplitPlan extends LoadPlan {
   readonly nodes: number;
-  readonly settings: readonly string[];
 }
 
 const rates = { creates: 300, redirects: 1000 } as const;
 type Operations = Readonly<Record<keyof typeof rates, Operation>>;
 
-const seedStep = 50_000;
-const visitedPerStep = 1000;
+/** Redirects request this many links, which are cached first. Another sample of this size is requested once, after the split. */
+const visitedMax = 20_000;
+const connections = 32;
+const copiesTimeoutMs = 3_600_000;
+const progressHead = ['phase', 'after seconds', 'percent', 'predicted seconds left', 'actual seconds left'];
 const head = ['phase', 'seconds', 'CPU s', 'peak MiB/node', 'create p99 ms', 'redirect p99 ms', 'slowest ms', 'errors'];
 
 export async function benchSplit(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const { directory, basePort, settings, nodes } = plan;
-  const cluster = await startCluster(processes, { directory: join(directory, 'shortlink'), nodes, basePort, settings });
-  const cold = await seed(plan, cluster, 1);
-  await uploadOnce(cluster.node(0));
-  const visited = [...cold, ...(await seed(plan, cluster, 1000))];
+  const { directory, basePort, settings, nodes, links } = plan;
+  const store = await realStore(plan);
+  assert(store.shards === 1, `the links fill ${store.shards} shards; raise balancing.splitSize, or use fewer links`);
+  const layout = { directory: join(directory, 'shortlink'), nodes, basePort, settings };
+  await rebuildFrom(store, layout);
+  const cluster = await openRebuilt(processes, layout);
+  await eventually('the chunk copies', async () => hasAllCopies(cluster), copiesTimeoutMs);
+  const sample = Math.min(visitedMax, Math.ceil(links / 50));
 
   const session = await createTarget(cluster, 0).open();
-  const agent = new Agent({ keepAlive: true, maxSockets: 32 });
+  const pools = await Promise.all(cluster.nodes.map(async ({ redirect }) => BrowserPool.open(redirect, connections)));
   let creates = 0;
+  /** Sends the request with number `i`, which selects the node and the connection. */
+  const visit = async (link: number, i: number): Promise<void> =>
+    defined(pools[i % nodes], 'a pool').visit(codeOf(link), Math.floor(i / nodes), store.urlFor(link));
+  const anyOf = (count: number): number => Math.floor(Math.random() * count);
   const operations: Operations = {
     creates: async () => session.operate(creates++),
-    redirects: async (i) => {
-      const link = defined(visited[Math.floor(Math.random() * visited.length)], 'a link');
-      await visit(agent, cluster.node(i % nodes).redirect, link);
-    },
+    redirects: async (i) => visit(anyOf(sample), i),
   };
   try {
+    for (let link = 0; link < sample; link++)
+      await Promise.all(pools.map(async (_, node) => visit(link, link * nodes + node)));
     await underLoad(cluster, operations, async () => sleep(plan.firstWarmUpMs));
     const before = await underLoad(cluster, operations, async () => sleep(plan.measureMs));
-    const during = await underLoad(cluster, operations, async () => split(plan, cluster));
+    let progress: string[][] = [];
+    const during = await underLoad(cluster, operations, async () => void (progress = await split(plan, cluster)));
+    for (let i = 0; i < sample; i++) await visit(anyOf(links), i);
     const table = renderTable(head, [
       ['before', ...before],
       ['split', ...during],
     ]);
     const load = `${rates.creates} creates/s and ${rates.redirects} redirects/s`;
-    return {
-      text: `${plan.links} links, ${nodes} nodes, ${load}\n${table}\nload average: ${loadavg()[0]?.toFixed(1)}`,
-    };
+    const result = `${Math.round(links / Number(during[0]))} links/s; ${sample} random links redirect correctly afterwards`;
+    const lines = [`${links} links, ${nodes} nodes, ${load}`, table, result, renderTable(progressHead, progress)];
+    return { text: `${lines.join('\n')}\nload average: ${loadavg()[0]?.toFixed(1)}` };
   } finally {
-    agent.destroy();
+    for (const pool of pools) pool[Symbol.dispose]();
     await session.close();
   }
 }
 
-/** Creates half of the links, and returns a sample of them. */
-async function seed(plan: SplitPlan, cluster: TestCluster, firstSeed: number): Promise<SeededLink[]> {
-  const sample: SeededLink[] = [];
-  for (let done = 0; done < plan.links / 2; done += seedStep) {
-    plan.progress(`creating links: ${done}`);
-    const count = Math.min(seedStep, Math.ceil(plan.links / 2) - done);
-    sample.push(...(await seedLinks(cluster.node(0), count, firstSeed + done / seedStep)).slice(0, visitedPerStep));
-  }
-  return sample;
-}
-
-async function split(plan: SplitPlan, cluster: TestCluster): Promise<void> {
+/** Returns the progress that the cluster reported when it had passed each tenth. */
+async function split(plan: SplitPlan, cluster: TestCluster): Promise<string[][]> {
   const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 120_000 });
+  const startMs = performance.now();
+  const elapsed = (): number => Math.round((performance.now() - startMs) / 1000);
+  const reports = new Map<string, { atSeconds: number; cells: string[] }>();
   const { id } = await api.splitShard({ id: 1, body: {} });
   for (;;) {
     await sleep(1000);
     const { shards, resharding, events } = await api.listShards();
     const abandoned = events.find(({ kind }) => kind === 'abandoned');
     if (abandoned !== undefined) throw new Error(`abandoned the ${abandoned.message}`);
-    if (shards.some((shard) => shard.id === id))
-      return plan.note(`ranges: ${shards.map(({ range }) => range).join(' ')}`);
-    plan.progress(`splitting: ${resharding?.percent ?? 0} %`);
+    if (shards.some((shard) => shard.id === id)) {
+      plan.note(`ranges: ${shards.map(({ range }) => range).join(' ')}`);
+      return [...reports.values()].map(({ atSeconds, cells }) => [...cells, String(elapsed() - atSeconds)]);
+    }
+    const { phase, percent = 0, remainingSeconds = '' } = resharding ?? {};
+    const step = `${phase} ${Math.floor(percent / 10)}`;
+    if (phase !== undefined && !reports.has(step))
+      reports.set(step, { atSeconds: elapsed(), cells: [phase, elapsed(), percent, remainingSeconds].map(String) });
+    plan.progress(`splitting: ${percent} %`);
   }
 }
 
@@ -115,14 +123,4 @@ async function underLoad(cluster: TestCluster, operations: Operations, work: () 
   const slowestMs = Math.max(creates.percentileMs(100), redirects.percentileMs(100));
   const usage = [(performance.now() - startMs) / 1000, cpu() - startCpu, peakBytes / 2 ** 20];
   return [...usage, creates.percentileMs(99), redirects.percentileMs(99), slowestMs, errors].map((n) => n.toFixed(0));
-}
-
-async function visit(agent: Agent, base: string, { code, url }: SeededLink): Promise<void> {
-  return new Promise((resolve, reject) => {
-    get(`${base}/${code}`, { agent }, (response) => {
-      response.resume();
-      if (response.headers.location === url) resolve();
-      else reject(new Error(`a redirect returned status ${response.statusCode}`));
-    }).on('error', reject);
-  });
 }
