@@ -169,7 +169,7 @@ export const levels: Readonly<Record<number, { readonly release: string; readonl
   },
   6: {
     release: '0.5',
-    adds: 'expired links that keep their fields; click filters; shared reports; A/B tests; a fuller audit log; the role auditor; SCIM; brand protection',
+    adds: 'expired links that keep their fields; click filters; shared reports; A/B tests; a fuller audit log; the role auditor; SCIM; brand protection; faster splits',
   },
 };
 

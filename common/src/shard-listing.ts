@@ -43,13 +43,6 @@ export interface Resharding {
   readonly remainingSeconds?: number | undefined;
 }
 
-/** Returns, for example, "about 1 h 5 min left". */
-export function remainingText(seconds: number): string {
-  const minutes = Math.round(seconds / 60);
-  if (seconds < 60) return 'less than a minute left';
-  return minutes < 60 ? `about ${minutes} min left` : `about ${Math.floor(minutes / 60)} h ${minutes % 60} min left`;
-}
-
 export const reshardingEventKinds = ['started', 'completed', 'abandoned'] as const;
 
 export interface ReshardingEvent {

@@ -2,7 +2,6 @@
 // The help, arguments, output and polling shared by the `shard` commands of the CLI and the kubectl plugin.
 import { fromHex, utf8 } from '../bytes.ts';
 import type { OptionTable, RawValues } from '../options.ts';
-import { remainingText } from '../shard-listing.ts';
 import type { Resharding, ShardListing, ShardSummary, SplitRequest } from '../shard-listing.ts';
 import { sizeText } from '../size-text.ts';
 import { CliError } from './exit-codes.ts';
@@ -107,6 +106,13 @@ function progressText({ description, isAutomatic, phase, percent = 0, remainingS
   const progress = phase === undefined ? 'progress unknown' : `${phases[phase] ?? phase}, ${percent} %`;
   const remaining = remainingSeconds === undefined ? '' : `, ${remainingText(remainingSeconds)}`;
   return `${isAutomatic ? 'automatic ' : ''}${description}: ${progress}${remaining}`;
+}
+
+/** Returns, for example, "about 1 h 5 min left". */
+function remainingText(seconds: number): string {
+  const minutes = Math.round(seconds / 60);
+  if (seconds < 60) return 'less than a minute left';
+  return minutes < 60 ? `about ${minutes} min left` : `about ${Math.floor(minutes / 60)} h ${minutes % 60} min left`;
 }
 
 export const startedText = 'started; run shard list to see the progress';

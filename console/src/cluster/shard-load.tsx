@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { remainingText } from '@shortlink/common/shard-listing.ts';
 import type { VNode } from 'preact';
-import { capitalize, formatBytes } from '../text/format.ts';
+import { capitalize, formatBytes, plural } from '../text/format.ts';
 import { Table } from '../ui/layout.tsx';
 
 /** Shows the range, size and load of each shard, and the progress of a running split or merge. */
@@ -14,7 +13,8 @@ export function ShardLoad({ listing: { shards, resharding } }: { readonly listin
           {capitalize(`${resharding.isAutomatic ? 'automatic ' : ''}${resharding.description}`)}
           <progress max={100} value={resharding.percent ?? 0} />
           {resharding.percent !== undefined && `${resharding.percent} %`}
-          {resharding.remainingSeconds !== undefined && `, ${remainingText(resharding.remainingSeconds)}`}
+          {resharding.remainingSeconds !== undefined &&
+            `, about ${plural(Math.ceil(resharding.remainingSeconds / 60), 'minute')} left`}
         </label>
       )}
       <Table

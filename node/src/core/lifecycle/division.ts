@@ -8,8 +8,8 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { copyBytes } from '@shortlink/common/bytes.ts';
-import { readOptional, writeOptional } from '../statemachine/rows/wire-fields.ts';
 import { readDroppedRows, writeDroppedRows } from './fields-codec.ts';
+import { readMaybe, writeMaybe } from './records-codec.ts';
 import { sumOf } from './row-balance.ts';
 import type { ChunkRecord, DroppedRows } from './types.ts';
 
@@ -62,12 +62,12 @@ export function readPass(reader: ByteReader): Pass {
 
 export function writeDivision(writer: ByteWriter, { pass, place, sliceEnd, taken }: Division): void {
   writePass(writer, pass);
-  for (const key of [place, sliceEnd]) writeOptional(writer, key, (bytes) => writer.bytes(bytes));
+  for (const key of [place, sliceEnd]) writeMaybe(writer, key, (bytes) => writer.bytes(bytes));
   writeDroppedRows(writer, taken);
 }
 
 /** @throws DecodeError */
 export function readDivision(reader: ByteReader): Division {
-  const readKey = (): Uint8Array | undefined => readOptional(reader, () => copyBytes(reader.bytes()));
+  const readKey = (): Uint8Array | undefined => readMaybe(reader, () => copyBytes(reader.bytes()));
   return { pass: readPass(reader), place: readKey(), sliceEnd: readKey(), taken: readDroppedRows(reader) };
 }

@@ -100,7 +100,9 @@ export function planSlice(input: MergeInput, inputs: readonly ChunkRecord[]): Me
     } as const;
     return isLeader ? { kind: 'propose', command } : undefined;
   }
-  if (merge.result !== undefined) return planVerification(merge, merge.result, input, sliceVerifyTimeoutMs);
+  // The time of a filling shard stands still, so only this node's own observation tells the age of a step.
+  if (merge.result !== undefined)
+    return planVerification(merge, merge.result, { ...input, nowMs: 0 }, sliceVerifyTimeoutMs);
   if (merge.node === self) return { kind: 'merge', record: merge };
   return isLeader ? { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } } : undefined;
 }

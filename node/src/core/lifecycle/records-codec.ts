@@ -28,12 +28,12 @@ function open(bytes: Uint8Array, what: string): ByteReader {
   return reader;
 }
 
-function writeMaybe<T>(writer: ByteWriter, value: T | undefined, write: (value: T) => void): void {
+export function writeMaybe<T>(writer: ByteWriter, value: T | undefined, write: (value: T) => void): void {
   writer.uint8(value === undefined ? 0 : 1);
   if (value !== undefined) write(value);
 }
 
-function readMaybe<T>(reader: ByteReader, read: () => T): T | undefined {
+export function readMaybe<T>(reader: ByteReader, read: () => T): T | undefined {
   const flag = reader.uint8();
   if (flag > 1) throw new DecodeError(`invalid flag value ${flag}`);
   return flag === 1 ? read() : undefined;

@@ -78,7 +78,8 @@ export class ChunkDriver {
     this.#generations = new GenerationDriver(context, policy);
     this.#erasures = new ErasureSchedule(context, this.watch, erasures);
     this.#merges = new MergeDriver(context, this.watch, this.#erasures, { ...merges, format: policy.format });
-    this.#slices = new MergeDriver(context, this.watch, this.#erasures, { ...merges, format: policy.format });
+    const urgent = { ...context, yieldThread: context.yieldBriefly ?? context.yieldThread };
+    this.#slices = new MergeDriver(urgent, this.watch, this.#erasures, { ...merges, format: policy.format });
     this.collector = new GarbageCollector(context, this.backups, collector);
     const orphansEveryMs = Math.min(orphansEveryMaxMs, collector.orphanMinAgeMs);
     this.#garbage = new CollectionSchedule(context, this.collector, orphansEveryMs);

@@ -46,6 +46,7 @@ export interface ChunkWorkPorts {
   readonly dropped: (name: string) => void;
   /** Yields to other work on the same thread. */
   readonly yieldThread: () => Promise<void>;
+  readonly yieldBriefly?: ChunkContext['yieldBriefly'];
   readonly onFatal: (error: unknown) => void;
   /** Undefined without a backup store. */
   readonly backups?: BackupPorts | undefined;

@@ -121,6 +121,9 @@ describe('a split that divides chunks', () => {
     await resume(cluster);
     expect([...inherited].sort()).toEqual(['a2', 'z2']);
     expect(await storedKeys(cluster)).toEqual(keys.filter((key) => !['a1', 'z1', 'a2'].includes(key)));
+    const count = (event: string): number =>
+      cluster.chunks.nodes.flatMap(({ events }) => events).filter((one) => one === event).length;
+    expect(count('mergeVerified')).toBe(count('merged'));
     for (const shard of [2, 3])
       for (const { object, holders } of (await cluster.lifecycle(shard)).records.chunks) {
         expect(object.name).toContain(`/${padShard(shard)}/`);

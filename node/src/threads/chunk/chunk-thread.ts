@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the thread that builds, moves and deletes chunks. Client reads never wait for this thread, because they are
 // served by the cold thread.
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DiskChunkFiles } from '../../adapters/chunk-files/disk-chunk-files.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { AdaptivePause } from '../../adapters/system/adaptive-pause.ts';
@@ -93,6 +94,7 @@ root.run(async () => {
     copied: (name) => copies.post([{ type: 'copied', name }]),
     dropped: (name) => copies.post([{ type: 'dropped', name }]),
     yieldThread: async () => pause.take(),
+    yieldBriefly: async () => nextTurn(),
     onFatal: fatal,
   };
   parts.defer(() => coldTier.close());

@@ -18,16 +18,17 @@ export const indexTombstone: Uint8Array = Uint8Array.of(formatVersion, tombstone
 
 /** Returns the code, or undefined for a tombstone. @throws DecodeError */
 export function decodeIndexRow(value: Uint8Array): string | undefined {
-  const code = codeIn(value);
+  const code = codeInIndexRow(value);
   return code && fromUtf8(code);
 }
 
 /** Validates the row without building a string. @throws DecodeError */
 export function isIndexTombstone(value: Uint8Array): boolean {
-  return codeIn(value) === undefined;
+  return codeInIndexRow(value) === undefined;
 }
 
-function codeIn(value: Uint8Array): Uint8Array | undefined {
+/** Returns the code in UTF-8, or undefined for a tombstone. @throws DecodeError */
+export function codeInIndexRow(value: Uint8Array): Uint8Array | undefined {
   const reader = new ByteReader(value);
   expectVersion(reader, formatVersion, 'index row');
   const kind = reader.uint8();

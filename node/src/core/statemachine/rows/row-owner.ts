@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines which target shard of a split or merge inherits a row.
-import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { CopiedNamespace } from './copied-row.ts';
 import { decodeEvent, eventRoutingKey } from './event-row.ts';
-import { decodeIndexRow } from './index-row.ts';
-import { generationNamespaces, linkSuffix, namespaces } from './keys.ts';
-import type { Namespace } from './keys.ts';
+import { codeInIndexRow } from './index-row.ts';
+import { namespaces } from './keys.ts';
+import type { generationNamespaces, Namespace } from './keys.ts';
 import { decodeRecordRow, recordKinds, recordRoutingKey } from './record-row.ts';
 import { reminderOf, remindersPrefix } from './stream-index.ts';
 import { streamPoint } from './stream-keys.ts';
@@ -40,32 +39,26 @@ export function routingKeyOfRow(namespace: CopiedNamespace, suffix: Uint8Array):
  * @throws DecodeError
  */
 export function routingKeyInChunk(key: Uint8Array, value: Uint8Array): Uint8Array | undefined {
-  const suffix = key.subarray(1);
-  const namespace = defined(
-    generationNamespaces.find((one) => one === key[0]),
-    'namespace of a chunk row',
-  );
+  const namespace = key[0] as (typeof generationNamespaces)[number];
   switch (namespace) {
     case namespaces.link:
     case namespaces.kv:
     case namespaces.record:
     case namespaces.stream:
-      return routingKeyOfRow(namespace, suffix);
-    case namespaces.linkByCreator: {
-      const code = decodeIndexRow(value);
-      return code === undefined ? undefined : linkSuffix(code);
-    }
+      return routingKeyOfRow(namespace, key.subarray(1));
+    case namespaces.linkByCreator:
+      return codeInIndexRow(value);
     // The code follows a time; see `expiryIndexSuffix`.
     case namespaces.linkByExpiry:
     case namespaces.trash:
     case namespaces.expiredLinks:
-      return suffix.subarray(8);
+      return key.subarray(1 + 8);
     case namespaces.eventByTime: {
       const record = decodeRecordRow(value);
       return record && utf8(eventRoutingKey(decodeEvent(record.value)));
     }
     case namespaces.streamByName: {
-      const name = fromUtf8(suffix);
+      const name = fromUtf8(key.subarray(1));
       return streamPoint(name.startsWith(remindersPrefix) ? reminderOf(name).name : name);
     }
   }

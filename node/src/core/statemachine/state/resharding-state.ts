@@ -37,7 +37,7 @@ export interface BatchSpan {
 /** Keeps the chunks of a source shard in place while a split divides them. A pinned shard merges no chunks. */
 export interface SourcePin {
   readonly resharding: ShardId;
-  /** True if the shard also neither seals nor retires generations, so that no row leaves the hot tier. */
+  /** True if the shard also retires no generations, so that no row leaves the hot tier. */
   readonly holdsHotRows: boolean;
 }
 

@@ -59,6 +59,8 @@ export interface ChunkObserver extends WorkObserver {
 
 /** The dependencies of background chunk tasks, such as shards, RocksDB, the object store and metrics. */
 export interface ChunkContext extends Pacing {
+  /** Like `yieldThread`, but never pauses for other threads. A split must not slow down when its shard is busiest. */
+  readonly yieldBriefly?: (() => Promise<void>) | undefined;
   readonly shards: Shards;
   /** This node's RocksDB, for the rows of sealed generations and the replica directory. */
   readonly reader: KvReader;

@@ -85,7 +85,7 @@ export class MergeDriver {
   /** Like `round`, for the targets of a split. `shards` must include their source. */
   async divide(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
     for (const watched of shards) {
-      const sources = sliceSources(watched, { map: role.map, shards }, this.#settings.policy);
+      const sources = sliceSources(watched, { map: role.map, shards }, this.#settings.policy, this.#context.clock);
       if (sources === undefined || this.#isPaused(watched.shard)) continue;
       const work = planSlice(this.#inputOf(watched, role), sources.inputs);
       if (work !== undefined) await this.#start(watched.shard, work, role, sources);

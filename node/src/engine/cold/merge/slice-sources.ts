@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what the target of a split must read for its next slice; see `core/lifecycle/division.ts`.
 import { compareBytes } from '@shortlink/common/bytes.ts';
+import type { Clock } from '@shortlink/common/clock.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { outputBytes } from '../../../core/lifecycle/choose-merge.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
@@ -17,10 +18,10 @@ export interface SliceSources {
 }
 
 /**
- * The uncompressed size of a slice, about 250,000 links. It bounds the work that an interruption loses, and keeps a
- * slice well within the time limit of a split without progress.
+ * A slice ends after this much uncompressed data, about 500,000 links, or after this time. That bounds the work that an
+ * interruption loses, and keeps even a starved node well within the time limit of a split without progress.
  */
-const sliceMaxBytes = 32 * 1024 * 1024;
+const sliceMax = { bytes: 64 * 1024 * 1024, ms: 60_000 };
 /** Keeps a slice at a few outputs if `chunks.mergeTargetBytes` is small. */
 const targetsPerSlice = 8;
 
@@ -29,6 +30,7 @@ export function sliceSources(
   { shard, view: { division }, records: { merge } }: WatchedShard,
   { map, shards }: { readonly map: ClusterMap; readonly shards: readonly WatchedShard[] },
   policy: MergePolicy,
+  clock: Clock,
 ): SliceSources | undefined {
   const { id, from = [], into = [] } = map.succession ?? {};
   const info = into.find((one) => one.id === shard);
@@ -40,16 +42,25 @@ export function sliceSources(
   const inputs = inputsOfPass(pass, chunks);
   const maxBytes = outputBytes(inputs, {
     ...policy,
-    targetBytes: Math.min(sliceMaxBytes, targetsPerSlice * policy.targetBytes),
+    targetBytes: Math.min(sliceMax.bytes, targetsPerSlice * policy.targetBytes),
   });
   // A verifier ends where the recorded slice ends, whatever its own settings are.
   const endsBefore: Slice['endsBefore'] =
     merge?.result === undefined
-      ? (_, readBytes) => readBytes >= maxBytes
+      ? endsWhenFull(maxBytes, clock)
       : (key) => sliceEnd !== undefined && compareBytes(key, sliceEnd) >= 0;
   return {
     chunks,
     inputs,
     slice: { target: { start: info.start, end: info.end, isFirst: shard === id }, start, endsBefore },
+  };
+}
+
+function endsWhenFull(maxBytes: number, clock: Clock): Slice['endsBefore'] {
+  let untilMs: number | undefined;
+  return (_, readBytes) => {
+    const nowMs = clock.monotonicMs();
+    untilMs ??= nowMs + sliceMax.ms;
+    return readBytes >= maxBytes || nowMs > untilMs;
   };
 }

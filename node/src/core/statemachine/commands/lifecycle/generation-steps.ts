@@ -7,10 +7,11 @@ import { decodeGenerationRecord, encodeGenerationRecord } from '../../../lifecyc
 import { stepActive, stepSealed } from '../../../lifecycle/transitions.ts';
 import type { LifecycleFacts, Step } from '../../../lifecycle/transitions.ts';
 import type { ChunkRecord, GenerationRecord } from '../../../lifecycle/types.ts';
+import { waitingGenerationsMax } from '../../../lifecycle/when-to-seal.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { generationRangesThrough, generationRecordKey } from '../../rows/keys.ts';
 import { newGeneration } from '../../state/shard-state.ts';
-import type { GenerationInfo } from '../../state/shard-state.ts';
+import type { GenerationInfo, ShardState } from '../../state/shard-state.ts';
 import { deleteEffect, putEffect } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { discardObject, isDiscarded, putChunk } from './chunk-rows.ts';
@@ -23,9 +24,7 @@ export function applyGenerationEvent(context: ApplyContext, event: GenerationEve
 
 function stepGeneration(context: ApplyContext, event: GenerationEvent): Step {
   const { state } = context;
-  // SP-I7: a split is copying the hot rows. Sealed generations would pile up until the leader rejects writes.
-  if (state.pin?.holdsHotRows === true && (event.type === 'retire' || event.type === 'seal'))
-    return { kind: 'ignored', reason: 'busy' };
+  if (isHeldBack(state, event)) return { kind: 'ignored', reason: 'busy' };
   const info = state.generations.find(({ id }) => id === event.generation);
   if (info === undefined) {
     const active = defined(state.generations[0], 'active generation');
@@ -42,6 +41,15 @@ function stepGeneration(context: ApplyContext, event: GenerationEvent): Step {
   const step = stepSealed(info.state, readGenerationRecord(context, info.id), event, facts);
   if (step.kind === 'advanced') advanceGeneration(context, step);
   return step;
+}
+
+/**
+ * SP-I7: no generation retires while a split copies the hot rows. Only a few are sealed meanwhile, because the leader
+ * rejects writes once too many are waiting.
+ */
+function isHeldBack({ pin, generations }: ShardState, { type }: GenerationEvent): boolean {
+  if (pin?.holdsHotRows !== true) return false;
+  return type === 'retire' || (type === 'seal' && generations.length > waitingGenerationsMax / 4);
 }
 
 function factsOf(context: ApplyContext, info: GenerationInfo): LifecycleFacts {

@@ -19,7 +19,7 @@ function verdicts(shard: TestShard, ...commands: readonly Command[]): string[] {
 }
 
 const pin = (resharding: number, holdsHotRows: boolean): Command => ({ type: 'pin', resharding, holdsHotRows });
-const seal: Command = { type: 'seal', generation: 1, format: chunkFormat };
+const retire: Command = { type: 'retire', generation: 1, object: 'x', chunkSetVersion: 0 };
 const merge = (chunkSetVersion: number): Command => ({ type: 'merge', node: 'n1', inputs: ['x'], chunkSetVersion });
 const divide = (firstGeneration: number, lastGeneration: number): Command => ({
   type: 'divide',
@@ -32,8 +32,18 @@ describe('a pinned source', () => {
     shard.apply(kvPut('k', 'v'));
     expect(verdicts(shard, pin(4, false), merge(1), pin(4, true))).toEqual(['done', 'busy', 'done']);
     const delayed = [pin(4, false), pin(2, false), { type: 'reopen', resharding: 2 } as const];
-    expect(verdicts(shard, ...delayed, seal)).toEqual(['late', 'late', 'nothing', 'busy']);
-    expect(verdicts(shard, { type: 'reopen', resharding: 4 }, seal)).toEqual(['nothing', 'done']);
+    expect(verdicts(shard, ...delayed, retire)).toEqual(['late', 'late', 'nothing', 'busy']);
+    expect(verdicts(shard, { type: 'reopen', resharding: 4 }, retire)).toEqual(['nothing', 'early']);
+  });
+
+  it('seals too few generations to make the leader reject writes', () => {
+    const shard = new TestShard();
+    shard.apply(pin(2, true));
+    const sealed = [1, 2, 3, 4, 5].flatMap((generation) => {
+      shard.apply(kvPut('k', 'v'));
+      return verdicts(shard, { type: 'seal', generation, format: chunkFormat });
+    });
+    expect(sealed).toEqual(['done', 'done', 'done', 'done', 'busy']);
   });
 });
 
