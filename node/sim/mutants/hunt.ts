@@ -20,6 +20,7 @@ const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'events once',
   'link owners',
   'hot state is bounded',
+  'erasure',
   'manifest first',
   'scrub',
   'rebuild',

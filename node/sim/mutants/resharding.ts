@@ -1,24 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // Each of these mutants breaks one rule of splits and merges (docs/spec/splits.md).
 import { defined } from '@shortlink/common/assert.ts';
+import type { MergePolicy } from '../../src/core/lifecycle/choose-merge.ts';
 import { dividedChunks } from '../run/chunk-profile.ts';
-import type { Mutant } from '../run/mutant.ts';
-import type { Profile } from '../run/profile.ts';
+import type { Mutant, Mutation } from '../run/mutant.ts';
 import { busyShard, popularLinks, quietChunks } from './base/profiles.ts';
 
 const housekeeping = 'engine/machines/shard-housekeeping.ts';
 const filler = 'engine/resharding/filler.ts';
 const splitting = { profile: busyShard([], { hasSplits: true, compactEntries: 200 }) };
-const dividing = {
-  profile: (profile: Profile): Profile => {
+const dividing = (policy?: MergePolicy): Mutation => ({
+  profile(profile) {
     const quiet = quietChunks({ hasSplits: true, compactEntries: 200, thinkMs: 200, hasLinkOwners: true })(profile);
-    const chunks = dividedChunks(defined(quiet.chunks, 'chunks'));
+    const { settings, ...chunks } = dividedChunks(defined(quiet.chunks, 'chunks'));
+    const merges = { ...settings.merges, policy: policy ?? settings.merges.policy };
     return {
       ...quiet,
-      chunks: { ...chunks, maxHotBytes: 2 ** 30, settings: { ...chunks.settings, bytesPerSecond: 1e6 } },
+      chunks: { ...chunks, maxHotBytes: 2 ** 30, settings: { ...settings, merges, bytesPerSecond: 1e6 } },
     };
   },
-};
+});
 const lostRows = {
   breaks: 'linearizability',
   alsoAccepts: ['durability', 'batches', 'revisions', 'unique codes'],
@@ -106,7 +107,7 @@ export const reshardingMutants: readonly Mutant[] = [
         to: 'if (previous !== undefined || (pin.holdsHotRows && rest.length === 0)) {',
       },
     ],
-    mutation: dividing,
+    mutation: dividing(),
   },
   {
     name: 'a division does not copy hot tombstones',
@@ -119,7 +120,7 @@ export const reshardingMutants: readonly Mutant[] = [
         to: '? owned.map(withoutTombstone).filter(({ value }) => value !== undefined)',
       },
     ],
-    mutation: dividing,
+    mutation: dividing(),
   },
   {
     name: 'a later pass of a division drops tombstones',
@@ -132,27 +133,20 @@ export const reshardingMutants: readonly Mutant[] = [
         to: '    chunks: inputs,\n    inputs,',
       },
     ],
-    mutation: dividing,
+    mutation: dividing(),
   },
   {
-    name: 'the targets of a division order their creator index by time',
-    knownFrom: 'the adopted chunks contain the index in the form of the source',
-    breaks: 'link owners',
-    alsoAccepts: ['watches', 'responses'],
-    source: [{ file: 'core/cluster/apply-resharding.ts', from: '...origin, ...index }', to: '...origin }' }],
-    mutation: dividing,
-  },
-  {
-    name: 'a split does not copy the markers of purged links',
-    knownFrom: 'only the marker lets a target shard find a purged link in its adopted chunks',
+    name: 'the search for purged links skips adopted and merged chunks',
+    knownFrom: 'a link that is purged during a split is still in the chunks that the target adopts',
     breaks: 'erasure',
     source: [
       {
-        file: filler,
-        from: 'const key = routingKeyOfRow(namespace, suffix);',
-        to: 'if (namespace === namespaces.record && suffix[0] === 21) return false; const key = routingKeyOfRow(namespace, suffix);',
+        file: 'engine/cold/merge/find-purged-links.ts',
+        from: 'if (chunk !== undefined &&',
+        to: 'if (chunk?.level === 0 &&',
       },
     ],
-    mutation: dividing,
+    // Ordinary merges would erase the link too.
+    mutation: dividing({ maxCandidates: 100, targetBytes: 20_000 }),
   },
 ];

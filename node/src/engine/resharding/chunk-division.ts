@@ -2,8 +2,8 @@
 // Directs the first part of a split in a cluster with an object store, in which the targets take the source's chunks.
 //
 // The source is pinned, and the targets divide its chunks in a first pass. Further passes take the generations that the
-// source has retired in the meantime. Once few remain, the source holds its hot rows, so that a last pass leaves exactly
-// those rows to copy. The chunk threads do the work, and all progress is in the shards' states (docs/spec/splits.md).
+// source has retired in the meantime. Once few remain, the source holds its hot rows, so that a last pass leaves
+// exactly those rows to copy. The chunk threads do the work, and the shards store all progress (docs/spec/splits.md).
 import { defined } from '@shortlink/common/assert.ts';
 import type { Clock } from '@shortlink/common/clock.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';

@@ -295,8 +295,8 @@ function withHistory(row: RowName): readonly RowName[] {
 }
 
 /**
- * Turns a tombstone into a removal, for which the target writes its own tombstone if it has older tiers. Link tombstones
- * are kept, because they prevent code reuse.
+ * Turns a tombstone into a removal, for which the target writes its own tombstone if it has older tiers. Link
+ * tombstones are kept, because they prevent code reuse.
  */
 function withoutTombstone(row: CopiedRow): CopiedRow {
   const { namespace, value } = row;

@@ -41,7 +41,7 @@ export class MergeDriver {
   readonly #verifications: BackgroundWork;
   /** For each shard, the ID of the latest merge that this node has verified. */
   readonly #verified = new Map<ShardId, number>();
-  /** Likewise, the latest merge that it has executed. A round may have read the shard before the result was recorded. */
+  /** Likewise, the latest merge that it has executed. A round may have read the shard before the result. */
   readonly #executed = new Map<ShardId, number>();
   /** The time until which each shard is skipped, on the monotonic clock. */
   readonly #pausedUntilMs = new Map<ShardId, number>();

@@ -13,7 +13,7 @@ import { lifecycleCommand, verdict } from '../lifecycle/lifecycle-command.ts';
 import { putResult, readMerge } from '../lifecycle/merge-record.ts';
 import { merged } from '../lifecycle/merged.ts';
 
-/** Begins the next pass. It has no effect once hot rows are being copied, because those must be newer than every chunk. */
+/** Begins the next pass, unless the copy of hot rows has begun. Those must be newer than every chunk. */
 export interface Divide {
   readonly type: 'divide';
   readonly pass: Pass;

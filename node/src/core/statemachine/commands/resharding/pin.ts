@@ -5,8 +5,8 @@ import { lifecycleCommand, verdict } from '../lifecycle/lifecycle-command.ts';
 import { abandonMerge, readMerge } from '../lifecycle/merge-record.ts';
 
 /**
- * Pins the chunks of a source shard, and abandons its running chunk merge. Only `reopen` or a later resharding removes a
- * pin, so a delayed command cannot release the hot rows during their copy (SP-I7).
+ * Pins the chunks of a source shard, and abandons its running chunk merge. Only `reopen` or a later resharding
+ * removes a pin, so a delayed command cannot release the hot rows during their copy (SP-I7).
  */
 export interface Pin extends SourcePin {
   readonly type: 'pin';
