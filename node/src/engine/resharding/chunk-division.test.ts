@@ -4,6 +4,8 @@ import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { padShard } from '../../core/lifecycle/chunk-names.ts';
+import { chunkFormat } from '../../core/lifecycle/testing/chunk-format.ts';
+import { waitingGenerationsMax } from '../../core/lifecycle/when-to-seal.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
@@ -297,6 +299,23 @@ describe('a split that divides chunks', () => {
     const inherited = watchInherited(cluster);
     await cluster.complete(splitAt(1, 'm'));
     expect([[...inherited], await storedKeys(cluster)]).toEqual([[], keys]);
+  });
+
+  it('lets a backlog of generations retire first, because a source that holds too many rejects writes', async () => {
+    const cluster = await start();
+    cluster.chunks.isHeld = ({ type }) => type === 'retire';
+    const backlog = keys.slice(0, waitingGenerationsMax);
+    for (const [i, key] of backlog.entries()) {
+      await cluster.write(kvPut(key, key));
+      const seal: Command = { type: 'seal', generation: i + 1, format: chunkFormat };
+      await cluster.chunks.atRest(cluster.shards.write(1, [seal], timeout));
+    }
+    const inherited = watchInherited(cluster);
+    await cluster.begin(splitAt(1, 'm'));
+    for (let i = 0; i < 20; i++) await cluster.chunks.round();
+    await resume(cluster);
+    expect(inherited.size).toBeLessThanOrEqual(waitingGenerationsMax / 2);
+    expect(await storedKeys(cluster)).toEqual(backlog);
   });
 
   it('is abandoned after five minutes without progress, even if the leader restarts in between', async () => {

@@ -15,6 +15,7 @@ import type { Division, Pass } from '../../core/lifecycle/division.ts';
 import { coveredUntilMs } from '../../core/lifecycle/merge-rules.ts';
 import type { ChunkRecord } from '../../core/lifecycle/types.ts';
 import type { LifecycleView } from '../../core/lifecycle/view.ts';
+import { waitingGenerationsMax } from '../../core/lifecycle/when-to-seal.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { ShardCalls } from './shard-calls.ts';
@@ -38,12 +39,16 @@ const lastPassMaxBytes = 8 * 1024 * 1024;
  * them. This is only an optimization, so the number of uploads and the wait for each are limited.
  */
 const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * 60_000 };
+/** The source does not hold more sealed generations than this, because it would reject writes until the switch. */
+const heldGenerationsMax = waitingGenerationsMax / 2;
 
 export class ChunkDivision {
   readonly #options: ChunkDivisionOptions;
   readonly #source: ShardId;
   /** The sum of the targets' chunk set versions at the previous step. Each pass and each slice raises it. */
   #versions = Infinity;
+  /** The source's chunk set version when it last had too many sealed generations. */
+  #backlogVersion = Infinity;
   #uploads = 0;
   #upload: { readonly generation: number; readonly untilMs: number } | undefined;
 
@@ -105,8 +110,13 @@ export class ChunkDivision {
     });
   }
 
-  async #awaitsUpload({ generations }: LifecycleView): Promise<boolean> {
+  async #awaitsUpload({ generations, chunkSetVersion }: LifecycleView): Promise<boolean> {
     const { calls, clock, onProgress } = this.#options;
+    if (generations.length - 1 > heldGenerationsMax) {
+      if (chunkSetVersion > this.#backlogVersion) onProgress();
+      this.#backlogVersion = chunkSetVersion;
+      return true;
+    }
     if (this.#upload !== undefined) {
       const { generation, untilMs } = this.#upload;
       if (generations.some(({ id }) => id === generation)) return clock.monotonicMs() < untilMs;
