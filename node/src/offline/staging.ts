@@ -113,8 +113,8 @@ function openParts(settings: StagingSettings) {
 
 /** A load cannot resume, so it waits for a long time if the store is unavailable or the process was suspended. */
 export async function openForChunks(config: Config, signal: AbortSignal): Promise<ObjectStore> {
-  const patience = { maxAttempts: 1000, attemptTimeoutMs: 120_000, minTimeoutMs: 30 * 60_000, signal };
-  return openRetryingStore(config.objectStore, { ...usualRetryPolicy, ...patience });
+  const retries = { maxAttempts: 1000, attemptTimeoutMs: 120_000, minTimeoutMs: 30 * 60_000, signal };
+  return openRetryingStore(config.objectStore, { ...usualRetryPolicy, ...retries });
 }
 
 async function withTarget<T>({ config, signal }: Finished, use: (target: Target) => Promise<T>): Promise<T> {

@@ -100,7 +100,7 @@ export function planSlice(input: MergeInput, inputs: readonly ChunkRecord[]): Me
     } as const;
     return isLeader ? { kind: 'propose', command } : undefined;
   }
-  // The time of a filling shard stands still, so only this node's own observation tells the age of a step.
+  // Shard time does not advance in a filling shard, so the age of a step is measured with this node's clock alone.
   if (merge.result !== undefined)
     return planVerification(merge, merge.result, { ...input, nowMs: 0 }, sliceVerifyTimeoutMs);
   if (merge.node === self) return { kind: 'merge', record: merge };

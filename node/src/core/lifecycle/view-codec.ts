@@ -19,7 +19,7 @@ import { generationStates } from './types.ts';
 import type { GenerationState } from './types.ts';
 import type { GenerationSummary, LifecycleRecords, LifecycleView } from './view.ts';
 
-/** The bits of the byte that tells which optional parts follow. */
+/** Flags that indicate which optional parts follow. */
 const parts = { records: 1, division: 2 };
 
 export function writeLifecycleView(writer: ByteWriter, view: LifecycleView): void {

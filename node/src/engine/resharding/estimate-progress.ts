@@ -55,7 +55,7 @@ function shareOfCopy({ sourceSize: { hotRows, chunkRows } }: ProgressFacts, copi
 
 /**
  * Measures the work in bytes of chunks. A hot row is several times as large as a compressed one, and copying it is
- * slower by about the same factor, so its bytes count alike.
+ * slower by about the same factor, so both kinds of bytes have the same weight.
  */
 function shareOfDivision(
   { sourceSize: source, targetSize: target, targets }: ProgressFacts,

@@ -4,7 +4,7 @@
 import type { KeyHash } from '../../core/chunk/format/key-hash.ts';
 
 const groupsPerTable = 32;
-/** With these numbers, a group wrongly matches about one of 25,000 keys. */
+/** With these numbers, a group's false positive rate is about 1 in 25,000. */
 const bitsPerKey = 24;
 const probes = 8;
 const noRuns: readonly number[] = [];
@@ -19,7 +19,7 @@ export class RunFilter {
   #group = 0;
   #keys = 0;
 
-  /** Once the tables take `maxBytes`, new runs join earlier groups, which then match more keys wrongly. */
+  /** Once the tables take `maxBytes`, new runs join earlier groups, which raises their false positive rate. */
   constructor(groupKeys: number, maxBytes: number) {
     this.#groupKeys = groupKeys;
     this.#words = groupKeys * bitsPerKey;

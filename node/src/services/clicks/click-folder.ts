@@ -58,7 +58,7 @@ export class ClickFolder {
     const { shards } = this.#tools;
     const resharding = shards.map()?.succession;
     if (resharding === undefined || resharding.id === this.#reshardingId || this.#isStopped) return;
-    // A division takes the segments apart on the chunk threads.
+    // A division splits the segments on the chunk threads.
     if (resharding.dividesChunks === true) return;
     this.#reshardingId = resharding.id;
     void this.#try(async () => {

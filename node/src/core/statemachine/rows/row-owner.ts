@@ -34,8 +34,8 @@ export function routingKeyOfRow(namespace: CopiedNamespace, suffix: Uint8Array):
 }
 
 /**
- * Like `routingKeyOfRow`, for any row of a chunk. An index row has the routing key of the link or stream that it names.
- * Tombstones in the indexes of creators and events name nothing, so every target shard needs them.
+ * Like `routingKeyOfRow`, for any row of a chunk. An index row has the routing key of the link or stream it refers to.
+ * Tombstones in the indexes of creators and events identify no link, so every target shard needs them.
  * @throws DecodeError
  */
 export function routingKeyInChunk(key: Uint8Array, value: Uint8Array): Uint8Array | undefined {

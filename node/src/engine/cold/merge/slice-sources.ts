@@ -19,7 +19,7 @@ export interface SliceSources {
 
 /**
  * A slice ends after this much uncompressed data, about 500,000 links, or after this time. That bounds the work that an
- * interruption loses, and keeps even a starved node well within the time limit of a split without progress.
+ * interruption loses, and lets even a CPU-starved node make progress well before the split times out.
  */
 const sliceMax = { bytes: 64 * 1024 * 1024, ms: 60_000 };
 /** Keeps a slice at a few outputs if `chunks.mergeTargetBytes` is small. */
