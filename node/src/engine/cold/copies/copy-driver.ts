@@ -28,10 +28,12 @@ export class CopyDriver {
     const files = new Set((await this.#context.files.list()).map(({ name }) => name));
     const { self, ring, placement, map } = role;
     const plan = planHoldings({ self, ring, placement, shards, files });
+    const slices = shards.flatMap(({ view, records }) => (view.division && records.merge?.result?.outputs) ?? []);
     for (const held of plan.downloads) {
-      // If a generation cannot retire until this copy exists, download the copy first, because a new node may spend
+      // If a generation or a split is waiting for this copy, download the copy first, because a new node may spend
       // hours fetching old chunks.
-      const sinceMs = held.freesRows === true ? 0 : Infinity;
+      const isAwaited = held.freesRows === true || slices.some(({ object }) => object.name === held.object.name);
+      const sinceMs = isAwaited ? 0 : Infinity;
       this.#downloads.start(held.object.name, async () => fetchChunk(this.#context, held), sinceMs);
     }
     for (const { shard, holds, drops } of plan.reports) {
