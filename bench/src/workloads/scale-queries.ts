@@ -18,13 +18,13 @@ interface ExportedLink {
   readonly url: string;
 }
 
-const exportedMax = 1_000_000;
+const exportedMax = 250_000;
 const creatorId = creatorOf(0);
 const defaultSearchLinks = 2_000_000;
 /** How long the scan continues with a full index, which must then evict links instead of growing. */
 const evictionMs = 10_000;
 
-/** Exports the first million links, and then all links of one creator. */
+/** Exports the first links in code order, and then all links of one creator. */
 export async function exportLinks({ plan, cluster, urlFor }: Subject): ReturnType<Phase> {
   const wanted = Math.min(plan.links, exportedMax);
   let seconds = stopwatch();
