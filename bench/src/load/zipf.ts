@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 
-/** Beyond so many ranks, the sum of their frequencies is approximated by a logarithm, which needs no table. */
+/** Beyond this many ranks, the sum of their frequencies is approximated by a logarithm, which needs no table. */
 const tableMax = 2 ** 20;
 
 /** Draws ranks from 0 to `count` - 1 according to Zipf's law: the frequency of the n-th rank is proportional to 1/n. */

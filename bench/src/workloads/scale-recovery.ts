@@ -13,7 +13,7 @@ import { apiOf, stopwatch, until, whole } from './scale-phase.ts';
 import type { Phase, Subject } from './scale-phase.ts';
 
 const visitPauseMs = 20;
-/** So many random links need the filter and index of nearly every chunk. */
+/** This many random links need the filter and index of nearly every chunk. */
 const restartLinks = 200;
 
 /** Kills the leader of the first shard. */

@@ -20,7 +20,7 @@ const seed = 69;
 const verifyClients = 16;
 const everydayRates = { createsPerSecond: 228, redirectsPerSecond: 3508 };
 const everydayMs = 60_000;
-/** wrk holds its codes in memory. So many of them still cover every block of a far larger cluster. */
+/** wrk holds its codes in memory. This many still cover every block of a far larger cluster. */
 const wrkCodesMax = 10_000_000;
 const codesPerWrite = 100_000;
 

@@ -2,7 +2,7 @@
 // Reads the all-time clicks of links for an export in code order. The links of one page are spread over all partitions,
 // so finding their entries means scanning every segment that is not folded yet, which holds up to an hour of the shard's
 // clicks. One scan therefore also keeps the entries of the following codes, and the next pages use them. The heads are
-// still read for each page, and their positions tell which entries have been folded meanwhile.
+// still read for each page, and their positions show which entries have been folded meanwhile.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { clickPartitions, scanSegment } from '../../core/statemachine/rows/click-records.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -28,7 +28,7 @@ export class OrderedTotals {
   readonly #keptEntries: number;
   #window: Window | undefined;
 
-  /** A window is cut back to `keptEntries` when it has twice as many, but always covers the current page. */
+  /** A window is trimmed to `keptEntries` when it has twice as many, but always covers the current page. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, keptEntries = 50_000) {
     this.#clock = clock;
     this.#keptEntries = keptEntries;
