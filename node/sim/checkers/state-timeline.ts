@@ -97,7 +97,8 @@ export class StateTimeline {
     const state = new Map<string, string | undefined | { readonly isUnknown: true }>();
     for (const [id, values] of this.#shards.get(shard)?.valuesByPoint ?? []) {
       const isUnknown = values.some((value) => value.from <= index && index < value.index);
-      state.set(id, isUnknown ? { isUnknown } : values.findLast((value) => value.index <= index)?.text);
+      const latest = values.findLast((value) => value.index <= index);
+      if (isUnknown || latest !== undefined) state.set(id, isUnknown ? { isUnknown } : latest?.text);
     }
     return state;
   }

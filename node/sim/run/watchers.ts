@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
 import { pointId } from '../../src/core/statemachine/rows/point-id.ts';
 import { pointOfCode, pointOfKey } from '../../src/services/watch/changes.ts';
 import { isInterested, interestByShard } from '../../src/services/watch/interest.ts';
@@ -100,7 +101,7 @@ export class Watchers {
     const parts = interestByShard({ ...map, shards: shards.sort((a, b) => compareBytes(a.start, b.start)) }, interest);
     const expected = new Map<string, string | undefined | { readonly isUnknown: true }>();
     for (const [shard, { index }] of positions ?? [])
-      for (const [id, value] of cluster.timeline.stateAt(shard, index))
+      for (const [id, value] of stateOf(cluster, shard, index))
         if (isWatched(parts.get(shard), id)) expected.set(id, value);
     for (const id of new Set([...expected.keys(), ...known.keys()])) {
       const value = expected.get(id);
@@ -111,6 +112,13 @@ export class Watchers {
       return;
     }
   }
+}
+
+/** The rows of divided chunks never pass through a target's log, so a target starts from its source's final state. */
+function stateOf(cluster: Cluster, shard: ShardId, index: number): ReturnType<Cluster['timeline']['stateAt']> {
+  const [source, other] = cluster.owners.infoOf(shard)?.predecessors ?? [];
+  const inherited = source === undefined || other !== undefined ? [] : stateOf(cluster, source, Infinity);
+  return new Map([...inherited, ...cluster.timeline.stateAt(shard, index)]);
 }
 
 function isWatched(part: ReturnType<ReturnType<typeof interestByShard>['get']>, id: string): boolean {
