@@ -318,6 +318,28 @@ describe('a split that divides chunks', () => {
     expect(await storedKeys(cluster)).toEqual(backlog);
   });
 
+  it('is abandoned if writes refill the backlog of generations as fast as it retires', async () => {
+    const cluster = await start();
+    let sealed = 0;
+    cluster.chunks.isHeld = (command) => command.type === 'retire' && command.generation > sealed - 10;
+    const sealNext = async (): Promise<void> => {
+      await cluster.write(kvPut('a0', `${sealed}`));
+      const seal: Command = { type: 'seal', generation: sealed + 1, format: chunkFormat };
+      expect(await cluster.chunks.atRest(cluster.shards.write(1, [seal], timeout))).toMatchObject([
+        { verdict: 'done' },
+      ]);
+      sealed++;
+    };
+    while (sealed < 10) await sealNext();
+    await cluster.begin(splitAt(1, 'm'));
+    while (cluster.map.succession !== undefined && sealed < 60) {
+      await sealNext();
+      while ((await cluster.lifecycle(1)).generations.length > 11) await cluster.chunks.round();
+    }
+    expect([cluster.map.succession, cluster.ids, await storedKeys(cluster)]).toEqual([undefined, [1], ['a0']]);
+    expect(sealed).toBeGreaterThan(2 * waitingGenerationsMax);
+  });
+
   it('is abandoned after five minutes without progress, even if the leader restarts in between', async () => {
     const cluster = await startWithColdKeys({ config: { tickMs: 1000 } });
     const { chunks } = cluster;

@@ -41,14 +41,16 @@ const lastPassMaxBytes = 8 * 1024 * 1024;
 const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * 60_000 };
 /** The source does not hold more sealed generations than this, because it would reject writes until the switch. */
 const heldGenerationsMax = waitingGenerationsMax / 2;
+/** A backlog that outlasts the retirement of this many generations is being refilled, so waiting might never end. */
+const backlogRetirementsMax = 2 * waitingGenerationsMax;
 
 export class ChunkDivision {
   readonly #options: ChunkDivisionOptions;
   readonly #source: ShardId;
   /** The sum of the targets' chunk set versions at the previous step. Each pass and each slice raises it. */
   #versions = Infinity;
-  /** The source's chunk set version when it last had too many sealed generations. */
-  #backlogVersion = Infinity;
+  /** The source's chunk set versions when it first and last had too many sealed generations. */
+  #backlog: { readonly first: number; readonly last: number } | undefined;
   #uploads = 0;
   #upload: { readonly generation: number; readonly untilMs: number } | undefined;
 
@@ -113,8 +115,12 @@ export class ChunkDivision {
   async #awaitsUpload({ generations, chunkSetVersion }: LifecycleView): Promise<boolean> {
     const { calls, clock, onProgress } = this.#options;
     if (generations.length - 1 > heldGenerationsMax) {
-      if (chunkSetVersion > this.#backlogVersion) onProgress();
-      this.#backlogVersion = chunkSetVersion;
+      // Only retirements raise the version of a pinned shard.
+      const { first = chunkSetVersion, last = chunkSetVersion } = this.#backlog ?? {};
+      if (chunkSetVersion - first >= backlogRetirementsMax)
+        throw new StepError(`writes to shard ${this.#source} arrive faster than they can be uploaded`, true);
+      if (chunkSetVersion > last) onProgress();
+      this.#backlog = { first, last: chunkSetVersion };
       return true;
     }
     if (this.#upload !== undefined) {
