@@ -19,6 +19,7 @@ import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
 import { failureOf, foreignLink, gone, notFound } from '../shared/result-errors.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { batchCreates } from './batch-creates.ts';
 import { blockLink } from './block-link.ts';
 import { deleteCommand, updateCommand } from './change-links.ts';
@@ -129,21 +130,23 @@ export function newLinksService(
     usedVisits: async (link, options) =>
       link.maxVisits === undefined ? 0 : ((await usedVisits(shards, [link], options))[0] ?? 0),
     update: async (code, changes, options) => {
+      const left = timeLeft(context.clock, options);
       const command = updateCommand(context, code, await withPasswordHash(context, changes, options, code), options);
-      await requireKnownCode(dependencies, command.code, options);
-      await requireLevelFor(dependencies, command, options);
-      await checkUpdates(context, [command], options);
-      const result = await proposeCommand(shards, command, options);
-      if (result.kind !== 'link') return failChange(dependencies, command.code, result, options);
+      await requireKnownCode(dependencies, command.code, left());
+      await requireLevelFor(dependencies, command, left());
+      await checkUpdates(context, [command], left());
+      const result = await proposeCommand(shards, command, left());
+      if (result.kind !== 'link') return failChange(dependencies, command.code, result, left());
       return withWarnings(policy, result.link);
     },
     delete: async (code, options) => {
+      const left = timeLeft(context.clock, options);
       const command = deleteCommand(dependencies, code, options);
-      await requireKnownCode(dependencies, command.code, options);
-      await requireLevelFor(dependencies, command, options);
-      await checkDeletion(context, command, options);
-      const result = await proposeCommand(shards, command, options);
-      return result.kind === 'deleted' ? result.revision : failChange(dependencies, command.code, result, options);
+      await requireKnownCode(dependencies, command.code, left());
+      await requireLevelFor(dependencies, command, left());
+      await checkDeletion(context, command, left());
+      const result = await proposeCommand(shards, command, left());
+      return result.kind === 'deleted' ? result.revision : failChange(dependencies, command.code, result, left());
     },
     list: (query, options) => listAcrossShards(dependencies, query, options),
     history: async (code, options) => linkHistory(dependencies, knownCode(code), options),
@@ -165,6 +168,7 @@ export async function getLink(
 ): Promise<Link> {
   const { shards } = dependencies;
   const { ifCreator } = options;
+  const left = timeLeft(dependencies.clock, options);
   const map = currentMap(shards);
   const [result] = await shards.read(shardOfCode(map, code), [{ type: 'link', code }], options);
   if (result?.kind === 'link' && (ifCreator === undefined || ifCreator === result.link.creatorId)) return result.link;
@@ -172,7 +176,7 @@ export async function getLink(
   if (ifCreator !== undefined) {
     // Only the history records the creator of a removed link. `linkHistory` throws notFound for other creators.
     if (levelOf(map) < recordLevel) throw notFound();
-    await linkHistory(dependencies, code, options);
+    await linkHistory(dependencies, code, left());
   }
   throw gone(result.reason);
 }

@@ -108,7 +108,7 @@ async function createAll(
 ): Promise<void> {
   const checked = checkRequests(context, requests, settle);
   const hasNewFields = checked.some(({ link }) => (link.attributes ?? codeRequirement(link)) !== undefined);
-  const supported = hasNewFields ? await keepSupported(context, checked, left(), settle) : checked;
+  const supported = hasNewFields ? await keepSupported(context, checked, left, settle) : checked;
   const errors = await creationErrors(context, supported, left());
   for (const [i, error] of errors.entries())
     if (error !== undefined) settle(defined(supported[i], 'request').index, { ok: false, error });
@@ -166,7 +166,7 @@ function checkRequests(context: CreateContext, requests: IndexedRequests, settle
 async function keepSupported(
   context: CreateContext,
   requests: readonly CheckedRequest[],
-  options: CallOptions,
+  left: () => CallOptions,
   settle: Settle,
 ): Promise<CheckedRequest[]> {
   const rejected = new Set<CheckedRequest>();
@@ -174,8 +174,8 @@ async function keepSupported(
   for (const sameNeeds of Map.groupBy(requests, needsOf).values()) {
     const { link } = defined(sameNeeds[0], 'request');
     try {
-      await requireLevelFor(context, link, options);
-      await requireNewCode(context, link, options);
+      await requireLevelFor(context, link, left());
+      await requireNewCode(context, link, left());
     } catch (error) {
       for (const request of sameNeeds) {
         rejected.add(request);

@@ -124,9 +124,10 @@ export async function checkTransaction(
     .slice(created === undefined ? 0 : commands.indexOf(created))
     .filter((command) => command.type === 'updateLink');
   if (created === undefined) {
+    const left = timeLeft(context.clock, options);
     const deletion = commands.find((command) => command.type === 'deleteLink');
     if (deletion !== undefined) await checkDeletion(context, deletion, options);
-    return checkUpdates(context, updates, options);
+    return checkUpdates(context, updates, left());
   }
   const attributes = updates.reduce((all, update) => ({ ...all, ...update.attributes }), created.attributes ?? {});
   const link = { ...created, attributes: attributesOf(attributes) };
@@ -238,6 +239,7 @@ async function checkChange(context: CreateContext, change: Change, options: Call
   const { owns } = writer;
   if (owns !== undefined && acceptsRemainder(after) && !acceptsRemainder(before.link))
     checkTemplateCode(context, code, domain, after);
+  const left = timeLeft(context.clock, options);
   const nowMs = context.clock.nowMs();
   if (owns !== undefined && before.link.disabled && after.disabled && expiresSooner(before.link, after, nowMs))
     await checkClaim(context, { code, owns, by: 'removal' }, options);
@@ -247,7 +249,7 @@ async function checkChange(context: CreateContext, change: Change, options: Call
   if (rejection !== undefined) throw rejection;
   if (endsRemoval && !writer.isExempt) checkPlacement(currentMap(context.shards), { code, domain, creatorId });
   if (owns !== undefined && (endsRemoval || isEnabled))
-    await checkClaim(context, { code, owns, by: 'revival' }, options);
+    await checkClaim(context, { code, owns, by: 'revival' }, left());
 }
 
 async function checkClaim(context: CreateContext, claim: Claim, options: CallOptions): Promise<void> {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
+import { newChangeService } from '../changes/changes.ts';
 import { rangePage } from '../kv/kv-range.ts';
 import { listAcrossShards } from '../links/link-pages.ts';
+import { newLinksService } from '../links/links.ts';
 import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 
@@ -41,4 +43,45 @@ it("when a page of links needs several rounds of reads, the rounds share the req
     read(...call).then(() => [{ kind: 'links', links: [], nextRevision: shards.calls.length }]);
   await listAcrossShards(dependencies, { creatorId: 'me', limit: 10, cursor: undefined }, options);
   expect(timeouts().slice(0, 9)).toEqual([1000, 1000, 1000, 100, 100, 100, 1, 1, 1]);
+});
+
+const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
+const enable = { disabled: false };
+const asBob = { ...options, ifCreator: 'bob', actor: { name: 'bob', writeOwner: 'bob' } };
+
+/** Creates a link of `ann` on shards where reads and writes take 300 ms. */
+async function slowLink(code: string) {
+  const { shards, dependencies, timeouts } = slowShards();
+  const links = newLinksService(dependencies, policy);
+  await links.create({ code, url: 'https://example.com/', creatorId: 'ann' }, options);
+  const write = shards.write.bind(shards);
+  shards.write = async (...call) => write(...call).finally(() => (shards.nowMs += 300));
+  shards.calls.length = 0;
+  return { shards, links, changes: newChangeService(dependencies, policy), timeouts };
+}
+
+it("when a link is enabled, the check and the write share the request's timeout", async () => {
+  const { links, timeouts } = await slowLink('sale');
+  await links.update('sale', enable, options);
+  expect(timeouts()).toEqual([1000, 700]);
+});
+
+it("when a transaction enables a link, the check and the write share the request's timeout", async () => {
+  const { changes, timeouts } = await slowLink('sale');
+  await changes.change([{ type: 'updateLink', code: 'sale', changes: enable }], options);
+  expect(timeouts()).toEqual([1000, 700]);
+});
+
+it("when a deletion is rejected, the write and the lookup of the reason share the request's timeout", async () => {
+  const { links, timeouts } = await slowLink('sale');
+  await expect(links.delete('sale', asBob)).rejects.toThrow('another owner');
+  expect(timeouts()).toEqual([1000, 700]);
+});
+
+it("when an owner reads a deleted link, both reads share the request's timeout", async () => {
+  const { shards, links, timeouts } = await slowLink('sale');
+  await links.delete('sale', options);
+  shards.calls.length = 0;
+  await expect(links.get('sale', { ...options, ifCreator: 'ann' })).rejects.toMatchObject({ kind: 'gone' });
+  expect(timeouts()).toEqual([1000, 700]);
 });
