@@ -13,6 +13,7 @@ import type { RecordStore } from '../records/records.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { RecordCache } from './record-cache.ts';
 import { hashOf, idRangeOf, newChildId, newId, newToken } from './secrets.ts';
 
@@ -228,13 +229,14 @@ export class ApiKeys {
     { timeoutMs, actor }: WriteOptions,
     change: (key: ApiKey | undefined) => ApiKey,
   ): Promise<ApiKey> {
+    const left = timeLeft(this.#dependencies.clock, { timeoutMs });
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
-      const record = await this.#store.get(id, { timeoutMs, consistency: 'linearizable' });
+      const record = await this.#store.get(id, { ...left(), consistency: 'linearizable' });
       const value = change(record?.value);
       const expiresAtMs = value.revokedAtMs === undefined ? undefined : value.revokedAtMs + revokedRetentionMs;
       try {
         const ifRevision = record?.revision ?? 0;
-        const revision = await this.#store.put(id, value, { timeoutMs, actor, ifRevision, expiresAtMs });
+        const revision = await this.#store.put(id, value, { ...left(), actor, ifRevision, expiresAtMs });
         this.#cache.set(id, { id, value, revision, expiresAtMs });
         return value;
       } catch (error) {

@@ -10,6 +10,7 @@ import { newRecordStore } from '../records/records.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { RecordCache } from './record-cache.ts';
 import { isInGroup } from './user-policy.ts';
 
@@ -71,13 +72,14 @@ export class Teams {
     for (const member of given.members) checkMember(member);
     const value = { name, groups: [...new Set(given.groups)], members: [...new Set(given.members)] };
     await this.#requireLevel(timeoutMs);
+    const left = timeLeft(this.#dependencies.clock, { timeoutMs });
     const teams = await this.list({ timeoutMs, consistency: 'linearizable' });
     if (!teams.some((team) => team.name === name)) {
       if (teams.length >= maxTeams)
         throw new ServiceError('preconditionFailed', `a cluster can have at most ${maxTeams} teams`);
       await checkNew();
     }
-    const revision = await this.#store.put(name, value, { timeoutMs, actor, ifRevision });
+    const revision = await this.#store.put(name, value, { ...left(), actor, ifRevision });
     this.#cache.set(name, { id: name, value, revision, expiresAtMs: undefined });
     return { ...value, revision };
   }

@@ -15,6 +15,7 @@ import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { Deactivations } from './deactivations.ts';
 import { RecordCache } from './record-cache.ts';
 import { externalIdOf, keysValidUntilMs, roleOf } from './user-policy.ts';
@@ -162,13 +163,14 @@ export class Users {
     change: (user?: StoredUser) => StoredUser,
   ): Promise<User> {
     await requireLevel(this.#dependencies, { level: userLevel, feature: 'users' }, { timeoutMs });
+    const left = timeLeft(this.#dependencies.clock, { timeoutMs });
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
-      const record = await this.#store.get(id, { timeoutMs, consistency: 'linearizable' });
+      const record = await this.#store.get(id, { ...left(), consistency: 'linearizable' });
       const value = change(record?.value);
-      const user = { ...value, isDeactivated: await this.isDeactivated(value, { timeoutMs }) };
+      const user = { ...value, isDeactivated: await this.isDeactivated(value, left()) };
       if (value === record?.value) return user;
       try {
-        const revision = await this.#store.put(id, value, { timeoutMs, actor, ifRevision: record?.revision ?? 0 });
+        const revision = await this.#store.put(id, value, { ...left(), actor, ifRevision: record?.revision ?? 0 });
         this.#cache.set(id, { id, value: user, revision, expiresAtMs: undefined });
         this.#recordChange(record && { ...record.value, isDeactivated: user.isDeactivated }, user, actor);
         return user;

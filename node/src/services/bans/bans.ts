@@ -65,9 +65,10 @@ export function newBanService(context: CreateContext): BanService {
     add: async (ban, options) => set(checkBan(ban), true, options),
     remove: async (given, options) => {
       const ban = checkBan(given);
+      const left = timeLeft(context.clock, options);
       if (!(await list(options)).some(({ kind, value }) => kind === ban.kind && value === ban.value))
         throw new ServiceError('notFound', `the ${ban.kind} ${ban.value} is not banned`);
-      await set(ban, false, options);
+      await set(ban, false, left());
     },
     blockMatching: async (scan, options) => blockMatching(context, scan, options),
   };

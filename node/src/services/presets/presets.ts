@@ -10,6 +10,7 @@ import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import type { QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
 
 type UtmValues = Readonly<Partial<Record<'source' | 'medium' | 'campaign' | 'term' | 'content', string | undefined>>>;
 type UtmPreset = UtmValues & { readonly name: string };
@@ -77,10 +78,11 @@ export class Presets {
   ): Promise<StoredPreset> {
     await this.#requireLevel(timeoutMs);
     const id = idOf(team, preset.name);
+    const left = timeLeft(this.#dependencies.clock, { timeoutMs });
     const records = await this.#recordsOf(team, { timeoutMs, consistency: 'linearizable' });
     if (records.length >= maxPresets && !records.some((record) => record.id === id))
       throw new ServiceError('preconditionFailed', `there can be at most ${maxPresets} presets; delete one first`);
-    return { ...preset, team, revision: await this.#presets.put(id, preset, { timeoutMs, actor, ifRevision }) };
+    return { ...preset, team, revision: await this.#presets.put(id, preset, { ...left(), actor, ifRevision }) };
   }
 
   async delete(team: string | undefined, name: string, { timeoutMs, actor }: WriteOptions): Promise<void> {
@@ -94,8 +96,9 @@ export class Presets {
     selected: string | undefined,
     options: QueryOptions,
   ): Promise<{ readonly design?: QrDesign; readonly team?: string | undefined }> {
+    const left = timeLeft(this.#dependencies.clock, options);
     for (const team of visibleTo(selected)) {
-      const record = await this.#designs.get(idOf(team), options);
+      const record = await this.#designs.get(idOf(team), left());
       if (record !== undefined) return { design: record.value, team };
     }
     return {};

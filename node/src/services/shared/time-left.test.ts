@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
+import { Teams } from '../access/teams.ts';
 import { newChangeService } from '../changes/changes.ts';
 import { rangePage } from '../kv/kv-range.ts';
 import { listAcrossShards } from '../links/link-pages.ts';
 import { newLinksService } from '../links/links.ts';
+import { Presets } from '../presets/presets.ts';
 import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
+import { WebhookRecords } from '../webhooks/webhook-records.ts';
+import type { ServiceDependencies } from './dependencies.ts';
 
 const options = { timeoutMs: 1000, consistency: 'linearizable' } as const;
 
@@ -84,4 +88,17 @@ it("when an owner reads a deleted link, both reads share the request's timeout",
   shards.calls.length = 0;
   await expect(links.get('sale', { ...options, ifCreator: 'ann' })).rejects.toMatchObject({ kind: 'gone' });
   expect(timeouts()).toEqual([1000, 700]);
+});
+
+const team = { name: 'ops', groups: [], members: [] };
+
+it.each<[string, (dependencies: ServiceDependencies) => Promise<unknown>]>([
+  ['a team', async (dependencies) => new Teams(dependencies).put(team, { ...options, checkNew: async () => {} })],
+  ['a preset', async (dependencies) => new Presets(dependencies).put(undefined, { name: 'mail' }, options)],
+  ['a webhook', async (dependencies) => new WebhookRecords(dependencies).modify(options, () => [])],
+])("when %s is stored, the read and the write share the request's timeout", async (_name, store) => {
+  const { dependencies, timeouts } = slowShards();
+  await store(dependencies);
+  expect(timeouts().at(-1)).toBe(1000 - 300 * (timeouts().length - 1));
+  expect(timeouts().length).toBeGreaterThan(1);
 });

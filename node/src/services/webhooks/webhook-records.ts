@@ -13,6 +13,7 @@ import { newRecordStore } from '../records/records.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
+import { timeLeft } from '../shared/time-left.ts';
 
 /** The result of one request to a receiver. */
 export interface Attempt {
@@ -113,11 +114,12 @@ export class WebhookRecords {
     { timeoutMs, actor }: WriteOptions,
     change: (webhooks: readonly Webhook[]) => readonly Webhook[],
   ): Promise<readonly Webhook[]> {
+    const left = timeLeft(this.#dependencies.clock, { timeoutMs });
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
-      const record = await this.#settings.get(settingsId, { timeoutMs, consistency: 'linearizable' });
+      const record = await this.#settings.get(settingsId, { ...left(), consistency: 'linearizable' });
       const webhooks = change(record?.value ?? []);
       try {
-        await this.#settings.put(settingsId, webhooks, { timeoutMs, actor, ifRevision: record?.revision ?? 0 });
+        await this.#settings.put(settingsId, webhooks, { ...left(), actor, ifRevision: record?.revision ?? 0 });
         return webhooks;
       } catch (error) {
         if (!(error instanceof ServiceError) || error.kind !== 'preconditionFailed') throw error;

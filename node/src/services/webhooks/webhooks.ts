@@ -13,6 +13,7 @@ import { checkUrl } from '../links/allowed-urls.ts';
 import type { MutationOptions, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { requireLevel } from '../shared/require-level.ts';
+import { timeLeft } from '../shared/time-left.ts';
 import { attemptTimeoutMs, readBacklog, secretOf, sendMessage } from './webhook-messages.ts';
 import type { WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess, overlapOf } from './webhook-records.ts';
@@ -64,7 +65,8 @@ export class Webhooks {
   }
 
   async create(request: NewWebhook, options: MutationOptions): Promise<WebhookStatus & { readonly secret: string }> {
-    const { timeoutMs, actor, idempotencyKey } = options;
+    const { actor, idempotencyKey } = options;
+    const left = timeLeft(this.#tools.clock, options);
     const createdBy = actor?.name ?? '';
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy);
     const created: Webhook = {
@@ -83,8 +85,8 @@ export class Webhooks {
       throw new ServiceError('preconditionFailed', 'webhooks require events; set events.keepDays on all nodes');
     // Reject a create early, so that it leaves no progress record behind.
     withWebhook(await this.#records.list(options), created);
-    await this.#startProgress(created.id, { timeoutMs, actor });
-    const webhook = find(await this.#modify(options, (webhooks) => withWebhook(webhooks, created)), created.id);
+    await this.#startProgress(created.id, { timeoutMs: left().timeoutMs, actor });
+    const webhook = find(await this.#modify(left(), (webhooks) => withWebhook(webhooks, created)), created.id);
     return { ...(await this.#status(webhook, options)), secret: secretOf(webhook) };
   }
 
@@ -143,11 +145,12 @@ export class Webhooks {
   /** A successful test also ends the backoff, because the receiver evidently works again. */
   async test(id: string, options: WriteOptions): Promise<Attempt> {
     const tools = this.#tools;
+    const left = timeLeft(tools.clock, options);
     const webhook = find(await this.#records.list(options), id);
     const message = { id: newId(tools), type: 'webhook.test', timeMs: tools.clock.nowMs(), data: { webhookId: id } };
-    const timeoutMs = Math.min(attemptTimeoutMs, Math.floor(options.timeoutMs * testTimeShare));
+    const timeoutMs = Math.min(attemptTimeoutMs, Math.floor(left().timeoutMs * testTimeShare));
     const { attempt: lastTest } = await sendMessage(tools, webhook, message, timeoutMs);
-    await this.#replace(id, options, (old) => ({
+    await this.#replace(id, left(), (old) => ({
       ...old,
       lastTest,
       version: old.version + (isSuccess(lastTest) ? 1 : 0),
@@ -160,9 +163,10 @@ export class Webhooks {
   }
 
   async #startProgress(id: string, options: WriteOptions): Promise<void> {
+    const left = timeLeft(this.#tools.clock, options);
     const cursor = await this.#tools.events.latestCursor(options);
     try {
-      await this.#records.progress.put(id, { cursor, delivered: [] }, { ...options, ifRevision: 0 });
+      await this.#records.progress.put(id, { cursor, delivered: [] }, { ...left(), ifRevision: 0 });
     } catch (error) {
       // A retried create keeps the position of its first attempt.
       if (!(error instanceof ServiceError) || error.kind !== 'preconditionFailed') throw error;
