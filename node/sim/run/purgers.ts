@@ -19,8 +19,8 @@ export interface PurgersOptions {
 }
 
 const second = 1_000_000;
-/** Several times the erasure settings of `chunkProfileOf`, because merges can be slow. */
-const erasureUs = 300 * second;
+/** Far above the erasure settings of `chunkProfileOf`: at its lowest transfer rate, one merge can take 150 seconds. */
+const erasureUs = 900 * second;
 
 /**
  * Creates links, changes them, and purges them seconds later. Many are in chunks by then, and a split may be dividing
