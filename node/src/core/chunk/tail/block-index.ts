@@ -201,22 +201,22 @@ function decodeBlockIndex(bytes: Uint8Array): BlockIndexData {
 /** Fills the columns, and returns the separators. */
 function readBlocks(reader: ByteReader, columns: BlockColumns): Uint8Array {
   const separators = new ByteWriter();
-  let previous: Uint8Array = new Uint8Array(0);
+  // An array for each separator would take most of the time that a chunk's first lookup waits.
+  const separator = new Uint8Array(chunkLimits.keyMaxBytes);
+  let length = 0;
   for (let block = 0; block < columns.crcs.length; block++) {
     const shared = reader.varint();
     const rest = reader.bytes();
-    if (shared > previous.length || shared + rest.length > chunkLimits.keyMaxBytes)
+    if (shared > length || shared + rest.length > chunkLimits.keyMaxBytes)
       throw new DecodeError(`invalid separator for block ${block}`);
-    const separator = new Uint8Array(shared + rest.length);
-    separator.set(previous.subarray(0, shared));
-    separator.set(rest, shared);
-    if (block > 0 && compareBytes(previous, separator) >= 0)
+    if (block > 0 && compareBytes(separator.subarray(shared, length), rest) >= 0)
       throw new DecodeError(`the separator of block ${block} is out of order`);
-    separators.raw(separator);
+    separator.set(rest, shared);
+    length = shared + rest.length;
+    separators.raw(separator.subarray(0, length));
     if (separators.length > chunkLimits.separatorsMaxBytes) throw new DecodeError('the separators are too long');
     columns.starts[block + 1] = separators.length;
     readEntry(reader, columns, block);
-    previous = separator;
   }
   return separators.finishOwned();
 }
