@@ -18,7 +18,7 @@ export async function findExpiredEvents(context: ChunkContext, chunks: readonly 
   for (const chunk of chunks) {
     const { firstKey, lastKey, name } = chunk.object;
     if (compareBytes(lastKey, index.gte) < 0 || compareBytes(firstKey, index.lt) >= 0) continue;
-    for await (const rows of rowsOfChunk(context, chunk, index)) {
+    for await (const rows of rowsOfChunk(context, chunk, [index])) {
       const oldest = rows.map(({ value }) => decodeRecordRow(value)).find((record) => record !== undefined);
       if (oldest === undefined) continue;
       if (unexpired(oldest, context.clock.nowMs()) === undefined) found.push(name);

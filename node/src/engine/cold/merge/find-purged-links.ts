@@ -27,27 +27,26 @@ export async function findPurgedLinks(
   const found = new Set<string>();
   const runs = runsOf(chunks);
   for (const [i, run] of runs.slice(0, -1).entries()) {
-    for await (const key of purgedKeys(context, run)) {
+    for await (const keys of purgedKeys(context, run)) {
       if (!isWanted()) return found;
-      for (const older of runs.slice(i + 1)) {
-        const chunk = candidateOf(older, key);
-        if (chunk !== undefined && !found.has(chunk.object.name) && (await hasRow(context, chunk, key)))
-          found.add(chunk.object.name);
-      }
+      for (const older of runs.slice(i + 1))
+        for (const [chunk, ofChunk] of Map.groupBy(keys, (key) => candidateOf(older, key)))
+          if (chunk !== undefined && !found.has(chunk.object.name) && (await hasAnyRow(context, chunk, ofChunk)))
+            found.add(chunk.object.name);
       await context.yieldThread();
     }
   }
   return found;
 }
 
-/** Yields the link row's key for each purge marker in a run. */
-async function* purgedKeys(context: ChunkContext, run: ChunkRun): AsyncGenerator<Uint8Array> {
+/** Yields the link row's key for each purge marker in a run, one block at a time. */
+async function* purgedKeys(context: ChunkContext, run: ChunkRun): AsyncGenerator<readonly Uint8Array[]> {
   for await (const rows of rowsOfRun(context, run, [marks]))
-    for (const { key } of rows) yield concatBytes(Uint8Array.of(namespaces.link), key.subarray(marks.gte.length));
+    yield rows.map(({ key }) => concatBytes(Uint8Array.of(namespaces.link), key.subarray(marks.gte.length)));
 }
 
-async function hasRow(context: ChunkContext, chunk: ChunkRecord, key: Uint8Array): Promise<boolean> {
-  for await (const rows of rowsOfChunk(context, chunk, { gte: key, lt: keyAfter(key) }))
-    if (rows.length > 0) return true;
+async function hasAnyRow(context: ChunkContext, chunk: ChunkRecord, keys: readonly Uint8Array[]): Promise<boolean> {
+  const ranges = keys.map((key) => ({ gte: key, lt: keyAfter(key) }));
+  for await (const rows of rowsOfChunk(context, chunk, ranges)) if (rows.length > 0) return true;
   return false;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { compareBytes, concatBytes, copyBytes, emptyBytes, keyAfter, toHex } from '@shortlink/common/bytes.ts';
+import { concatBytes, copyBytes, emptyBytes, keyAfter, toHex } from '@shortlink/common/bytes.ts';
 import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
@@ -15,7 +15,7 @@ import type { ChunkRecord, DroppedRows, MergeRecord } from '../../../core/lifecy
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { headKeyOf, parseStreamKey } from '../../../core/statemachine/rows/stream-keys.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { rowsOfRun } from './rows-of-chunk.ts';
+import { rangesFrom, rowsOfRun } from './rows-of-chunk.ts';
 
 /** The merge has ended or was reassigned to another node, so this node's work on it is obsolete. */
 export class MergeStoppedError extends Error {
@@ -103,10 +103,7 @@ export class MergedRows {
       for await (const heads of this.#merge([{ gte, lt: keyAfter(gte) }], newest))
         for (const head of heads) retention.remainderOf(head);
     }
-    const ranges = rangesOfTarget(target)
-      .map(({ gte, lt }) => ({ gte: compareBytes(start, gte) > 0 ? start : gte, lt }))
-      .filter(({ gte, lt }) => compareBytes(gte, lt) < 0);
-    yield* this.#merge(ranges, {
+    yield* this.#merge(rangesFrom(start, rangesOfTarget(target)), {
       ...options,
       retention: {
         remainderOf(row) {

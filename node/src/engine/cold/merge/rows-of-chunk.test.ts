@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { keyAfter } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
+import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { exampleChunk, exampleRows } from '../../../core/chunk/testing/example.ts';
@@ -19,7 +21,7 @@ const badTail = damagedAt(bytes.length - 1);
  * Reads the chunk on one of its two holders. Returns the number of corruption reports, together with either the rows or
  * the error.
  */
-async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Uint8Array }) {
+async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Uint8Array }, ranges?: ChunkRange[]) {
   const chunks = await ChunkCluster.start({ nodes: 2 });
   const [reader, holder] = [defined(chunks.nodes[0], 'reader'), defined(chunks.nodes[1], 'holder')];
   if (sources.own) reader.files.files.set('one', sources.own);
@@ -29,7 +31,7 @@ async function read(sources: { own?: Uint8Array; other?: Uint8Array; stored?: Ui
   let outcome: ChunkRow[] | Error | undefined;
   const all = async (): Promise<ChunkRow[]> => {
     const rows: ChunkRow[] = [];
-    for await (const some of rowsOfChunk(reader.context, held)) rows.push(...some);
+    for await (const some of rowsOfChunk(reader.context, held, ranges)) rows.push(...some);
     return rows;
   };
   all().then(
@@ -47,6 +49,12 @@ it.each([
   ['two copies that are damaged in different blocks', { own: badLastBlock, other: badFirstBlock }],
 ])('if a copy is corrupt, each row is still read exactly once from %s', async (_, sources) => {
   expect(await read(sources)).toEqual({ outcome: exampleRows, reports: 1 });
+});
+
+it('resumes with the remaining ranges if a copy is corrupt', async () => {
+  const wanted = exampleRows.toSpliced(1, 1);
+  const ranges = wanted.map(({ key }) => ({ gte: key, lt: keyAfter(key) }));
+  expect(await read({ own: badLastBlock, other: badFirstBlock }, ranges)).toEqual({ outcome: wanted, reports: 1 });
 });
 
 it('fails when a block is corrupt in every source', async () => {

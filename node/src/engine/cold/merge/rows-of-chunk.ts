@@ -15,14 +15,15 @@ import { objectSource } from '../object-store/object-source.ts';
 import { pacedSource } from '../object-store/paced-source.ts';
 
 /**
- * Yields a chunk's rows in order, subject to the rate limit. It tries the nearest copy, then each holder's copy, then
- * the object store. If a source is damaged, the next one resumes after the last row returned.
+ * Yields a chunk's rows in these ascending ranges, subject to the rate limit. It tries the nearest copy, then each
+ * holder's copy, then the object store. If a source is damaged, the next one resumes after the last row returned. Each
+ * call loads the chunk's filter and index, which can take many megabytes.
  * @throws ChunkCorruptError or ObjectMissingError if every source fails, or ObjectStoreError.
  */
 export async function* rowsOfChunk(
   context: ChunkContext,
   chunk: HeldObject,
-  range: ChunkRange = { gte: emptyBytes },
+  ranges: readonly ChunkRange[] = [{ gte: emptyBytes }],
 ): SortedRows {
   const { object, holders } = chunk;
   let lastKey: Uint8Array | undefined;
@@ -30,11 +31,12 @@ export async function* rowsOfChunk(
     const { codec } = context;
     const source = pacedSource(context, plain);
     const tail = await openTail(source, { codec, chunkBytes: object.sizeBytes, tailBytes: object.tailBytes });
-    const gte = lastKey === undefined ? range.gte : keyAfter(lastKey);
-    for await (const rows of new ChunkReader({ tail, source, codec }).rows({ ...range, gte })) {
-      lastKey = rows.at(-1)?.key ?? lastKey;
-      yield rows;
-    }
+    const reader = new ChunkReader({ tail, source, codec });
+    for (const range of lastKey === undefined ? ranges : rangesFrom(keyAfter(lastKey), ranges))
+      for await (const rows of reader.rows(range)) {
+        lastKey = rows.at(-1)?.key ?? lastKey;
+        yield rows;
+      }
   }
   const copies = [nearestSource(context, chunk), ...holders.map((node) => copySource(context, object, node))];
   for (const copy of copies) {
@@ -57,10 +59,16 @@ export async function* rowsOfRun(
   { chunks }: ChunkRun,
   ranges: readonly ChunkRange[],
 ): SortedRows {
-  for (const range of ranges)
-    for (const chunk of chunks) {
-      const { firstKey, lastKey } = chunk.object;
-      if (compareBytes(lastKey, range.gte) >= 0 && (range.lt === undefined || compareBytes(firstKey, range.lt) < 0))
-        yield* rowsOfChunk(context, chunk, range);
-    }
+  for (const chunk of chunks) {
+    const { firstKey, lastKey } = chunk.object;
+    const overlapping = rangesFrom(firstKey, ranges).filter(({ gte }) => compareBytes(gte, lastKey) <= 0);
+    if (overlapping.length > 0) yield* rowsOfChunk(context, chunk, overlapping);
+  }
+}
+
+/** Removes the keys below `start` from the ranges. */
+export function rangesFrom(start: Uint8Array, ranges: readonly ChunkRange[]): ChunkRange[] {
+  return ranges
+    .map((range) => (compareBytes(start, range.gte) > 0 ? { ...range, gte: start } : range))
+    .filter(({ gte, lt }) => lt === undefined || compareBytes(gte, lt) < 0);
 }
