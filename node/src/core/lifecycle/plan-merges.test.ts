@@ -125,6 +125,13 @@ describe('a merge', () => {
     expect(plan({ merge: merged, self: 'n1', ...alone })).toEqual(verify);
   });
 
+  it('gets no second verifier while the first may still be reading its many rows', () => {
+    const large = [{ object: testObject('o', { rows: 136_000_000 }), holders: ['n1', 'n3'] }];
+    const merge = { ...merged, result: merged.result && { ...merged.result, outputs: large } };
+    expect(plan({ merge, self: 'n2', nowMs: 60 * 60_000 })).toBeUndefined();
+    expect(plan({ merge, self: 'n2', ...later })).toMatchObject({ kind: 'verify' });
+  });
+
   it('is not abandoned while it runs in another region', () => {
     const merge = { ...merged, node: 'us0', result: undefined };
     expect(plan({ merge })).toEqual(abandon);

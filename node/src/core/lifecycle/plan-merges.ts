@@ -67,6 +67,8 @@ export type MergeWork =
 /** If a verifier has not finished within this time, the next node in `verifiers` starts verifying. */
 const verifyTimeoutMs = 5 * 60_000;
 const sliceVerifyTimeoutMs = 60_000;
+/** Extends the timeout of a large merge. It allows for the pauses of a verifier on a busy node. */
+const verifyMsPerRow = 0.05;
 /** The leader abandons a merge after this time, even if the merging node is still a member. */
 const mergeTimeoutMs = 12 * 60 * 60_000;
 /**
@@ -81,8 +83,9 @@ export function planMerges(input: MergeInput): MergeWork | undefined {
   if (merge === undefined) return isLeader ? planBegin(input) : undefined;
   if (isLeader && isStuck(merge, input))
     return { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } };
-  if (merge.result !== undefined) return planVerification(merge, merge.result, input, verifyTimeoutMs);
-  return merge.node === self ? { kind: 'merge', record: merge } : undefined;
+  if (merge.result === undefined) return merge.node === self ? { kind: 'merge', record: merge } : undefined;
+  const rows = merge.result.outputs.reduce((sum, { object }) => sum + object.rows, merge.result.dropped.rows);
+  return planVerification(merge, merge.result, input, Math.max(verifyTimeoutMs, rows * verifyMsPerRow));
 }
 
 /**
