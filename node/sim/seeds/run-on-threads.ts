@@ -21,11 +21,10 @@ const resourceLimits = { maxYoungGenerationSizeMb: 96 };
 /** Runs consecutive seeds on several threads until the time limit. */
 export async function runOnThreads(pool: WorkerPool, onResult: (result: PostedResult) => void): Promise<void> {
   const untilMs = performance.now() + pool.minutes * 60_000;
-  const { seconds, isProduction } = pool.settings;
+  const { settings: workerData } = pool;
   let seed = pool.firstSeed;
   const next = (): number | undefined => (performance.now() < untilMs ? seed++ : undefined);
   const work = async (): Promise<void> => {
-    const workerData: SeedSettings = { seconds, isProduction };
     const thread = new Worker(new URL('seed-worker.ts', import.meta.url), { workerData, resourceLimits });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     thread.on('error', reject);
