@@ -53,7 +53,9 @@ export async function findAll(filter: ExportFilter): Promise<readonly Api.FoundL
   do {
     const page = await findLinks({ ...filter, limit: pageMax, cursor });
     if (!page.complete)
-      throw new Error('the search index is incomplete, so not all matches are known; try again later');
+      throw new Error(
+        'the search index is incomplete, so not all matches are known; try again later, or ask an administrator to check search.maxLinks',
+      );
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${totalMax.toLocaleString('en')} links match; narrow the filter`);
     cursor = page.nextCursor;

@@ -135,7 +135,10 @@ export async function exportMatches(
   const read = async (limit: number): Promise<ExportPage> => {
     const { links, nextCursor, complete } = await search.links({ ...query, limit }, { ...left(), ifCreator });
     if (!complete)
-      throw new ServiceError('unavailable', 'the search index is incomplete; try again, or export without a filter');
+      throw new ServiceError(
+        'unavailable',
+        'the search index is incomplete; try again later, raise search.maxLinks if there are more links, or export without a filter',
+      );
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };
   };
