@@ -112,6 +112,14 @@ async function mergeAll(cluster: ReshardingCluster, shard: ShardId): Promise<voi
 }
 
 describe('a split that divides chunks', () => {
+  it('verifies slices on a node that writes none', async () => {
+    const cluster = await startWithColdKeys({ nodes: 3 });
+    await beginAndPause(cluster);
+    await resume(cluster);
+    const writers = cluster.chunks.nodes.filter(({ events }) => events.includes('merged'));
+    expect(writers.map(({ events }) => events.includes('mergeVerified'))).toEqual([false, false]);
+  });
+
   it('copies only hot rows through the logs, even if the source retires generations meanwhile', async () => {
     const cluster = await startWithColdKeys({ nodes: 3 });
     const inherited = watchInherited(cluster);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ShardId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { acceptsData, isBeingDivided } from '../../../core/cluster/cluster-map.ts';
 import { isRemote } from '../../../core/cluster/regions.ts';
 import type { MergePolicy } from '../../../core/lifecycle/choose-merge.ts';
@@ -52,6 +52,8 @@ export class MergeDriver {
    * this process first saw that step, on the monotonic clock.
    */
   readonly #steps = new Map<ShardId, { readonly id: number; readonly hasResult: boolean; readonly sinceMs: number }>();
+  /** The node that writes each target's slices, which the shard does not record between two slices. */
+  readonly #sliceWriters = new Map<ShardId, NodeId>();
   #stopped = false;
 
   constructor(
@@ -84,10 +86,17 @@ export class MergeDriver {
 
   /** Like `round`, for the targets of a split. `shards` must include their source. */
   async divide(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
+    const targets = role.map.succession?.into.map(({ id }) => id) ?? [];
+    for (const { shard, records } of shards)
+      if (targets.includes(shard) && records.merge !== undefined) this.#sliceWriters.set(shard, records.merge.node);
+    const isWriter = (node: NodeId): boolean => targets.some((shard) => this.#sliceWriters.get(shard) === node);
     for (const watched of shards) {
       const sources = sliceSources(watched, { map: role.map, shards }, this.#settings.policy, this.#context.clock);
       if (sources === undefined || this.#isPaused(watched.shard)) continue;
-      const work = planSlice(this.#inputOf(watched, role), sources.inputs);
+      const input = this.#inputOf(watched, role);
+      // A node has one chunk thread, so verifying one target's slice there would delay the other target.
+      const verifiers = input.verifiers.toSorted((a, b) => Number(isWriter(a)) - Number(isWriter(b)));
+      const work = planSlice({ ...input, verifiers }, sources.inputs);
       if (work !== undefined) await this.#start(watched.shard, work, role, sources);
     }
   }
