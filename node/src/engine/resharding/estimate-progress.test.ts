@@ -10,15 +10,15 @@ const resharding = { id: 2, from: [1], into, isAutomatic: false, dividesChunks: 
 const pass = { firstGeneration: 1, lastGeneration: 1, sourceVersion: 1, headsAsOfMs: 0 };
 
 /** The source has 1,000 rows in 8,000 bytes of chunks, and 2,000 hot bytes. A minute has passed. */
-function progressAfter(takenRows: number, chunkRows: number, chunkBytes: number) {
+function progressAfter(takenRows: number, chunkRows: number, chunkBytes: number, unverifiedBytes = 0) {
   const division = { pass, place: undefined, sliceEnd: undefined, taken: { rows: takenRows / 2, checksum: '00' } };
   const target = { ...initialShardState(), fill: [], division };
   const { share, remainingMs } = estimateProgress({
     resharding,
     sources: [initialShardState()],
     targets: [target, target],
-    sourceSize: { hotRows: 10, hotBytes: 2000, chunkRows: 1000, chunkBytes: 8000 },
-    targetSize: { hotRows: 0, hotBytes: 0, chunkRows, chunkBytes },
+    sourceSize: { hotRows: 10, hotBytes: 2000, chunkRows: 1000, chunkBytes: 8000, unverifiedBytes: 0 },
+    targetSize: { hotRows: 0, hotBytes: 0, chunkRows, chunkBytes, unverifiedBytes },
     nowMs: 61_000,
   });
   return [share, remainingMs && Math.round(remainingMs / 1000)];
@@ -29,6 +29,10 @@ test('the progress of a division counts written bytes and dropped rows, and leav
   expect(progressAfter(200, 200, 2500)).toEqual([0.25, 180]);
   expect(progressAfter(500, 0, 0)).toEqual([0.4, 90]);
   expect(progressAfter(1000, 1000, 8000)).toEqual([0.8, 15]);
+});
+
+test('a slice counts as soon as it is written', () => {
+  expect(progressAfter(100, 100, 1250, 1250)).toEqual([0.25, 180]);
 });
 
 test('new chunks that are larger than the old ones do not complete the progress early', () => {

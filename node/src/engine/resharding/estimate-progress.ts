@@ -11,6 +11,8 @@ export interface TierSizes {
   /** Includes index rows, usually one per link. */
   readonly chunkRows: number;
   readonly chunkBytes: number;
+  /** The outputs of chunk merges that are still being verified. */
+  readonly unverifiedBytes: number;
 }
 
 export interface ProgressFacts {
@@ -67,7 +69,9 @@ function shareOfDivision(
   const isDivided = targets.some(({ fill }) => fill?.length !== 0);
   // The new chunks may be larger than the old ones, so each remaining row counts for at least half the average size.
   const mostBytes = (source.chunkBytes * (1 + Math.min(1, takenRows / Math.max(1, source.chunkRows)))) / 2;
-  const dividedBytes = isDivided ? source.chunkBytes : Math.min(mostBytes, target.chunkBytes + droppedBytes);
+  // Writing a slice is about half of its work. Counting it only after its verification would bias the estimate.
+  const writtenBytes = target.chunkBytes + target.unverifiedBytes;
+  const dividedBytes = isDivided ? source.chunkBytes : Math.min(mostBytes, writtenBytes + droppedBytes);
   const copiedBytes = (copiedRows * source.hotBytes) / Math.max(1, source.hotRows);
   return (dividedBytes + copiedBytes) / Math.max(1, source.chunkBytes + source.hotBytes);
 }

@@ -149,11 +149,13 @@ export class ReshardingRequests {
     const results = await Promise.all(shards.map(async (id) => calls.read(id, { type: 'lifecycle', knownVersion: 0 })));
     const generations = results.flatMap(({ view }) => view.generations);
     const chunks = results.flatMap(({ view }) => view.records?.chunks ?? []);
+    const outputs = results.flatMap(({ view }) => view.records?.merge?.result?.outputs ?? []);
     return {
       hotRows: sum(generations.map(({ rows }) => rows)),
       hotBytes: sum(generations.map(({ bytes }) => bytes)),
       chunkRows: sum(chunks.map(({ object }) => object.rows)),
       chunkBytes: bytesOf({ chunks }),
+      unverifiedBytes: sum(outputs.map(({ object }) => object.sizeBytes)),
     };
   }
 }
