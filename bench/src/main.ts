@@ -142,7 +142,7 @@ async function reportOf(workload: Reported, { flags }: Invocation, plan: BenchPl
     case 'click-cpu':
       return benchClickCpu();
     case 'click-storage':
-      return benchClickStorage();
+      return benchClickStorage(flags.links);
     case 'clicks':
       return benchClicks(sized, processes);
     case 'everyday':

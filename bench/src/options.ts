@@ -87,8 +87,8 @@ const flags = {
     kind: 'int',
     default: 1_000_000,
     min: 1000,
-    max: 100_000_000,
-    help: 'Total number of links (workloads: everyday, chunk, cold, clicks, size, search, import, split, event-reads).',
+    max: 100_000_000_000,
+    help: 'Total number of links (workloads: everyday, chunk, cold, clicks, click-storage, load, scale, size, search, import, split, event-reads).',
   },
   loaded: {
     kind: 'string',

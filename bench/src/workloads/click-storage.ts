@@ -3,7 +3,7 @@
 // in simulated time. Series are independent, so it replays a sample of the links in one partition and multiplies the
 // costs. Each link has the mean traffic of those that it stands for, which are adjacent in popularity. Flushes are as
 // much rarer as the sample is smaller than a partition, so that segments have their real size and number. The cluster's
-// own series, one in a million, is left out.
+// own series is left out.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { RocksKvEngine } from '../../../node/src/adapters/rocksdb/rocks-kv-engine.ts';
 import { zlibChunkCodec } from '../../../node/src/adapters/system/zlib-chunk-codec.ts';
 import { ChunkWriter } from '../../../node/src/core/chunk/chunk-writer.ts';
+import type { ChunkSummary } from '../../../node/src/core/chunk/chunk-writer.ts';
 import { describeStateRow } from '../../../node/src/core/chunk/rows/describe-state-row.ts';
 import { clickPartitions, partitionOf } from '../../../node/src/core/statemachine/rows/click-records.ts';
 import { namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
@@ -27,13 +28,14 @@ import { foldOptions, foldPartition } from '../../../node/src/services/clicks/fo
 import { StoredClicks } from '../../../node/src/services/series/stored-clicks.ts';
 import { linkSeries } from '../../../node/src/services/shared/link-series.ts';
 import { noMetrics } from '../../../node/src/telemetry/sink.ts';
+import { zipfRanks } from '../load/zipf.ts';
 import { renderTable } from '../report/text.ts';
 import { meteredShard, threadCpuMs } from '../shortlink/metered-shard.ts';
 import type { MeteredShard } from '../shortlink/metered-shard.ts';
+import { codeOf } from '../shortlink/numbered-links.ts';
 
 const redirectsPerSecond = 3508;
-const allLinks = 1_000_000;
-const linksPerOwner = 100;
+const allOwners = 10_000;
 const replicas = 3;
 const samplesPerPartition = 9;
 const linksPerSample = samplesPerPartition * clickPartitions;
@@ -49,20 +51,25 @@ const agents = [
 
 type Replay = ReturnType<typeof newReplay>;
 
-export async function benchClickStorage(): Promise<{ readonly text: string }> {
+export async function benchClickStorage(allLinks: number): Promise<{ readonly text: string }> {
   const path = mkdtempSync(join(tmpdir(), 'click-storage-'));
   const kv = await RocksKvEngine.open({ path });
   try {
     const shard = meteredShard(kv);
     const [{ counters }, replay] = [shard, newReplay(shard)];
-    const { clicks, cpuMs } = await replayDay(replay);
+    const { clicks, cpuMs, visited } = await replayDay(replay, allLinks);
+    const { chunkBytes, tailBytes, modelBytes } = await chunkOf(replay);
+    const millionsPerDay = (sum: number): string => ((sum * linksPerSample) / 1e6).toFixed(1);
     const perSecond = (sum: number): number => (sum * linksPerSample) / (dayMs / 1000);
     const rows = [
       ['cores for three replicas', perSecond((cpuMs + (replicas - 1) * counters.applyMs) / 1000).toFixed(3)],
       ['of these, applying entries', perSecond((replicas * counters.applyMs) / 1000).toFixed(3)],
       ['rows written per second and replica', perSecond(counters.rows).toFixed(0)],
       ['log kB per second', perSecond(counters.logBytes / 1000).toFixed(0)],
-      ['bytes per click in a chunk', ((await chunkBytes(replay)) / clicks).toFixed(2)],
+      ['bytes per click in a chunk', (chunkBytes / clicks).toFixed(2)],
+      ['millions of links visited', millionsPerDay(visited)],
+      ['MB of chunks', millionsPerDay(chunkBytes)],
+      ['MB of filters and indexes', millionsPerDay(tailBytes - modelBytes)],
       ...(await queryCampaign(replay)),
     ];
     return {
@@ -96,37 +103,33 @@ function newReplay({ shards, dependencies }: MeteredShard) {
     })),
   );
   const visitor = () => defined(visitors[below(agents.length)]?.[below(below(200))], 'a visitor');
-  return { shards, tools, tally, random, visitor };
+  return { shards, tools, tally, visitor };
 }
 
-/** Returns distinct names whose series are in partition 0. */
-function namesOf(count: number, seriesOf: (name: string) => string): string[] {
-  const [names, random] = [new Set<string>(), seededRandom(count)];
-  while (names.size < count) {
-    const name = Math.floor(random() * 36 ** 8).toString(36);
-    if (partitionOf(seriesOf(name)) === 0) names.add(name);
+/** Yields distinct names whose series are in partition 0. */
+function* namesOf(seriesOf: (name: string) => string): Generator<string, never> {
+  for (let number = 0; ; number++) {
+    const name = codeOf(number);
+    if (partitionOf(seriesOf(name)) === 0) yield name;
   }
-  return [...names];
 }
 
-async function replayDay({ shards, tools, tally, random, visitor }: Replay) {
-  const codes = namesOf(Math.round(allLinks / linksPerSample), (code) => linkSeries({ code, createRevision: 1 }));
-  const owners = namesOf(Math.round(codes.length / linksPerOwner), overviewSeries);
-  // Under Zipf's law, the link of rank r receives 1 / (r H) of all visits.
-  const visitsOfFirst = (redirectsPerSecond * flushSeconds) / replicas / (Math.log(allLinks) + 0.5772);
-  let perFlush = 0;
-  const links = codes.map((code, i) => {
-    for (let rank = i * linksPerSample + 1; rank <= (i + 1) * linksPerSample; rank++)
-      perFlush += visitsOfFirst / rank / linksPerSample;
-    return { code, createRevision: 1, creatorId: owners[i % owners.length] ?? '', upTo: perFlush };
-  });
+async function replayDay({ shards, tools, tally, visitor }: Replay, allLinks: number) {
+  const ownerNames = namesOf(overviewSeries);
+  const owners = Array.from({ length: Math.round(allOwners / linksPerSample) }, () => ownerNames.next().value);
+  const codes = namesOf((code) => linkSeries({ code, createRevision: 1 }));
+  const perFlush = (redirectsPerSecond * flushSeconds) / replicas / linksPerSample;
+  const nextRank = zipfRanks(allLinks, 2);
+  const links = new Map<number, { code: string; createRevision: number; creatorId: string }>();
   const draw = () => {
-    const drawn = random() * perFlush;
-    let [low, high] = [0, links.length - 1];
-    for (let middle = high >> 1; low < high; middle = (low + high) >> 1)
-      if ((links[middle]?.upTo ?? 0) <= drawn) low = middle + 1;
-      else high = middle;
-    return defined(links[low], 'a link');
+    const sample = Math.floor(nextRank() / linksPerSample);
+    const link = links.get(sample) ?? {
+      code: codes.next().value,
+      createRevision: 1,
+      creatorId: owners[sample % owners.length] ?? '',
+    };
+    links.set(sample, link);
+    return link;
   };
   let [clicks, cpuMs] = [0, 0];
   for (const endMs = shards.nowMs + dayMs; shards.nowMs < endMs;) {
@@ -144,16 +147,16 @@ async function replayDay({ shards, tools, tally, random, visitor }: Replay) {
     if (shards.nowMs % hourMs === 0) assert(await foldPartition(tools, 1, 0), 'a fold completes');
     cpuMs += threadCpuMs() - startMs;
   }
-  const totals = await newClickReader(tools).totals(links.map(linkSeries), foldOptions);
+  const series = [...links.values()].map(linkSeries);
+  const totals: number[] = [];
+  while (series.length > 0) totals.push(...(await newClickReader(tools).totals(series.splice(0, 1000), foldOptions)));
   assert(totals.reduce((sum, total) => sum + total) === clicks, 'every click is counted once');
-  return { clicks, cpuMs };
+  return { clicks, cpuMs, visited: links.size };
 }
 
-async function chunkBytes({ shards }: Replay): Promise<number> {
-  let bytes = 0;
+async function chunkOf({ shards }: Replay): Promise<ChunkSummary> {
   const origin = { clusterId: 'bench', shard: 1, generations: [1], inputs: [], node: 'bench', term: 1 };
-  const emit = (part: Uint8Array): void => void (bytes += part.length);
-  const writer = new ChunkWriter({ codec: zlibChunkCodec, origin, describe: describeStateRow, emit });
+  const writer = new ChunkWriter({ codec: zlibChunkCodec, origin, describe: describeStateRow, emit: () => {} });
   for (const kind of ['seriesHead', 'clickRow'] as const) {
     const range = { kind, gte: recordSuffix(kind, ''), lt: Uint8Array.of(recordKinds[kind] + 1) };
     for await (const records of new StoredClicks(shards, 1, () => foldOptions).scan(range))
@@ -163,8 +166,7 @@ async function chunkBytes({ shards }: Replay): Promise<number> {
           value: encodeRecordRow(record),
         });
   }
-  writer.finish();
-  return bytes;
+  return writer.finish();
 }
 
 /** Returns the CPU time of summing a month of many links, without the search that finds them. */
