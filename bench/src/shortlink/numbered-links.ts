@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes each link from its number, so that a benchmark can load, request and verify any number of links without a
 // list of them. Stores that were loaded earlier become unusable if these functions change.
-import type { UrlPool } from '../urls/url-pool.ts';
 
 export const creatorCount = 10_000;
 
@@ -10,8 +9,11 @@ const halfValues = 36 ** 4;
 const pairValues = 36 ** 2;
 const pairs = Array.from({ length: pairValues }, (_, value) => value.toString(36).padStart(2, '0'));
 const codeRounds = 4;
-const urlSalt = codeRounds;
-const creatorSalt = codeRounds + 1;
+const creatorSalt = codeRounds;
+const wordSalt = codeRounds + 1;
+const urlSalt = codeRounds + 2;
+const syllables = 'bcdfghklmnprstvw'.split('').flatMap((first) => 'aeiou'.split('').map((second) => first + second));
+const words = Array.from({ length: 2 ** 16 }, (_, rank) => wordOf(rank));
 
 /** Returns a random-looking code of eight characters. A Feistel network is a bijection, so no two links share a code. */
 export function codeOf(number: number): string {
@@ -25,9 +27,11 @@ export function codeOf(number: number): string {
   return digitsOf(left) + digitsOf(right);
 }
 
-/** Links with the same URL are scattered over all codes, so repetition does not help to compress a block. */
-export function urlOf(number: number, urls: UrlPool): string {
-  return urls.at(hash(number, urlSalt) % urls.count);
+/** Returns a URL of about 44 bytes. Its words have a Zipf distribution, so it compresses like natural text. */
+export function urlOf(number: number): string {
+  const word = (position: number): string | undefined =>
+    words[Math.floor(words.length ** (hash(number, urlSalt + position) / 2 ** 30))];
+  return `https://example.com/${word(0)}${word(1)}/${word(2)}-${word(3)}`;
 }
 
 export function creatorOf(number: number): string {
@@ -38,6 +42,13 @@ export function creatorOf(number: number): string {
 export function* numberedCsv(count: number, urlFor: (number: number) => string): Generator<string> {
   yield 'code,url,creatorId\n';
   for (let number = 0; number < count; number++) yield `${codeOf(number)},${urlFor(number)},${creatorOf(number)}\n`;
+}
+
+/** Frequent words are shorter. */
+function wordOf(rank: number): string {
+  const syllable = (_: unknown, i: number): string | undefined =>
+    syllables[hash(4 * rank + i, wordSalt) % syllables.length];
+  return Array.from({ length: rank < 16 ? 2 : 3 }, syllable).join('');
 }
 
 function digitsOf(half: number): string {

@@ -9,7 +9,6 @@ import type { LoadPlan } from './load.ts';
 export interface Subject {
   readonly plan: LoadPlan;
   readonly cluster: TestCluster;
-  readonly urlFor: (number: number) => string;
 }
 
 /** Returns the lines of its report. @throws Error if a check fails */

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { renderTable } from '../report/text.ts';
-import { codeOf, creatorOf } from '../shortlink/numbered-links.ts';
+import { codeOf, creatorOf, urlOf } from '../shortlink/numbered-links.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import { apiOf, stopwatch, until, whole } from './scale-phase.ts';
 import type { Phase, Subject } from './scale-phase.ts';
@@ -25,7 +25,7 @@ const defaultSearchLinks = 2_000_000;
 const evictionMs = 10_000;
 
 /** Exports the first links in code order, and then all links of one creator. */
-export async function exportLinks({ plan, cluster, urlFor }: Subject): ReturnType<Phase> {
+export async function exportLinks({ plan, cluster }: Subject): ReturnType<Phase> {
   const wanted = Math.min(plan.links, exportedMax);
   let seconds = stopwatch();
   let [count, last] = [0, ''];
@@ -42,7 +42,7 @@ export async function exportLinks({ plan, cluster, urlFor }: Subject): ReturnTyp
   const second = `exported all ${whole(urls.size)} links of one creator in ${seconds().toFixed(1)} s`;
   for (let number = 0; number < plan.links; number++)
     if (creatorOf(number) === creatorId)
-      assert(urls.get(codeOf(number)) === urlFor(number), `the export of ${creatorId} lacks ${codeOf(number)}`);
+      assert(urls.get(codeOf(number)) === urlOf(number), `the export of ${creatorId} lacks ${codeOf(number)}`);
   return [first, second];
 }
 
@@ -58,7 +58,7 @@ async function* exported(node: TestNode, ...flags: string[]): AsyncGenerator<Exp
 }
 
 /** Sends the requests of the console's main screens twice. The first search starts to build the index. */
-export async function consoleRequests({ cluster, urlFor }: Subject): ReturnType<Phase> {
+export async function consoleRequests({ cluster }: Subject): ReturnType<Phase> {
   const api = apiOf(cluster.node(0));
   const code = codeOf(0);
   const list = { includeClicks: true, includeTotal: true, limit: 50 } as const;
@@ -69,7 +69,7 @@ export async function consoleRequests({ cluster, urlFor }: Subject): ReturnType<
       (await api.searchLinks({ ...list, creatorId })).links.every((link) => link.creatorId === creatorId),
     'creator index': async () => (await api.listLinks({ creatorId, limit: 50 })).links[0]?.code === code,
     creators: async () => (await api.listCreators({ limit: 1000 })).creators.length > 0,
-    link: async () => (await api.getLink({ code })).url === urlFor(0),
+    link: async () => (await api.getLink({ code })).url === urlOf(0),
     'link history': async () => Boolean(await api.linkHistory({ code })),
     'link statistics': async () => Boolean(await api.getClicks({ code, includePrevious: true })),
     'creator statistics': async () => Boolean(await api.getClicks({ creatorId, top: 10, includePrevious: true })),

@@ -8,7 +8,7 @@ import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { LatencyHistogram } from '../load/latency.ts';
 import { checkRedirects } from '../redirects/check-redirects.ts';
 import { hasAllCopies } from '../shortlink/loaded-store.ts';
-import { codeOf } from '../shortlink/numbered-links.ts';
+import { codeOf, urlOf } from '../shortlink/numbered-links.ts';
 import { apiOf, stopwatch, until, whole } from './scale-phase.ts';
 import type { Phase, Subject } from './scale-phase.ts';
 
@@ -81,10 +81,10 @@ function copiedBytes({ folder }: TestNode): number {
   );
 }
 
-function randomLinks({ plan, urlFor }: Subject, count: number): { readonly code: string; readonly url: string }[] {
+function randomLinks({ plan }: Subject, count: number): { readonly code: string; readonly url: string }[] {
   return Array.from({ length: count }, () => Math.floor(Math.random() * plan.links)).map((number) => ({
     code: codeOf(number),
-    url: urlFor(number),
+    url: urlOf(number),
   }));
 }
 

@@ -10,7 +10,7 @@ import { BrowserPool } from '../redirects/browser-pool.ts';
 import { runWrk, writeSamplingScript } from '../redirects/wrk.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
-import { codeOf } from '../shortlink/numbered-links.ts';
+import { codeOf, urlOf } from '../shortlink/numbered-links.ts';
 import { gauge } from '../shortlink/uploads.ts';
 import { runEverydayLoad } from './everyday-load.ts';
 import { whole } from './scale-phase.ts';
@@ -25,7 +25,7 @@ const wrkCodesMax = 10_000_000;
 const codesPerWrite = 100_000;
 
 /** Checks the destinations of `--codes` random links, through all nodes. */
-export async function verifySample({ plan, cluster, urlFor }: Subject): ReturnType<Phase> {
+export async function verifySample({ plan, cluster }: Subject): ReturnType<Phase> {
   const random = seededRandom(seed);
   let left = plan.codes;
   const verify = async (node: TestNode): Promise<void> => {
@@ -33,7 +33,7 @@ export async function verifySample({ plan, cluster, urlFor }: Subject): ReturnTy
     const client = async (_: unknown, connection: number): Promise<void> => {
       while (left-- > 0) {
         const number = Math.floor(random() * plan.links);
-        await pool.visit(codeOf(number), connection, urlFor(number));
+        await pool.visit(codeOf(number), connection, urlOf(number));
       }
     };
     await Promise.all(Array.from({ length: verifyClients }, client));
@@ -51,10 +51,15 @@ export async function everydayLoad({ plan: { links, connections }, cluster }: Su
     p99Ms.toFixed(1),
     JSON.stringify(failures),
   ]);
-  return [
+  const lines = [
     renderTable(['operation', 'p50 ms', 'p99 ms', 'failures'], rows),
     `cores: ${nodes.map(({ cores }) => cores.toFixed(2)).join(' + ')}; link cache misses: ${whole(missRate * 100)}%; clicks dropped: ${droppedClicks}`,
   ];
+  assert(
+    Object.values(latencies).every(({ failures }) => Object.keys(failures).length === 0),
+    `requests failed\n${lines.join('\n')}`,
+  );
+  return lines;
 }
 
 /**

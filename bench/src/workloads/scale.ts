@@ -11,7 +11,7 @@ import type { Processes } from '../machine/processes.ts';
 import { renderMachine } from '../report/text.ts';
 import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
 import { gauge } from '../shortlink/uploads.ts';
-import { realStore } from './load.ts';
+import { numberedStore } from './load.ts';
 import type { LoadPlan } from './load.ts';
 import { stopwatch, until, whole } from './scale-phase.ts';
 import type { Phase, Subject } from './scale-phase.ts';
@@ -41,7 +41,7 @@ const sampleMs = 1000;
 
 export async function benchScale(plan: LoadPlan, processes: Processes): Promise<ScaleReport> {
   const { directory, basePort } = plan;
-  const store = await realStore(plan);
+  const store = await numberedStore(plan);
   const backups = [`backup.url=${pathToFileURL(join(directory, 'backups')).href}`, 'backup.intervalMs=0'];
   const settings = [...backups, 'backup.verifyIntervalMs=0', ...plan.settings];
   const layout = { directory: join(directory, 'shortlink'), nodes: 3, basePort, settings };
@@ -60,7 +60,7 @@ export async function benchScale(plan: LoadPlan, processes: Processes): Promise<
   for (const [name, phase] of Object.entries({ rebuild: copies, ...phases })) {
     if (phase !== copies && !plan.isSelected(name)) continue;
     plan.progress(name);
-    const { hasFailed, lines } = await runPhase(phase, { plan, cluster, urlFor: store.urlFor });
+    const { hasFailed, lines } = await runPhase(phase, { plan, cluster });
     if (hasFailed) failed.push(name);
     sections.push(`${name}: ${lines.join('\n')}`);
     plan.note(`${sections.at(-1)}`);

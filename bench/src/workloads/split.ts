@@ -17,9 +17,9 @@ import type { Processes } from '../machine/processes.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
 import { renderTable } from '../report/text.ts';
 import { hasAllCopies, openRebuilt, rebuildFrom } from '../shortlink/loaded-store.ts';
-import { codeOf } from '../shortlink/numbered-links.ts';
+import { codeOf, urlOf } from '../shortlink/numbered-links.ts';
 import { createTarget } from '../shortlink/targets.ts';
-import { realStore } from './load.ts';
+import { numberedStore } from './load.ts';
 import type { LoadPlan } from './load.ts';
 
 interface SplitPlan extends LoadPlan {
@@ -38,7 +38,7 @@ const head = ['phase', 'seconds', 'CPU s', 'peak MiB/node', 'create p99 ms', 're
 
 export async function benchSplit(plan: SplitPlan, processes: Processes): Promise<{ readonly text: string }> {
   const { directory, basePort, settings, nodes, links } = plan;
-  const store = await realStore(plan);
+  const store = await numberedStore(plan);
   assert(store.shards === 1, `the links fill ${store.shards} shards; raise balancing.splitSize, or use fewer links`);
   const layout = { directory: join(directory, 'shortlink'), nodes, basePort, settings };
   await rebuildFrom(store, layout);
@@ -51,7 +51,7 @@ export async function benchSplit(plan: SplitPlan, processes: Processes): Promise
   let creates = 0;
   /** Sends the request with number `i`, which selects the node and the connection. */
   const visit = async (link: number, i: number): Promise<void> =>
-    defined(pools[i % nodes], 'a pool').visit(codeOf(link), Math.floor(i / nodes), store.urlFor(link));
+    defined(pools[i % nodes], 'a pool').visit(codeOf(link), Math.floor(i / nodes), urlOf(link));
   const anyOf = (count: number): number => Math.floor(Math.random() * count);
   const operations: Operations = {
     creates: async () => session.operate(creates++),
