@@ -7,7 +7,7 @@ SHELL := /bin/sh
 stage = $(if $(findstring command,$(origin STAGE)),$(STAGE)) $(if $(findstring command,$(origin RESUME)),--resume)
 
 .DEFAULT_GOAL := help
-.PHONY: help binding up test test-integration test-full verify fix e2e processes sim conformance-data docs images package krew release clean
+.PHONY: help binding up test test-integration test-full test-extended verify fix e2e processes sim conformance-data docs images package krew release clean
 
 help: ## List the targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -21,8 +21,11 @@ test: binding ## Run static checks, unit tests and a three-node cluster; STAGE=n
 test-integration: binding ## Test with S3 servers, Helm, earlier releases, Chromium and kind; STAGE=name
 	@$(NODE) tools/run-tests.ts integration $(stage)
 
-test-full: binding ## Run all remaining tests, which takes hours; STAGE=name, RESUME=1 skips those that have passed
+test-full: binding ## Run the remaining tests of a release, which takes hours; STAGE=name, RESUME=1 skips those that have passed
 	@$(NODE) tools/run-tests.ts full $(stage)
+
+test-extended: binding ## Run soak tests, source and emulated builds, and very large data sets; STAGE=name
+	@$(NODE) tools/run-tests.ts extended $(stage)
 
 verify: binding ## Run the static checks and the unit tests
 	@$(NODE) tools/run-tests.ts static

@@ -110,7 +110,7 @@ export default defineConfig({
       },
       {
         test: {
-          // The process scenarios again, with the bundles of the npm package instead of the sources.
+          // The process scenarios with the bundles of the npm package instead of the sources.
           name: 'bundles',
           ...withProcesses,
           globalSetup: ['e2e/harness/bundled-program.ts'],

@@ -7,13 +7,14 @@ import { parseArgs } from 'node:util';
 import { checkoutDigest, PassedStages } from './ci/passed-stages.ts';
 import { runStages } from './ci/run-stages.ts';
 import type { Stage } from './ci/stage.ts';
-import { fullStages, integrationStages, quickStages, staticStages } from './ci/stages.ts';
+import { extendedStages, fullStages, integrationStages, quickStages, staticStages } from './ci/stages.ts';
 
 const tiers: Readonly<Record<string, () => Stage[]>> = {
   static: staticStages,
   quick: quickStages,
   integration: integrationStages,
   full: fullStages,
+  extended: extendedStages,
 };
 
 process.chdir(dirname(import.meta.dirname));

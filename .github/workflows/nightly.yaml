@@ -17,18 +17,21 @@ jobs:
           [
             slow-unit,
             conformance,
-            sim,
             mutants,
+            sim,
             processes,
             memory-limits,
             mixed-versions,
             package,
-            source-build,
-            arm64,
             compose,
             release,
             kind,
           ]
+        tier: [full]
+        include:
+          - { tier: extended, stage: source-build }
+          - { tier: extended, stage: arm64 }
+          - { tier: extended, stage: large-export }
     steps:
       - uses: actions/checkout@v7
         with:
@@ -39,7 +42,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes libzstd-dev
       - if: matrix.stage == 'conformance' || matrix.stage == 'slow-unit'
         run: make conformance-data
-      - run: make test-full STAGE=${{ matrix.stage }}
+      - run: make test-${{ matrix.tier }} STAGE=${{ matrix.stage }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -115,6 +115,15 @@ describe('a test run', () => {
   });
 });
 
+test('a background stage runs concurrently at the lowest priority, and its failure fails the run', async () => {
+  const file = JSON.stringify(join(directory, 'priority'));
+  const waiting = stage(`setInterval(() => fs.existsSync(${file}) && process.exit(), 10)`, 'check');
+  const failing = stage(`fs.writeFileSync(${file}, String(os.getPriority())); console.log("2 passed, 1 failed")`);
+  const result = await run(waiting, { ...failing, name: 'background', isBackground: true });
+  expect(result).toMatchObject({ exitCode: 1, lastLine: 'tests: 2 passed, 1 failed, 0 skipped' });
+  expect(Number(readFileSync(join(directory, 'priority'), 'utf8'))).toBeGreaterThanOrEqual(19);
+});
+
 test('kills the processes that a stage leaves behind', async () => {
   const leak = `const { spawn } = require('node:child_process');
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'inherit' });

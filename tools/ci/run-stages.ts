@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { PassedStages } from './passed-stages.ts';
 import { addCounts, noCounts } from './report.ts';
@@ -19,8 +20,8 @@ interface History {
 }
 
 /**
- * Runs all stages in order, even after a failure. Prints a summary line and any failures for each stage, and then
- * prints the total.
+ * Runs all stages in order, even after a failure, and meanwhile one background stage per core. Prints a summary line and
+ * any failures for each stage, and then prints the total.
  */
 export async function runStages(
   stages: readonly Stage[],
@@ -28,18 +29,15 @@ export async function runStages(
   write: (text: string) => void,
   history?: History,
 ): Promise<Outcome> {
-  let counts = noCounts;
-  for (const stage of stages) {
+  const countsOf = async (stage: Stage): Promise<Counts> => {
     if (stage.skip !== undefined) {
       write(`${'skipped'.padEnd(15)} ${stage.name.padEnd(22)} ${stage.skip}\n`);
-      counts = addCounts(counts, { ...noCounts, skipped: 1 });
-      continue;
+      return { ...noCounts, skipped: 1 };
     }
     const earlier = history?.isResumed === true ? history.passed.find(stage) : undefined;
     if (earlier !== undefined) {
       write(`${'passed earlier'.padEnd(15)} ${stage.name}\n`);
-      counts = addCounts(counts, earlier);
-      continue;
+      return earlier;
     }
     const recordPass = history?.passed.begin(stage);
     const logFile = join(logDirectory, `${stage.name}.log`);
@@ -47,8 +45,18 @@ export async function runStages(
     write(`${summaryLine(stage, result)}\n`);
     if (result.failure === undefined) recordPass?.(result.counts);
     else for (const line of [...result.details, `${result.failure}; see ${logFile}`]) write(`    ${line}\n`);
-    counts = addCounts(counts, result.counts);
-  }
+    return result.counts;
+  };
+  const results: Counts[] = [];
+  const drain = async (queue: Stage[]): Promise<void> => {
+    for (let stage = queue.shift(); stage !== undefined; stage = queue.shift()) results.push(await countsOf(stage));
+  };
+  const background = stages.filter(({ isBackground }) => isBackground === true);
+  await Promise.all([
+    drain(stages.filter(({ isBackground }) => isBackground !== true)),
+    ...Array.from({ length: availableParallelism() }, async () => drain(background)),
+  ]);
+  const counts = results.reduce(addCounts, noCounts);
   const total = `tests: ${countsText(counts)}\n`;
   write(total);
   return { total, exitCode: counts.failed > 0 ? 1 : 0 };

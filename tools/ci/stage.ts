@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { noCounts, parseClosingLine, parseFailedLines, parseMutants, parseSeeds, parseVerdicts } from './report.ts';
 import type { Counts } from './report.ts';
 
@@ -17,6 +18,8 @@ export interface Stage {
   readonly timeoutMs: number;
   /** If set, this is the reason why the stage cannot run on this machine. The stage then counts as one skipped test. */
   readonly skip?: string | undefined;
+  /** Runs concurrently with other stages, at the lowest priority. Its result must not depend on timing. */
+  readonly isBackground?: boolean;
 }
 
 export interface StageResult {
@@ -30,6 +33,7 @@ export interface StageResult {
 }
 
 const tailLines = 40;
+const inBackground = join(import.meta.dirname, 'in-background.sh');
 
 export async function runStage(stage: Stage, logFile: string): Promise<StageResult> {
   const startedMs = performance.now();
@@ -54,8 +58,8 @@ function failureIn(counts: Counts | undefined): string | undefined {
 }
 
 /** Returns why the process failed, or undefined if it exited with code 0. */
-async function runProcess({ command, timeoutMs }: Stage, logFile: string): Promise<string | undefined> {
-  const [program = '', ...args] = command;
+async function runProcess({ command, timeoutMs, isBackground }: Stage, logFile: string): Promise<string | undefined> {
+  const [program = '', ...args] = isBackground === true ? [inBackground, ...command] : command;
   const log = openSync(logFile, 'w');
   // Run the stage in its own process group, so that any leftover processes can be killed.
   const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true });

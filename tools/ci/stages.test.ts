@@ -4,9 +4,11 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import config from '../../vitest.config.ts';
 import { readSource, sourceFiles } from '../tidy/tree.ts';
-import { fullStages, integrationStages, quickStages } from './stages.ts';
+import { extendedStages, fullStages, integrationStages, quickStages } from './stages.ts';
 
-const commands = [...quickStages(), ...integrationStages(), ...fullStages()].map(({ command }) => command);
+const commands = [...quickStages(), ...integrationStages(), ...fullStages(), ...extendedStages()].map(
+  ({ command }) => command,
+);
 
 test('every Vitest project belongs to a stage', () => {
   const projects = ((config.test?.projects ?? []) as readonly { test: { name: string } }[]).map(

@@ -26,6 +26,7 @@ const files = {
   node20: 'e2e/package/node-20.e2e.ts',
   browser: 'e2e/console/smoke.e2e.ts',
   memoryLimits: 'e2e/memory/limits.e2e.ts',
+  largeExport: 'e2e/scenarios/static-export-size.e2e.ts',
 } as const;
 
 /** The stages of `make verify`. */
@@ -84,27 +85,47 @@ export function fullStages(): Stage[] {
     requiring(etcdScripts, stage('conformance-etcd', [...raft, etcdScripts], 'line')),
     requiring(histories, stage('conformance-histories', [node, 'e2e/checkers/main.ts', histories], 'verdicts')),
     onKind(vitest('conformance-kubernetes', ['contract'])),
-    simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
-    simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
-    simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
-    // With --marks, the stage fails unless every marked branch is executed by at least one seed. About one seed in 30
-    // executes the rarest branch.
-    simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
-    stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
-    vitest('processes', ['processes'], ...scenarios),
+    ...simulations().map((one) => ({ ...one, isBackground: true, timeoutMs: 5 * hourMs })),
+    vitest('processes', ['bundles'], ...inPairs, ...scenarios),
     stage('processes-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
-    vitest('processes-bundles', ['bundles'], 'e2e/scenarios/'),
     vitest('memory-limits', ['bundles'], files.memoryLimits),
-    vitest('mixed-versions-slow', ['processes'], slow, files.mixedVersions),
+    vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions),
     vitest('package', ['package']),
-    vitest('source-build', ['platforms'], 'source.platform.ts'),
-    onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
     onKind(vitest('compose', ['platforms'], 'compose.platform.ts')),
     onKind(stage('release-build', ['make', 'release'])),
     onKind(stage('release-push', [node, 'e2e/release/main.ts'])),
     onKind(vitest('kind-zones', ['kubernetes'])),
     onKind(vitest('kind-plain', ['kubernetes-plain'])),
     stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
+  ];
+}
+
+/** The stages of `make test-extended`. */
+export function extendedStages(): Stage[] {
+  const bench = (name: string, ...args: readonly string[]): Stage => ({
+    ...stage(name, [node, 'bench/src/main.ts', ...args]),
+    timeoutMs: 5 * hourMs,
+  });
+  return [
+    vitest('source-build', ['platforms'], 'source.platform.ts'),
+    onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
+    vitest('large-export', ['bundles'], files.largeExport),
+    bench('large-cluster', 'scale', '--links=100000000'),
+    bench('soak-memory', 'soak', '--rate=100', '--minutes=93'),
+    onKind(vitest('soak-kind', ['kubernetes'], 'scenarios/soak/'), 'soak'),
+  ];
+}
+
+/** The longest stages come first, so that the cores finish at about the same time. */
+function simulations(): Stage[] {
+  return [
+    stage('mutants', [node, 'node/sim/main.ts', 'mutants'], 'mutants'),
+    // With --marks, the stage fails unless every marked branch is executed by at least one seed. About one seed in 30
+    // executes the rarest branch.
+    simulator('sim-production', '--seeds=1..70', '--production', '--marks'),
+    simulator('sim-dense', '--seeds=1..40', '--seconds=60'),
+    simulator('sim-regions', '--seeds=1..20', '--seconds=60', '--regions'),
+    simulator('sim-regions-splits', '--seeds=21..30', '--seconds=60', '--regions', '--splits'),
   ];
 }
 
