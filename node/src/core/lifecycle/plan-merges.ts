@@ -66,8 +66,8 @@ export type MergeWork =
 
 /** If a verifier has not finished within this time, the next node in `verifiers` starts verifying. */
 const verifyTimeoutMs = 5 * 60_000;
-/** A slice is written within a minute, but its verifier may be busier, and may have the other target's slice first. */
-const sliceVerifyTimeoutMs = 2 * 60_000;
+/** Lets a verifier finish the other target's slice first, and a third verifier finish before the split times out. */
+const sliceVerifyTimeoutMs = 90_000;
 /** Extends the timeout of a large merge. It allows for the pauses of a verifier on a busy node. */
 const verifyMsPerRow = 0.05;
 /** The leader abandons a merge after this time, even if the merging node is still a member. */

@@ -87,8 +87,11 @@ export class MergeDriver {
   /** Like `round`, for the targets of a split. `shards` must include their source. */
   async divide(shards: readonly WatchedShard[], role: NodeRole): Promise<void> {
     const targets = role.map.succession?.into.map(({ id }) => id) ?? [];
-    for (const { shard, records } of shards)
-      if (targets.includes(shard) && records.merge !== undefined) this.#sliceWriters.set(shard, records.merge.node);
+    for (const { shard, view, records } of shards) {
+      // A node that restarts cannot learn who wrote a finished pass, and all nodes must agree on the verifiers' order.
+      if (view.division?.place === undefined) this.#sliceWriters.delete(shard);
+      else if (records.merge !== undefined) this.#sliceWriters.set(shard, records.merge.node);
+    }
     const isWriter = (node: NodeId): boolean => targets.some((shard) => this.#sliceWriters.get(shard) === node);
     for (const watched of shards) {
       const sources = sliceSources(watched, { map: role.map, shards }, this.#settings.policy, this.#context.clock);
