@@ -21,6 +21,7 @@ const inPairs = ['--fileParallelism', '--maxWorkers=2'];
 /** Process scenarios that run in separate stages. */
 const files = {
   releasedData: 'compat/released-data.e2e.ts',
+  releasedCommands: 'compat/released-commands.e2e.ts',
   threeNodes: 'e2e/scenarios/main-job.e2e.ts',
   mixedVersions: 'compat/mixed-versions.e2e.ts',
   node20: 'e2e/package/node-20.e2e.ts',
@@ -87,6 +88,8 @@ export function fullStages(): Stage[] {
     onKind(vitest('conformance-kubernetes', ['contract'])),
     ...simulations().map((one) => ({ ...one, isBackground: true, timeoutMs: 5 * hourMs })),
     vitest('processes', ['bundles'], ...inPairs, ...scenarios),
+    // The harnesses of earlier releases use both workers' ports, and E2E_PROGRAM would replace their CLI.
+    vitest('processes-released', ['processes'], files.releasedCommands),
     stage('processes-faults', [node, 'e2e/faults/main.ts', '--minutes=5', '--seconds=4']),
     vitest('memory-limits', ['bundles'], files.memoryLimits),
     vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions),
