@@ -20,8 +20,8 @@ interface History {
 }
 
 /**
- * Runs all stages in order, even after a failure, and meanwhile one background stage per core. Prints a summary line and
- * any failures for each stage, and then prints the total.
+ * Runs all stages in order, even after a failure. Background stages run concurrently, one per core. Prints a summary
+ * line and any failures for each stage, and then prints the total.
  */
 export async function runStages(
   stages: readonly Stage[],

@@ -44,7 +44,7 @@ export async function exportPieces(
     if (json.caveats.includes('linksOmitted'))
       throw new ServiceError(
         'unavailable',
-        'the search index is incomplete, so the file would lack links; try again later, raise search.maxLinks if there are more links, or use format=json',
+        'the search index is incomplete, so the file would lack links; try again later, raise search.maxLinks if the cluster exceeds it, or use format=json',
       );
     return { text: linesOf('links' in json ? json.links : json.combinations), nextCursor: json.nextCursor };
   };

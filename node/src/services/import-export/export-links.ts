@@ -137,7 +137,7 @@ export async function exportMatches(
     if (!complete)
       throw new ServiceError(
         'unavailable',
-        'the search index is incomplete; try again later, raise search.maxLinks if there are more links, or export without a filter',
+        'the search index is incomplete; try again later, raise search.maxLinks if the cluster exceeds it, or export without a filter',
       );
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };

@@ -201,7 +201,7 @@ function decodeBlockIndex(bytes: Uint8Array): BlockIndexData {
 /** Fills the columns, and returns the separators. */
 function readBlocks(reader: ByteReader, columns: BlockColumns): Uint8Array {
   const separators = new ByteWriter();
-  // An array for each separator would take most of the time that a chunk's first lookup waits.
+  // Reuse one buffer, because allocating one per separator would dominate a chunk's first lookup.
   const separator = new Uint8Array(chunkLimits.keyMaxBytes);
   let length = 0;
   for (let block = 0; block < columns.crcs.length; block++) {
