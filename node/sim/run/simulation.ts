@@ -48,6 +48,8 @@ import { Workload } from './workload.ts';
 const second = 1_000_000;
 /** Once the faults are healed, elections, replica catch-up and membership changes must finish within this time. */
 const healingUs = 120 * second;
+/** A split that divides chunks shares their bandwidth with uploads, and is abandoned only after minutes without progress. */
+const divisionUs = 900 * second;
 
 /**
  * A new cluster must start serving with read leases within this time. The formation guard first queries the object
@@ -274,7 +276,10 @@ async function play(
   faults.stop();
   run.splitter.stop();
   world.note('phase', 'healing');
-  await reach(run, 'recovery', healingUs, () => isServing(cluster) && faults.membership.isSettled() && hasRegions());
+  const isSettled = (): boolean => isServing(cluster) && faults.membership.isSettled() && hasRegions();
+  const isDividing = (): boolean => isServing(cluster) && cluster.newestMap()?.succession?.dividesChunks === true;
+  await reach(run, 'recovery', healingUs, () => isSettled() || isDividing());
+  await reach(run, 'end of the split', divisionUs, isSettled);
   await world.sleep(2 * second);
   for (const some of users) some.stop();
   // A shard with a full hot tier rejects writes until its uploads catch up, and the stream writers keep retrying.
