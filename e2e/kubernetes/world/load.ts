@@ -3,6 +3,7 @@ import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { reasonOf, visit } from '../../harness/links-api.ts';
 import type { LinksTarget } from '../../harness/links-api.ts';
+import { userAgents } from '../../harness/user-agents.ts';
 import { eventually } from '../../harness/wait.ts';
 import { Workload } from '../../harness/workload.ts';
 import type { Unanswered } from '../../harness/workload.ts';
@@ -15,6 +16,8 @@ const visitTimeoutMs = 10_000;
 const retryMs = 30_000;
 const patienceMs = 60_000;
 const reachLimitMs = 30_000;
+/** The device distinguishes the visitors' clicks from those of the clients that read links. */
+const visitorHeaders = { 'user-agent': userAgents.iPhone };
 
 export interface LoadOptions {
   /**
@@ -102,6 +105,14 @@ export class Load implements AsyncDisposable {
     return this.#workload.problems(this.#target);
   }
 
+  /** Returns how many visits the cluster's statistics lack. The result is negative if they include too many. */
+  async uncountedVisits(): Promise<number> {
+    const { api, headers } = this.#target;
+    const response = await fetch(`${api}/api/v1/clicks`, { headers: { ...headers } });
+    const { devices } = (await response.json()) as { devices: readonly { name: string; clicks: number }[] };
+    return this.#visits - (devices.find(({ name }) => name === 'mobile')?.clicks ?? 0);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
   }
@@ -145,7 +156,7 @@ async function visitOnNewConnection(
   agent: Agent,
 ): Promise<{ readonly status: number | undefined; readonly location: string | undefined }> {
   return new Promise((resolve, reject) => {
-    const sent = request(url, { agent, timeout: visitTimeoutMs }, (response) => {
+    const sent = request(url, { agent, headers: visitorHeaders, timeout: visitTimeoutMs }, (response) => {
       response.resume();
       response.once('end', () => resolve({ status: response.statusCode, location: response.headers.location }));
       response.once('error', reject);

@@ -13,7 +13,7 @@ const watchedMs = 20_000;
 const stepMs = 300_000;
 
 scenario(
-  'a cluster can be upgraded from the latest release under load, without a failed request or a lost link',
+  'a cluster can be upgraded from the latest release under load, without a failed request or a lost link or click',
   { limitMs: 1_800_000, needs: ['release', 'objectStore'] },
   async (world) => {
     await using operator = await world.provider.installRelease(release);
@@ -51,6 +51,7 @@ scenario(
 
     expect(await load.verdict()).toEqual([]);
     expect(load.failures).toEqual([]);
+    await expect.poll(async () => load.uncountedVisits(), { timeout: 60_000, interval: 1000 }).toBe(0);
     world.measure('load', load.summary);
   },
 );
