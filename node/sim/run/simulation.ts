@@ -276,10 +276,7 @@ async function play(
   faults.stop();
   run.splitter.stop();
   world.note('phase', 'healing');
-  const isSettled = (): boolean => isServing(cluster) && faults.membership.isSettled() && hasRegions();
-  const isDividing = (): boolean => isServing(cluster) && cluster.newestMap()?.succession?.dividesChunks === true;
-  await reach(run, 'recovery', healingUs, () => isSettled() || isDividing());
-  await reach(run, 'end of the split', divisionUs, isSettled);
+  await recover(run, () => faults.membership.isSettled() && hasRegions());
   await world.sleep(2 * second);
   for (const some of users) some.stop();
   // A shard with a full hot tier rejects writes until its uploads catch up, and the stream writers keep retrying.
@@ -343,6 +340,13 @@ async function reach(run: Run, what: string, withinUs: number, condition: () => 
     }
     await world.sleep(second / 4);
   }
+}
+
+async function recover(run: Run, isSettled: () => boolean): Promise<void> {
+  const { cluster } = run;
+  const isDividing = (): boolean => cluster.newestMap()?.succession?.dividesChunks === true;
+  await reach(run, 'recovery', healingUs, () => isServing(cluster) && (isSettled() || isDividing()));
+  await reach(run, 'end of the split', divisionUs, () => isServing(cluster) && isSettled());
 }
 
 /** Checks that the rows of retired generations were deleted from each replica. */
