@@ -205,6 +205,8 @@ async function startChunks(
   // heap flag (see `startWithHeapHeadroom`). A chunk thread that started at the same time would also get that setting.
   await chunks.started();
   engine.useColdTier(chunks.connect());
+  // The first requests would otherwise load all filters and indexes at once, and time out.
+  await chunks.preloaded();
   return chunks;
 }
 

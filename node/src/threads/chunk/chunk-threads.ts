@@ -51,6 +51,10 @@ export class ChunkThreads {
     await Promise.all([this.#reader.started(), this.#builder.started()]);
   }
 
+  async preloaded(): Promise<void> {
+    await this.#reader.preloaded();
+  }
+
   /** Opens a channel through which another thread can read rows from chunks. */
   connect(): MessagePort {
     return this.#reader.connect();

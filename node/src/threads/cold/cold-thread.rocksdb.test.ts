@@ -22,6 +22,7 @@ import { namespaces, objectKey, shardStateKey } from '../../core/statemachine/ro
 import { encodeShardState, initialShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { Call } from '../../engine/client/calls.ts';
 import { objectOf } from '../../engine/cold/object-store/chunk-object.ts';
+import { putReplicaRecord } from '../../engine/storage/directory.ts';
 import { ColdWorker } from './cold-worker.ts';
 
 const scope = { shard: 1, slot: 1 };
@@ -145,6 +146,23 @@ it(
     port.close();
   },
 );
+
+it('preloads the large filters and indexes of its replicas', { tags: ['slow'] }, async () => {
+  const batch = kv.batch();
+  putReplicaRecord({ ...scope, replicaId: 1, highestReplicaId: 1 }, batch);
+  kv.write(batch, { sync: true });
+  const files = await DiskChunkFiles.open(dataDirPaths(directory).chunks);
+  // Only the object store has the tail, and only during startup.
+  await makeCopy(files, bytes.subarray(0, -summary.tailBytes));
+  openCold();
+  await cold.preloaded();
+  await objects.delete(name, { timeoutMs: 10_000 });
+  const port = cold.connect();
+  port.postMessage([query(rowAt(0))]);
+  expect((await once(port, 'message'))[0]).toMatchObject(found(rowAt(0)));
+  await files.close();
+  port.close();
+});
 
 it('starts on the first query and responds to all pending queries', { tags: ['slow'] }, async () => {
   openCold();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the thread that reads chunks. It does nothing else, so that reads never wait for a chunk to be built.
 import { getHeapStatistics } from 'node:v8';
+import { metaShardId } from '@shortlink/common/ids.ts';
 import { DiskCacheFiles } from '../../adapters/chunk-files/disk-cache-files.ts';
 import { DiskChunkReader } from '../../adapters/chunk-files/disk-chunk-files.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
@@ -18,8 +19,10 @@ import { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import { ChunkLibrary } from '../../engine/cold/read/chunk-library.ts';
 import { ColdService } from '../../engine/cold/read/cold-service.ts';
 import { DiskCache } from '../../engine/cold/read/disk-cache.ts';
+import { readReplicaRecords } from '../../engine/storage/directory.ts';
+import type { KvReader } from '../../ports/kv-engine.ts';
 import { spaceForStreams } from '../shared/disk-shortage.ts';
-import type { ChunkThreadData, ColdThreadCommand, CopyNotice, CorruptCopy } from '../shared/messages.ts';
+import type { ChunkThreadData, ColdReport, ColdThreadCommand, CopyNotice, CorruptCopy } from '../shared/messages.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
 import { SharedGarbage } from '../shared/shared-garbage.ts';
@@ -27,7 +30,7 @@ import { ThreadRoot } from '../shared/thread-root.ts';
 import { meteredReads } from './cold-metrics.ts';
 import type { ColdMeters } from './cold-metrics.ts';
 
-const root = new ThreadRoot<ChunkThreadData, ColdThreadCommand>('cold');
+const root = new ThreadRoot<ChunkThreadData, ColdThreadCommand, ColdReport>('cold');
 const { config, handle, nodeId, engine: enginePort, copies: copiesPort } = root.data;
 const { parts } = root;
 const reportIntervalMs = 1000;
@@ -59,6 +62,19 @@ async function openDiskCache(meters: ColdMeters): Promise<DiskCache> {
     crc32: (bytes) => zlibChunkCodec.crc32(bytes),
     observer: meters.diskCache,
   });
+}
+
+async function preload(cold: ColdService, reader: KvReader): Promise<void> {
+  const stopped = new AbortController();
+  parts.defer(() => stopped.abort());
+  try {
+    const replicas = readReplicaRecords(reader).filter(({ shard }) => shard !== metaShardId);
+    await cold.preload(replicas, stopped.signal);
+    root.report({ type: 'preloaded' });
+  } catch (error) {
+    // A graceful shutdown closes the files that a load is reading.
+    if (!stopped.signal.aborted) root.fatal(error);
+  }
 }
 
 root.run(async () => {
@@ -93,8 +109,9 @@ root.run(async () => {
     },
   });
   trackCopies(copies, library, files);
+  const reader = attachReader(handle);
   const cold = new ColdService({
-    reader: attachReader(handle),
+    reader,
     library,
     timers: systemTimers,
     onMissing: meters.onMissing,
@@ -105,5 +122,6 @@ root.run(async () => {
     garbage.poll();
     void diskCache.releaseIfDiskLow().catch(root.fatal);
   });
+  void preload(cold, reader);
   return ({ port, received }) => serveCalls(cold, portChannel<Reply, Call>(port, received), soon, root.fatal);
 });

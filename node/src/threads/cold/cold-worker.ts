@@ -3,13 +3,16 @@
 // thread holds the cold thread's end of every channel. A node that already has chunks on disk starts the thread
 // immediately, so that no read has to wait for the thread to start.
 import { existsSync, readdirSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
 import type { Call } from '../../engine/client/calls.ts';
-import type { ChunkThreadData, ColdThreadCommand } from '../shared/messages.ts';
+import type { ChunkThreadData, ColdReport, ColdThreadCommand } from '../shared/messages.ts';
 import { WorkerThread } from '../shared/worker-thread.ts';
 import type { WorkerEvents } from '../shared/worker-thread.ts';
+
+const preloadWaitMs = 20_000;
 
 /** The main thread's handle on cold-thread.ts. */
 export class ColdWorker {
@@ -18,7 +21,8 @@ export class ColdWorker {
   readonly #events: WorkerEvents;
   /** The channels that are waiting for the thread to start, each with the queries already received on it. */
   readonly #waiting = new Map<MessagePort, Call[]>();
-  #thread: WorkerThread<ColdThreadCommand> | undefined;
+  readonly #preloaded = Promise.withResolvers<void>();
+  #thread: WorkerThread<ColdThreadCommand, ColdReport> | undefined;
 
   constructor(data: Omit<ChunkThreadData, 'engine'>, connectEngine: () => MessagePort, events: WorkerEvents) {
     this.#data = data;
@@ -34,6 +38,12 @@ export class ColdWorker {
   /** Waits for the thread to finish starting. Resolves immediately if it was never started. */
   async started(): Promise<void> {
     await this.#thread?.started();
+  }
+
+  /** Waits for a running thread's filters and indexes. The wait is limited, because their sources may be unavailable. */
+  async preloaded(): Promise<void> {
+    if (this.#thread === undefined) return;
+    await Promise.race([this.#preloaded.promise, sleep(preloadWaitMs, undefined, { ref: false })]);
   }
 
   /** Opens a channel through which another thread can read rows from chunks. */
@@ -61,8 +71,9 @@ export class ColdWorker {
   #start(): void {
     const data: ChunkThreadData = { ...this.#data, engine: this.#connectEngine() };
     const url = new URL('cold-thread.ts', import.meta.url);
-    const plan = { url, name: 'cold', data, transfer: [data.engine, data.copies] } as const;
-    this.#thread = new WorkerThread<ColdThreadCommand>(plan, this.#events);
+    const onReport = (): void => this.#preloaded.resolve();
+    const plan = { url, name: 'cold', data, onReport, transfer: [data.engine, data.copies] } as const;
+    this.#thread = new WorkerThread<ColdThreadCommand, ColdReport>(plan, this.#events);
     for (const [port, received] of this.#waiting) this.#thread.send({ type: 'serve', port, received }, [port]);
     this.#waiting.clear();
   }

@@ -182,3 +182,8 @@ export interface ClicksThreadCommand {
 export interface DrainReport {
   readonly type: 'drained';
 }
+
+/** The cold thread has loaded the large filters and indexes of this node's replicas. */
+export interface ColdReport {
+  readonly type: 'preloaded';
+}

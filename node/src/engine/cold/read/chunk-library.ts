@@ -45,6 +45,10 @@ export interface ChunkLibraryOptions {
   readonly onTailReleased?: (bytes: number) => void;
 }
 
+const preloadMinBytes = 64 * 1024;
+/** A decoded tail takes about this many times its stored size. */
+const tailExpansion = 1.5;
+
 /**
  * Reads each chunk from the nearest source: the local copy, the disk cache, another node or the object store. It caches
  * filters, indexes and blocks in memory.
@@ -98,6 +102,11 @@ export class ChunkLibrary {
   /** Loads a chunk's tail, and returns it for use on another thread if it fits in the cache. Throws like `with`. */
   async shareTail(chunk: HeldObject): Promise<SharedTail | undefined> {
     return this.with(chunk, async () => this.#tails.share(chunk.object.name));
+  }
+
+  /** Returns whether a chunk's tail is slow to load on demand, and fits in the cache without evicting another. */
+  shouldPreload({ object: { tailBytes } }: HeldObject): boolean {
+    return tailBytes >= preloadMinBytes && this.tailBytes + tailExpansion * tailBytes <= this.#options.tailCacheBytes;
   }
 
   /** Evicts a chunk from all caches. */

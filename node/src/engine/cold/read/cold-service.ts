@@ -7,6 +7,7 @@ import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { ColdFound, ColdNeed } from '../../../core/statemachine/reads/cold-overlay.ts';
+import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { mergePages } from '../../../core/statemachine/state/generations.ts';
 import type { HotPage } from '../../../core/statemachine/state/generations.ts';
 import type { StateRow } from '../../../core/statemachine/state/state-reader.ts';
@@ -64,6 +65,13 @@ export class ColdService implements ColdTier, TailSharing {
       if (error instanceof ServiceError || error instanceof ObjectMissingError) return undefined;
       throw error;
     }
+  }
+
+  /** Loads the large tails of these replicas, one at a time. A chunk that cannot be read is skipped. */
+  async preload(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
+    const runs = replicas.flatMap((scope) => this.#sets.runs(scope, this.#sets.version(scope) ?? 0) ?? []);
+    for (const chunk of runs.flatMap(({ chunks }) => chunks))
+      if (!signal.aborted && this.#options.library.shouldPreload(chunk)) await this.shareTail(chunk);
   }
 
   async #execute(query: ColdQuery): Promise<ColdResponse> {
