@@ -24,7 +24,7 @@ export async function crashRestart(subject: Subject): ReturnType<Phase> {
     const seconds = stopwatch();
     await node.startUntilReady();
     const ready = seconds();
-    await checkRedirects(node.redirect, randomLinks(subject, restartLinks));
+    await Promise.all(randomLinks(subject, restartLinks).map(async (link) => checkRedirects(node.redirect, [link])));
     return `${node.name} is ready after ${ready.toFixed(1)} s, and has served ${restartLinks} random links after ${seconds().toFixed(1)} s`;
   });
 }

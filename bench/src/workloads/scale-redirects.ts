@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { appendFileSync } from 'node:fs';
+import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
@@ -68,7 +68,7 @@ export async function everydayLoad({ plan: { links, connections }, cluster }: Su
  */
 export async function uniformRedirects({ plan, cluster }: Subject): ReturnType<Phase> {
   const command = defined(findProgram('wrk'), 'wrk in PATH');
-  const files = writeSamplingScript(plan.directory, writeCodes(plan.directory, plan.links));
+  const files = writeSamplingScript(plan.directory, await writeCodes(plan.directory, plan.links));
   const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const contenders = cluster.nodes.map((node) => async () => {
     const load = { command, ...files, url: node.redirect, connections: plan.connections };
@@ -96,12 +96,12 @@ export async function uniformRedirects({ plan, cluster }: Subject): ReturnType<P
   ];
 }
 
-function writeCodes(directory: string, links: number): string {
+async function writeCodes(directory: string, links: number): Promise<string> {
   const file = join(directory, 'uniform-codes.txt');
   const count = Math.min(links, wrkCodesMax);
   for (let first = 0; first < count; first += codesPerWrite) {
     const line = (_: unknown, i: number): string => `${codeOf(Math.floor(((first + i) * links) / count))}\n`;
-    appendFileSync(file, Array.from({ length: Math.min(codesPerWrite, count - first) }, line).join(''));
+    await appendFile(file, Array.from({ length: Math.min(codesPerWrite, count - first) }, line).join(''));
   }
   return file;
 }
