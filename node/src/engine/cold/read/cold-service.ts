@@ -69,7 +69,9 @@ export class ColdService implements ColdTier, TailSharing {
 
   /** Loads the large tails of these replicas, one at a time. A chunk that cannot be read is skipped. */
   async preload(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
-    const runs = replicas.flatMap((scope) => this.#sets.runs(scope, this.#sets.version(scope) ?? 0) ?? []);
+    // Queries must not reuse these records, which name no holders yet in a rebuilt cluster.
+    const sets = new ChunkSets(this.#options.reader);
+    const runs = replicas.flatMap((scope) => sets.runs(scope, sets.version(scope) ?? 0) ?? []);
     for (const chunk of runs.flatMap(({ chunks }) => chunks))
       if (!signal.aborted && this.#options.library.shouldPreload(chunk)) await this.shareTail(chunk);
   }
