@@ -346,7 +346,8 @@ async function recover(run: Run, isSettled: () => boolean): Promise<void> {
   const { cluster } = run;
   const isDividing = (): boolean => cluster.newestMap()?.succession?.dividesChunks === true;
   await reach(run, 'recovery', healingUs, () => isServing(cluster) && (isSettled() || isDividing()));
-  await reach(run, 'end of the split', divisionUs, () => isServing(cluster) && isSettled());
+  await reach(run, 'end of the split', divisionUs, () => !isDividing());
+  await reach(run, 'recovery', healingUs, () => isServing(cluster) && isSettled());
 }
 
 /** Checks that the rows of retired generations were deleted from each replica. */
