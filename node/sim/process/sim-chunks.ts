@@ -99,7 +99,14 @@ export class SimChunks {
     const { timers } = this.#reader;
     const reader = shared.coldReader(process.store);
     const onMissing = (message: string): void => this.#note(message);
-    this.#cold = new ColdService({ reader, library, timers, onMissing, onFatal: altered.onFatal });
+    this.#cold = new ColdService({
+      reader,
+      library,
+      clock: process.clock,
+      timers,
+      onMissing,
+      onFatal: altered.onFatal,
+    });
     this.#work = openChunkWork({ ...altered, backups: this.#backupPorts(altered) }, shared.settings);
     this.#work.driver.start();
   }

@@ -113,6 +113,7 @@ root.run(async () => {
   const cold = new ColdService({
     reader,
     library,
+    clock: systemClock,
     timers: systemTimers,
     onMissing: meters.onMissing,
     onFatal: root.fatal,

@@ -46,7 +46,7 @@ export class LocalChunkReader {
 
   constructor(options: LocalChunkReaderOptions) {
     this.#options = options;
-    this.#sets = new ChunkSets(options.reader);
+    this.#sets = new ChunkSets(options.reader, options.clock);
     this.#tails = new BorrowedTails(options.tails, options.codec);
     this.#disk = new SlowDiskGuard(options.clock, options.onSlowRead);
   }

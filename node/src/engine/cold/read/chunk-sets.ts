@@ -5,27 +5,41 @@ import { readChunks } from '../../../core/statemachine/reads/read-lifecycle.ts';
 import { shardStateKey } from '../../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../../core/statemachine/state/shard-state.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { stateReader } from '../../storage/state-reader.ts';
+
+interface CachedSet {
+  readonly slot: number;
+  readonly version: number;
+  readonly runs: readonly ChunkRun[];
+  readonly expiresMs: number;
+}
+
+/** The holders of a chunk change without a new version, for example after a rebuild or a repair. */
+const ttlMs = 10_000;
 
 /** Reads the list of chunks of each local replica, and caches the latest one. */
 export class ChunkSets {
   readonly #reader: KvReader;
-  readonly #latest = new Map<ShardScope['shard'], { slot: number; version: number; runs: readonly ChunkRun[] }>();
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #latest = new Map<ShardScope['shard'], CachedSet>();
 
-  constructor(reader: KvReader) {
+  constructor(reader: KvReader, clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
     this.#reader = reader;
   }
 
   /** Returns the runs of a chunk set, newest first, or undefined if the replica no longer has that version. */
   runs({ shard, slot }: ShardScope, version: number): readonly ChunkRun[] | undefined {
     const known = this.#latest.get(shard);
-    if (known?.slot === slot && known.version === version) return known.runs;
+    const nowMs = this.#clock.monotonicMs();
+    if (known?.slot === slot && known.version === version && nowMs < known.expiresMs) return known.runs;
     const chunks = readChunks(stateReader(this.#reader), { shard, slot });
     // Read the version after the rows, to detect a concurrent change.
     if (this.version({ shard, slot }) !== version) return undefined;
     const runs = runsOf(chunks);
-    this.#latest.set(shard, { slot, version, runs });
+    this.#latest.set(shard, { slot, version, runs, expiresMs: nowMs + ttlMs });
     return runs;
   }
 

@@ -11,7 +11,7 @@ import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { mergePages } from '../../../core/statemachine/state/generations.ts';
 import type { HotPage } from '../../../core/statemachine/state/generations.ts';
 import type { StateRow } from '../../../core/statemachine/state/state-reader.ts';
-import type { Timers } from '../../../ports/clock.ts';
+import type { Clock, Timers } from '../../../ports/clock.ts';
 import type { ColdResponse, ColdQuery, ColdTier, SharedTail, TailSharing } from '../../../ports/cold-tier.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
@@ -27,6 +27,7 @@ type SampleNeed = Extract<ColdNeed, { readonly kind: 'sample' }>;
 export interface ColdServiceOptions {
   readonly reader: KvReader;
   readonly library: ChunkLibrary;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   /** Called when an object of the current chunk set is missing. Its rows are lost unless another node has a copy. */
   readonly onMissing: (message: string) => void;
@@ -44,7 +45,7 @@ export class ColdService implements ColdTier, TailSharing {
 
   constructor(options: ColdServiceOptions) {
     this.#options = options;
-    this.#sets = new ChunkSets(options.reader);
+    this.#sets = new ChunkSets(options.reader, options.clock);
   }
 
   async query(query: ColdQuery, timeoutMs: number): Promise<ColdResponse> {
@@ -69,9 +70,7 @@ export class ColdService implements ColdTier, TailSharing {
 
   /** Loads the large tails of these replicas, one at a time. A chunk that cannot be read is skipped. */
   async preload(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
-    // Queries must not reuse these records, which name no holders yet in a rebuilt cluster.
-    const sets = new ChunkSets(this.#options.reader);
-    const runs = replicas.flatMap((scope) => sets.runs(scope, sets.version(scope) ?? 0) ?? []);
+    const runs = replicas.flatMap((scope) => this.#sets.runs(scope, this.#sets.version(scope) ?? 0) ?? []);
     for (const chunk of runs.flatMap(({ chunks }) => chunks))
       if (!signal.aborted && this.#options.library.shouldPreload(chunk)) await this.shareTail(chunk);
   }

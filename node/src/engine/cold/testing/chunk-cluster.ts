@@ -236,7 +236,7 @@ export class ChunkCluster {
       onRead: (tier) => void tiers.push(tier),
       onCorruptCopy: (name) => void files.remove(name),
     });
-    const cold = new ColdService({ reader, library, timers, onMissing: (name) => failures.push(name), onFatal });
+    const cold = new ColdService({ reader, library, clock, timers, onMissing: (name) => failures.push(name), onFatal });
     const ports: ChunkWorkPorts = {
       self: engine.nodeId,
       engine: this.#unlessHeld(options.losesResponses === true ? twice(engine) : engine),
