@@ -309,6 +309,20 @@ describe('a split that divides chunks', () => {
     expect([[...inherited], await storedKeys(cluster)]).toEqual([[], keys]);
   });
 
+  it('stops waiting for that upload in time, even if the leader restarts', { tags: ['slow'] }, async () => {
+    const cluster = await start({ merges: undefined, config: { tickMs: 1000 } });
+    const { chunks } = cluster;
+    for (const key of keys) await cluster.write(kvPut(key, 'x'.repeat(800_000)));
+    await cluster.begin(splitAt(1, 'm'));
+    const startMs = chunks.cluster.nowMs;
+    await chunks.untilAtRest('most of the wait', () => chunks.cluster.nowMs > startMs + 150_000, 5000);
+    await chunks.cluster.stop(0);
+    chunks.cluster.start(0);
+    chunks.restarted(0);
+    await chunks.untilAtRest('the time limit', () => chunks.cluster.nowMs > startMs + 360_000, 5000);
+    await resume(cluster);
+  });
+
   it('lets a backlog of generations retire first, because a source that holds too many rejects writes', async () => {
     const cluster = await start();
     cluster.chunks.isHeld = ({ type }) => type === 'retire';

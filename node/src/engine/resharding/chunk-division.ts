@@ -5,7 +5,6 @@
 // source has retired in the meantime. Once few remain, the source holds its hot rows, so that a last pass leaves
 // exactly those rows to copy. The chunk threads do the work, and the shards store all progress (docs/spec/splits.md).
 import { defined } from '@shortlink/common/assert.ts';
-import type { Clock } from '@shortlink/common/clock.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Resharding } from '../../core/cluster/cluster-map.ts';
 import { bytesOf } from '../../core/lifecycle/choose-merge.ts';
@@ -20,13 +19,13 @@ import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { ShardCalls } from './shard-calls.ts';
 import { allAfterSettled, StepError } from './shard-calls.ts';
+import type { TimeLimits } from './time-limits.ts';
 
 export interface ChunkDivisionOptions {
   readonly calls: ShardCalls;
-  readonly clock: Clock;
   readonly observer: Pick<EngineObserver, 'log'>;
   readonly resharding: Resharding;
-  readonly onProgress: () => void;
+  readonly limits: Pick<TimeLimits, 'advanced' | 'stalledMs'>;
 }
 
 /** `again` means that the next step is due at once. */
@@ -52,7 +51,7 @@ export class ChunkDivision {
   /** The source's chunk set versions when it first and last had too many sealed generations. */
   #backlog: { readonly first: number; readonly last: number } | undefined;
   #uploads = 0;
-  #upload: { readonly generation: number; readonly untilMs: number } | undefined;
+  #awaitedGeneration: number | undefined;
 
   constructor(options: ChunkDivisionOptions) {
     this.#options = options;
@@ -70,11 +69,11 @@ export class ChunkDivision {
   }
 
   async #step(): Promise<Outcome> {
-    const { calls, resharding, onProgress } = this.#options;
+    const { calls, resharding, limits } = this.#options;
     const targets = await allAfterSettled(resharding.into.map(async ({ id }) => calls.stateOf(id)));
     if (targets.some(({ fill }) => fill?.length !== 0)) return 'done';
     const versions = targets.reduce((sum, { chunkSetVersion }) => sum + chunkSetVersion, 0);
-    if (versions > this.#versions) onProgress();
+    if (versions > this.#versions) limits.advanced();
     this.#versions = versions;
     // The first target's log decides each pass, so that concurrent drivers cannot give the targets different ones.
     const pass = targets[0]?.division?.pass;
@@ -113,28 +112,28 @@ export class ChunkDivision {
   }
 
   async #awaitsUpload({ generations, chunkSetVersion }: LifecycleView): Promise<boolean> {
-    const { calls, clock, onProgress } = this.#options;
+    const { calls, limits } = this.#options;
     if (generations.length - 1 > heldGenerationsMax) {
       // Only retirements raise the version of a pinned shard.
       const { first = chunkSetVersion, last = chunkSetVersion } = this.#backlog ?? {};
       if (chunkSetVersion - first >= backlogRetirementsMax)
         throw new StepError(`writes to shard ${this.#source} arrive faster than they can be uploaded`, true);
-      if (chunkSetVersion > last) onProgress();
+      if (chunkSetVersion > last) limits.advanced();
       this.#backlog = { first, last: chunkSetVersion };
       return true;
     }
-    if (this.#upload !== undefined) {
-      const { generation, untilMs } = this.#upload;
-      if (generations.some(({ id }) => id === generation)) return clock.monotonicMs() < untilMs;
-      this.#upload = undefined;
-      onProgress();
+    if (this.#awaitedGeneration !== undefined) {
+      // This includes the time that earlier leaders have waited, so the wait ends before the split would be abandoned.
+      if (generations.some(({ id }) => id === this.#awaitedGeneration)) return limits.stalledMs < upload.waitMaxMs;
+      this.#awaitedGeneration = undefined;
+      limits.advanced();
     }
     const hotBytes = generations.reduce((sum, { bytes }) => sum + bytes, 0);
     const newest = generations.find(({ rows }) => rows > 0);
     if (newest === undefined || hotBytes <= upload.hotMaxBytes || this.#uploads >= upload.attemptsMax) return false;
     await calls.write(this.#source, { type: 'seal', generation: newest.id, format: defaultChunkFormat });
     this.#uploads++;
-    this.#upload = { generation: newest.id, untilMs: clock.monotonicMs() + upload.waitMaxMs };
+    this.#awaitedGeneration = newest.id;
     return true;
   }
 

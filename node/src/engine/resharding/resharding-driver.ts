@@ -89,12 +89,11 @@ export class ReshardingDriver {
   #newRun(resharding: Resharding): Run {
     const { calls, clock, storedTimes } = this.#options;
     const limits = new TimeLimits(resharding.id, clock, storedTimes());
-    const onProgress = (): void => limits.advanced();
     return {
       resharding,
       foldWait: new FoldWait(calls, clock),
       division:
-        resharding.dividesChunks === true ? new ChunkDivision({ ...this.#options, resharding, onProgress }) : undefined,
+        resharding.dividesChunks === true ? new ChunkDivision({ ...this.#options, resharding, limits }) : undefined,
       limits,
       throttleMs: 0,
       throttleChangedAtMs: 0,

@@ -38,8 +38,12 @@ export class TimeLimits {
     this.#scannedAtMs ??= this.#clock.monotonicMs();
   }
 
+  get stalledMs(): number {
+    return this.#since(this.#advancedAtMs);
+  }
+
   get isStalled(): boolean {
-    return this.#since(this.#advancedAtMs) > stalledMaxMs;
+    return this.stalledMs > stalledMaxMs;
   }
 
   get cannotCatchUp(): boolean {
