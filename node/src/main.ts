@@ -139,6 +139,8 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   const onNotice = (message: string): void => void (notice = message);
   const chunks = await startChunks(config, { engine, started, metrics, hub, onNotice, onFatal });
   parts.defer(async () => chunks?.stop());
+  // The first requests would otherwise load all filters and indexes at once, and time out.
+  await Promise.race([chunks?.preloaded(), stop]);
 
   const given = { nodeId, access, engine, shares, chunks, metrics, hub, openFiles, onFatal, onError };
   const onAudit = (event: object): void => logger.info({ event }, 'audit event');
@@ -205,8 +207,6 @@ async function startChunks(
   // heap flag (see `startWithHeapHeadroom`). A chunk thread that started at the same time would also get that setting.
   await chunks.started();
   engine.useColdTier(chunks.connect());
-  // The first requests would otherwise load all filters and indexes at once, and time out.
-  await chunks.preloaded();
   return chunks;
 }
 

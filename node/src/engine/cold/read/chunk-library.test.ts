@@ -216,3 +216,10 @@ describe('the disk cache', () => {
     expect(cacheFiles.bytes).toBe(0);
   });
 });
+
+it('preloads only large tails that fit in the cache, starting with local copies', () => {
+  const chunks = Object.entries({ remote: 100_000, small: 1000, huge: 1_000_000, self: 100_000 }).map(
+    ([holder, tailBytes]) => ({ object: chunkObject(holder, { tailBytes }), holders: [holder] }),
+  );
+  expect([...newLibrary().library.toPreload(chunks)].map(({ object }) => object.name)).toEqual(['self', 'remote']);
+});

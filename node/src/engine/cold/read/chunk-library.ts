@@ -104,9 +104,17 @@ export class ChunkLibrary {
     return this.with(chunk, async () => this.#tails.share(chunk.object.name));
   }
 
-  /** Returns whether a chunk's tail is slow to load on demand, and fits in the cache without evicting another. */
-  shouldPreload({ object: { tailBytes } }: HeldObject): boolean {
-    return tailBytes >= preloadMinBytes && this.tailBytes + tailExpansion * tailBytes <= this.#options.tailCacheBytes;
+  /**
+   * Yields each chunk whose tail is slow to load on demand, and still fits in the cache. Local copies come first, because
+   * the other sources may be unavailable.
+   */
+  *toPreload(chunks: readonly HeldObject[]): Generator<HeldObject> {
+    const { self, tailCacheBytes } = this.#options;
+    const isLocal = ({ holders }: HeldObject): boolean => holders.includes(self);
+    for (const chunk of chunks.toSorted((a, b) => Number(isLocal(b)) - Number(isLocal(a)))) {
+      const { tailBytes } = chunk.object;
+      if (tailBytes >= preloadMinBytes && this.tailBytes + tailExpansion * tailBytes <= tailCacheBytes) yield chunk;
+    }
   }
 
   /** Evicts a chunk from all caches. */

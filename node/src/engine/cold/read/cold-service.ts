@@ -71,8 +71,8 @@ export class ColdService implements ColdTier, TailSharing {
   /** Loads the large tails of these replicas, one at a time. A chunk that cannot be read is skipped. */
   async preload(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
     const runs = replicas.flatMap((scope) => this.#sets.runs(scope, this.#sets.version(scope) ?? 0) ?? []);
-    for (const chunk of runs.flatMap(({ chunks }) => chunks))
-      if (!signal.aborted && this.#options.library.shouldPreload(chunk)) await this.shareTail(chunk);
+    for (const chunk of this.#options.library.toPreload(runs.flatMap(({ chunks }) => chunks)))
+      if (!signal.aborted) await this.shareTail(chunk);
   }
 
   async #execute(query: ColdQuery): Promise<ColdResponse> {
