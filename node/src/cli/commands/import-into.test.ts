@@ -352,6 +352,13 @@ describe('the target', () => {
   });
 });
 
+test('a slow load prints its progress', async () => {
+  let nowMs = 0;
+  vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5000));
+  const { exitCode, err } = await load('code,url\nfirst,https://example.com/\n');
+  expect([exitCode, err]).toEqual([0, expect.stringContaining('links written: 1 of 1')]);
+});
+
 test('a pipe with a stated format, encoding and date order is read without a temporary copy', async () => {
   execFileSync('mkfifo', [input]);
   const notes = 'n'.repeat(60_000);
