@@ -29,6 +29,11 @@ interface SplitPlan extends LoadPlan {
 const rates = { creates: 300, redirects: 1000 } as const;
 type Operations = Readonly<Record<keyof typeof rates, Operation>>;
 
+interface Load extends Pick<SplitPlan, 'note'> {
+  readonly cluster: TestCluster;
+  readonly operations: Operations;
+}
+
 /** Redirects request this many links, which are cached first. Another sample of this size is requested once, after the split. */
 const visitedMax = 20_000;
 const connections = 32;
@@ -57,13 +62,14 @@ export async function benchSplit(plan: SplitPlan, processes: Processes): Promise
     creates: async () => session.operate(creates++),
     redirects: async (i) => visit(anyOf(sample), i),
   };
+  const traffic = { cluster, operations, note: plan.note };
   try {
     for (let link = 0; link < sample; link++)
       await Promise.all(pools.map(async (_, node) => visit(link, link * nodes + node)));
-    await underLoad(cluster, operations, async () => sleep(plan.firstWarmUpMs));
-    const before = await underLoad(cluster, operations, async () => sleep(plan.measureMs));
+    await underLoad(traffic, async () => sleep(plan.firstWarmUpMs));
+    const before = await underLoad(traffic, async () => sleep(plan.measureMs));
     let progress: string[][] = [];
-    const during = await underLoad(cluster, operations, async () => void (progress = await split(plan, cluster)));
+    const during = await underLoad(traffic, async () => void (progress = await split(plan, cluster)));
     for (let i = 0; i < sample; i++) await visit(anyOf(links), i);
     const table = renderTable(head, [
       ['before', ...before],
@@ -72,7 +78,9 @@ export async function benchSplit(plan: SplitPlan, processes: Processes): Promise
     const load = `${rates.creates} creates/s and ${rates.redirects} redirects/s`;
     const result = `${Math.round(links / Number(during[0]))} links/s; ${sample} random links redirect correctly afterwards`;
     const lines = [`${links} links, ${nodes} nodes, ${load}`, table, result, renderTable(progressHead, progress)];
-    return { text: `${lines.join('\n')}\nload average: ${loadavg()[0]?.toFixed(1)}` };
+    const text = `${lines.join('\n')}\nload average: ${loadavg()[0]?.toFixed(1)}`;
+    assert(during.at(-1) === '0', `requests failed during the split\n${text}`);
+    return { text };
   } finally {
     for (const pool of pools) pool[Symbol.dispose]();
     await session.close();
@@ -104,7 +112,7 @@ async function split(plan: SplitPlan, cluster: TestCluster): Promise<string[][]>
 }
 
 /** Sends the load in one-second intervals until `work` completes. Returns the cells of a table row. */
-async function underLoad(cluster: TestCluster, operations: Operations, work: () => Promise<void>): Promise<string[]> {
+async function underLoad({ cluster, operations, note }: Load, work: () => Promise<void>): Promise<string[]> {
   const cpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
   const [startMs, startCpu] = [performance.now(), cpu()];
   const latencies = { creates: new LatencyHistogram(), redirects: new LatencyHistogram() };
@@ -114,7 +122,10 @@ async function underLoad(cluster: TestCluster, operations: Operations, work: () 
     while (!done.signal.aborted) {
       const result = await runOpenLoop(operations[kind], { perSecond: rates[kind], warmUpMs: 0, measureMs: 1000 });
       latencies[kind].add(result.latency);
-      for (const count of result.failures.values()) errors += count;
+      for (const [message, count] of result.failures) {
+        errors += count;
+        note(`${count} ${kind} failed: ${message}`);
+      }
       peakBytes = Math.max(peakBytes, ...cluster.pids().map(residentBytesOf));
     }
   };
