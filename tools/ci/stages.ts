@@ -30,6 +30,11 @@ const files = {
   largeExport: 'e2e/scenarios/static-export-size.e2e.ts',
 } as const;
 
+/** The Kubernetes scenarios of the integration tier. */
+const integrationScenarios = ['install', 'scale', 'upload'].map(
+  (name) => `e2e/kubernetes/scenarios/smoke/${name}.k8s.ts`,
+);
+
 /** The stages of `make verify`. */
 export function staticStages(): Stage[] {
   // Each tsconfig.json is checked, because pure code and browser code must also compile without the Node.js types.
@@ -61,7 +66,6 @@ export function quickStages(): Stage[] {
  * no test has to compete with a compiler. The longer scenarios run the bundles, which start faster than the sources.
  */
 export function integrationStages(): Stage[] {
-  const scenarios = ['smoke/install', 'smoke/scale', 'smoke/upload'];
   return [
     ...Object.keys(s3Servers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
@@ -70,7 +74,7 @@ export function integrationStages(): Stage[] {
     vitest('compatibility', ['bundles'], ...inPairs, fast, files.mixedVersions, files.releasedData, files.node20),
     vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...smokeFiles()),
     vitest('browser', ['processes'], files.browser),
-    onKind(vitest('kind', ['kubernetes'], ...scenarios.map((name) => `${name}.k8s.ts`)), 'smoke'),
+    onKind(vitest('kind', ['kubernetes'], ...integrationScenarios), 'smoke'),
   ];
 }
 
@@ -97,7 +101,7 @@ export function fullStages(): Stage[] {
     onKind(vitest('compose', ['platforms'], 'compose.platform.ts')),
     onKind(stage('release-build', ['make', 'release'])),
     onKind(stage('release-push', [node, 'e2e/release/main.ts'])),
-    onKind(vitest('kind-zones', ['kubernetes'])),
+    onKind(vitest('kind-zones', ['kubernetes'], ...zoneScenarios())),
     onKind(vitest('kind-plain', ['kubernetes-plain'])),
     stage('kind-report', [node, 'e2e/kubernetes/report/main.ts']),
   ];
@@ -117,6 +121,17 @@ export function extendedStages(): Stage[] {
     bench('soak-memory', 'soak', '--rate=100', '--minutes=93'),
     onKind(vitest('soak-kind', ['kubernetes'], 'scenarios/soak/'), 'soak'),
   ];
+}
+
+/**
+ * Selects the scenarios that the integration tier does not run. `make e2e` sets LEVEL and runs the whole level, so it
+ * needs no filter.
+ */
+function zoneScenarios(): string[] {
+  if (process.env['LEVEL'] !== undefined) return [];
+  return globSync('e2e/kubernetes/scenarios/{smoke,full}/*.k8s.ts').filter(
+    (path) => !integrationScenarios.includes(path),
+  );
 }
 
 /** The longest stages come first, so that the cores finish at about the same time. */
