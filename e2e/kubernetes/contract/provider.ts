@@ -54,8 +54,6 @@ export interface OperatorControl {
   start(): Promise<void>;
   /** Kills the operators without warning; Kubernetes starts them again. */
   kill(): Promise<void>;
-  /** Upgrades the operator to a second image that contains the same program. */
-  upgrade(): Promise<void>;
   /** Sets the number of operators. */
   scale(count: number): Promise<void>;
   /** Uninstalls and reinstalls the operator chart. Existing clusters are kept. */

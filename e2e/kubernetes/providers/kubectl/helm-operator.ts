@@ -15,8 +15,6 @@ export interface HelmOperatorOptions {
   readonly kubeconfig: string;
   /** Tag of the images shortlink/operator and shortlink/node. */
   readonly tag: string;
-  /** A second tag for the same images, used to test upgrades. */
-  readonly nextTag: string;
   /** The only namespace that the operator watches; undefined for all namespaces. */
   readonly watchNamespace?: string | undefined;
   /** True if the CRD is already installed and is not managed by the chart. */
@@ -99,11 +97,6 @@ export class HelmOperator implements OperatorControl {
       limitMs,
     );
     await this.#kubectl('-n', namespace, 'rollout', 'status', 'deployment', '-l', selector, '--timeout=180s');
-  }
-
-  /** Upgrades only the operator's image. The default node image stays unchanged, because other scenarios rely on it. */
-  async upgrade(): Promise<void> {
-    await this.#upgrade(`image.tag=${this.#options.nextTag}`);
   }
 
   async installRelease({ path, tag }: ReleasedImages): Promise<ReleasedOperator> {

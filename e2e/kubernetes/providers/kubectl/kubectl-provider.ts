@@ -79,7 +79,6 @@ export class KubectlProvider implements Provider {
     this.operator = new HelmOperator({
       kubeconfig: installed.kubeconfig,
       tag: installed.tag,
-      nextTag: installed.nextTag,
       watchNamespace: installed.namespace,
       ownCrd: installed.ownCrd,
     });

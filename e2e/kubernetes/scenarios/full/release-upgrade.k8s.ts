@@ -5,6 +5,7 @@ import { expect } from 'vitest';
 import { levelOf } from '../../../../compat/tools/releases.ts';
 import { staysTrueFor } from '../../../harness/wait.ts';
 import { scenario } from '../../world/scenario.ts';
+import type { World } from '../../world/world.ts';
 
 const release = '0.4.0';
 const releasedLevel = levelOf(release);
@@ -31,6 +32,7 @@ scenario(
 
     const uids = await cluster.podUids();
     await world.timed('upgrade of the operator', async () => operator.upgrade());
+    expect(await operatorTag(world)).toBe(world.provider.images.node.split(':').at(-1));
     await staysTrueFor(watchedMs, 'the pods are the same', async () =>
       isDeepStrictEqual(await cluster.podUids(), uids),
     );
@@ -48,6 +50,7 @@ scenario(
     await load.waitForProgress();
     await cluster.requestUpload();
     await cluster.untilUploaded(stepMs);
+    expect(await endpointPorts(world)).toEqual(['grpc', 'http', 'https', 'live', 'tls-grpc', 'tls-live']);
 
     expect(await load.verdict()).toEqual([]);
     expect(load.failures).toEqual([]);
@@ -55,3 +58,19 @@ scenario(
     world.measure('load', load.summary);
   },
 );
+
+async function operatorTag({ provider }: World): Promise<string | undefined> {
+  const output = 'jsonpath={.items[*].spec.template.spec.containers[0].image}';
+  const image = await provider.kubectl('get', 'deployments', '-n', 'shortlink-system', '-o', output);
+  return image.trim().split(':').at(-1);
+}
+
+/**
+ * Returns the port names in all EndpointSlices of the API Service. A pod that lacks a port would appear in a separate
+ * EndpointSlice, which would repeat the other names.
+ */
+async function endpointPorts({ provider, namespace }: World): Promise<readonly string[]> {
+  const slices = ['endpointslices', '-n', namespace, '-l', 'kubernetes.io/service-name=links-api'];
+  const names = await provider.kubectl('get', ...slices, '-o', 'jsonpath={.items[*].ports[*].name}');
+  return names.trim().split(' ').toSorted();
+}

@@ -9,7 +9,7 @@ scenario(
   async (world) => {
     const { operator } = world.provider;
     const cluster = await world.cluster();
-    const ids = await cluster.nodeIds();
+    const [ids, uids] = [await cluster.nodeIds(), await cluster.podUids()];
     await using load = await world.load(cluster);
     await operator.scale(2);
     try {
@@ -28,6 +28,9 @@ scenario(
     }
     await load.waitForProgress();
     expect(await cluster.nodeIds()).toEqual(ids);
+    // Neither a new operator nor scaling restarts the existing pods.
+    const now = await cluster.podUids();
+    for (const [pod, uid] of uids) expect(now.get(pod)).toBe(uid);
     expect(await load.verdict()).toEqual([]);
     expect(load.failures).toEqual([]);
   },
