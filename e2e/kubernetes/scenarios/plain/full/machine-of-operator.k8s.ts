@@ -11,15 +11,18 @@ const returnMs = 300_000;
 const convergenceTimeoutMs = 300_000;
 
 scenario(
-  'if the machine that runs the operator fails, links are still served and the status shows a warning',
+  'if the machine of the operator is power-cycled, links are served, the status shows a warning, and its node rejoins',
   { limitMs: 1_200_000, needs: ['power'] },
   async (world) => {
     const { namespace, provider } = world;
     const cluster = await world.cluster({ ring: { outAfter: '30m' } });
+    const ids = await cluster.nodeIds();
+    const epoch = (await cluster.read())?.status?.ring?.epoch;
     await using load = await world.load(cluster);
     const status = async (): Promise<string> => provider.kubectl('shortlink', 'status', clusterName, '-n', namespace);
     const machine = await machineOfOperator(world);
-    expect((await cluster.pods()).map(({ spec }) => spec.nodeName)).toContain(machine);
+    const victim = (await cluster.pods()).find(({ spec }) => spec.nodeName === machine)?.metadata.name;
+    expect(victim).toBeDefined();
     await provider.machines.off(machine);
     try {
       await load.waitForProgress(silenceMs);
@@ -33,6 +36,11 @@ scenario(
       await world.timed('first status update by the new operator', async () =>
         cluster.until('two ready pods', ({ status: seen }) => seen?.readyReplicas === 2, returnMs),
       );
+      await cluster.until(
+        'the node to be DOWN',
+        (seen) => seen.status?.nodes?.some(({ pod, state }) => pod === victim && state === 'DOWN') === true,
+        silenceMs,
+      );
       expect(await machineOfOperator(world)).not.toBe(machine);
       expect(await status()).not.toContain('has not reported');
       await load.waitForProgress();
@@ -40,6 +48,10 @@ scenario(
       await provider.machines.on(machine);
     }
     await cluster.untilConverged(convergenceTimeoutMs);
+    await load.waitForProgress();
+    expect(await cluster.nodeIds()).toEqual(ids);
+    // The node returned before it was marked OUT, so the ring did not change.
+    expect((await cluster.read())?.status?.ring?.epoch).toBe(epoch);
     expect(await load.verdict()).toEqual([]);
     world.measure('load', load.summary);
   },
