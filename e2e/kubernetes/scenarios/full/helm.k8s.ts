@@ -13,7 +13,7 @@ const convergenceTimeoutMs = 240_000;
 const url = 'https://example.com/kept';
 
 scenario(
-  'a Helm-installed cluster passes helm test, and keeps its links across an upgrade and a reinstallation',
+  'a Helm-installed cluster passes helm test, and keeps its links across an upgrade to TLS and a reinstallation',
   { limitMs: 900_000 },
   async (world) => {
     const { provider, namespace } = world;
@@ -26,10 +26,18 @@ scenario(
     await world.timed('helm test', async () => chart.test(release));
     const target = asTarget(await world.expose(cluster), await cluster.token());
     expect((await createLink(target, { url, code: 'kept' }, { 'idempotency-key': 'kept' })).status).toBe(201);
+    const plaintextStatus = async (): Promise<number | undefined> =>
+      fetch(`${target.api}/api/v1/cluster`, { headers: { ...target.headers }, signal: AbortSignal.timeout(5000) }).then(
+        ({ status }) => status,
+        () => undefined,
+      );
+    expect(await plaintextStatus()).toBe(200);
 
     await chart.install(release, { ...baseSpec, redirect: { maxAgeSeconds: 7 }, tls: { api: 'Required' } });
     await cluster.untilConverged(convergenceTimeoutMs);
+    expect(await plaintextStatus()).toBeUndefined();
     await world.timed('helm test over TLS', async () => chart.test(release));
+    // The redirect port does not use TLS, so it keeps serving.
     expect(await visit(target, 'kept')).toEqual({ status: 302, location: url });
 
     const pods = await cluster.podUids();
