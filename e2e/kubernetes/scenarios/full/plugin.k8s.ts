@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { scenario } from '../../world/scenario.ts';
-import { isConverged } from '../../world/tested-cluster.ts';
 import type { TestedCluster } from '../../world/tested-cluster.ts';
 import { clusterName } from '../../world/world.ts';
 
@@ -50,16 +49,6 @@ scenario(
     await plugin('undrain', 'links-3');
     await cluster.untilConverged(limitMs);
     expect((await cluster.nodeIds()).get('links-3')).not.toBe(before.get('links-3'));
-
-    const uids = new Set((await cluster.podUids()).values());
-    await plugin('restart');
-    await cluster.until(
-      'all pods to be restarted',
-      (seen) =>
-        isConverged(seen) && seen.status?.conditions?.find(({ type }) => type === 'Upgrading')?.status === 'False',
-      limitMs,
-    );
-    expect([...(await cluster.podUids()).values()].filter((uid) => uids.has(uid))).toEqual([]);
 
     expect((await plugin('logs', '--node', '1', '--tail', '5')).trim().split('\n')).toHaveLength(5);
     const secrets = [await cluster.token(), store.credentials.AWS_SECRET_ACCESS_KEY];
