@@ -3,10 +3,11 @@ import { expect } from 'vitest';
 import { staysTrueFor } from '../../../harness/wait.ts';
 import { scenario } from '../../world/scenario.ts';
 
-const outageMs = 60_000;
+/** Longer than the operator's lease (15 s), three liveness probes of a node (30 s) and the clients' retries (30 s). */
+const outageMs = 35_000;
 
 scenario(
-  'redirects and writes continue during a one-minute API server outage, and the operator recovers afterwards',
+  'redirects and writes continue during an API server outage, and the operator recovers afterwards',
   { limitMs: 600_000, needs: ['apiServer'] },
   async (world) => {
     const cluster = await world.cluster();

@@ -4,7 +4,8 @@ import { staysTrueFor } from '../../../harness/wait.ts';
 import { scenario } from '../../world/scenario.ts';
 import { condition } from '../../world/tested-cluster.ts';
 
-const outageMs = 60_000;
+/** Longer than the 15 s between the operator's status updates. */
+const watchedMs = 20_000;
 
 scenario(
   'during an object store outage, a cluster keeps serving and reports that its uploads are failing',
@@ -28,7 +29,7 @@ scenario(
         (seen) => condition(seen, 'UploadsHealthy')?.reason === 'Failing',
         180_000,
       );
-      await staysTrueFor(outageMs, 'no upload completes', async () => {
+      await staysTrueFor(watchedMs, 'no upload completes', async () => {
         const seen = await cluster.read();
         return seen?.status?.upload?.completedAt === undefined;
       });
