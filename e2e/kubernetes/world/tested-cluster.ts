@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isFields } from '../../../operator/src/crd/schema.ts';
 import type { ShortLinkCluster } from '../../../operator/src/crd/shortlink-cluster.gen.ts';
 import { clusterLabel, objectNames } from '../../../operator/src/desired/names.ts';
@@ -11,6 +12,7 @@ import type { Objects, Pod, ResourceOf } from './objects.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 
 const resource: ResourceOf<ShortLinkCluster> = clusters;
+const maxPollPauseMs = 450;
 
 /**
  * A spec with small resource requests, so that several clusters fit on a laptop. An unresponsive node becomes OUT after
@@ -77,10 +79,13 @@ export class TestedCluster {
   /** Polls the cluster until `check` returns true. Failed reads are retried. */
   async until(what: string, check: (cluster: ShortLinkCluster) => boolean, limitMs: number): Promise<void> {
     let last: ShortLinkCluster | undefined;
+    const startMs = performance.now();
     try {
       await eventually(
         what,
         async () => {
+          // Poll less often during a long wait, because the API server competes with the nodes for CPU time.
+          await sleep(Math.min((performance.now() - startMs) / 20, maxPollPauseMs));
           last = await this.read().catch(() => undefined);
           return last !== undefined && check(last);
         },
