@@ -15,7 +15,7 @@ import { eventually } from '../harness/wait.ts';
 import { Cgroup, cgroupProblem } from './cgroup.ts';
 
 const mib = 2 ** 20;
-const mixedMs = Number(process.env['MEMORY_SECONDS'] ?? 180) * 1000;
+const mixedMs = Number(process.env['MEMORY_SECONDS'] ?? 30) * 1000;
 const overloadMs = mixedMs / 2;
 const largeValue = randomBytes(mib / 2).toString('hex');
 const largeKey = JSON.stringify({ value: largeValue });

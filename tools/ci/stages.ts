@@ -113,12 +113,14 @@ export function extendedStages(): Stage[] {
     ...stage(name, [node, 'bench/src/main.ts', ...args]),
     timeoutMs: 5 * hourMs,
   });
+  const limits = vitest('soak-memory-limits', ['bundles'], files.memoryLimits);
   return [
     vitest('source-build', ['platforms'], 'source.platform.ts'),
     onKind(vitest('arm64', ['platforms'], 'arm64.platform.ts')),
     vitest('large-export', ['bundles'], files.largeExport),
     bench('large-cluster', 'scale', '--links=100000000'),
     bench('soak-memory', 'soak', '--rate=100', '--minutes=93'),
+    { ...limits, command: ['env', 'MEMORY_SECONDS=180', ...limits.command] },
     onKind(vitest('soak-kind', ['kubernetes'], 'scenarios/soak/'), 'soak'),
   ];
 }
