@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { SeededFaults } from '../../../../sim/object-store/object-faults.ts';
 import { SimRandom } from '../../../../sim/world/sim-random.ts';
 import { candidatesMax } from '../../../core/lifecycle/chunk-set.ts';
@@ -142,6 +142,28 @@ describe('chunks', () => {
       await readAll(chunks, 120);
     },
   );
+});
+
+it('a verifier stops without reporting a failure if its merge has ended', async () => {
+  const chunks = await ChunkCluster.start({ nodes: 3, merges });
+  chunks.isHeld = ({ type }) => type === 'merge';
+  await load(chunks, 0, 120);
+  await chunks.until('the uploads', () => recordsOf(chunks).generations.length === 0);
+  const ended = Promise.withResolvers<void>();
+  for (const [i, { context }] of chunks.nodes.entries())
+    vi.spyOn(context, 'yieldThread').mockImplementation(
+      async () => recordsOf(chunks, i).merge?.result && ended.promise,
+    );
+  chunks.isHeld = () => false;
+  await chunks.until('outputs', () => chunks.nodes.every((_, i) => recordsOf(chunks, i).merge?.result));
+  chunks.isHeld = ({ type }) => type === 'merge';
+  const abandon: Command = { type: 'mergeAbandoned', merge: recordsOf(chunks).merge?.id ?? 0 };
+  await write(chunks.cluster, engineAt(chunks.cluster, 0), abandon);
+  await chunks.until('the end', () => chunks.nodes.every((_, i) => recordsOf(chunks, i).merge === undefined));
+  ended.resolve();
+  for (let i = 0; i < 5; i++) await chunks.round();
+  const failures = chunks.nodes.flatMap((node) => node.failures).filter((one) => one.startsWith('verification'));
+  expect([failures, count(chunks, 'mergeVerified')]).toEqual([[], 0]);
 });
 
 function dedup(byte: number) {

@@ -15,6 +15,7 @@ import { propose } from '../base/propose.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
 import type { ErasureSchedule } from './erasure-schedule.ts';
 import { mergeChunks } from './merge-chunks.ts';
+import { MergeStoppedError } from './merged-rows.ts';
 import type { MergeSources } from './merged-rows.ts';
 import { sliceSources } from './slice-sources.ts';
 import { verifyMerge } from './verify-merge.ts';
@@ -203,6 +204,8 @@ export class MergeDriver {
     try {
       await work();
     } catch (error) {
+      // Usually, another verifier has finished first. A pause would delay the shard's next merge or slice.
+      if (error instanceof MergeStoppedError) return;
       this.#pause(shard);
       throw error;
     }

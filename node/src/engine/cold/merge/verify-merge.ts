@@ -7,7 +7,7 @@ import type { ChunkObject, DroppedRows, MergeResult } from '../../../core/lifecy
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { isDamage, objectSource } from '../object-store/object-source.ts';
 import { verifyObject } from '../object-store/verify-object.ts';
-import { MergedRows } from './merged-rows.ts';
+import { MergedRows, MergeStoppedError } from './merged-rows.ts';
 import type { MergeSources } from './merged-rows.ts';
 
 /** A description of the problem with a merge, or undefined if the merge is correct. */
@@ -25,8 +25,12 @@ export async function verifyMerge(
   { outputs, dropped }: MergeResult,
 ): Promise<MergeProblem> {
   const objects = outputs.map(({ object }) => object);
+  const yieldThread = async (): Promise<void> => {
+    await context.yieldThread();
+    if (!sources.isWanted()) throw new MergeStoppedError('the merge is no longer active');
+  };
   for (const object of objects) {
-    const problem = await problemOfObject(context, object);
+    const problem = await problemOfObject({ ...context, yieldThread }, object);
     if (problem !== undefined) return problem;
   }
   const rows = new MergedRows(context, sources);
