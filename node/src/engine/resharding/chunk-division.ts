@@ -37,7 +37,7 @@ const lastPassMaxBytes = 8 * 1024 * 1024;
  * A hot tier above `hotMaxBytes` is uploaded before the last pass, because dividing rows costs much less than copying
  * them. This is only an optimization, so the number of uploads and the wait for each are limited.
  */
-const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * 60_000 };
+export const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * 60_000 };
 /** The source does not hold more sealed generations than this, because it would reject writes until the switch. */
 const heldGenerationsMax = waitingGenerationsMax / 2;
 /** A backlog that outlasts the retirement of this many generations is being refilled, so waiting might never end. */

@@ -47,3 +47,17 @@ test.each([
   const running = { id: 2, description: 'split', isAutomatic: false, phase: 'copying', percent: 5, remainingSeconds };
   expect(listingText({ shards: [], events: [], resharding: running })).toContain(`split: copying, 5 %, ${text}`);
 });
+
+test.each([
+  ['less if it will be uploaded', false, 0.75],
+  ['in full if it will be copied', true, 0.6],
+])('a large hot tier counts %s', (_, holdsHotRows, share) => {
+  const mib = 2 ** 20;
+  const division = { pass, place: undefined, sliceEnd: undefined, taken: { rows: 500, checksum: '00' } };
+  const target = { ...initialShardState(), fill: [], division };
+  const targetSize = { hotRows: 0, hotBytes: 0, chunkRows: 1000, chunkBytes: 96 * mib, unverifiedBytes: 0 };
+  const sourceSize = { ...targetSize, hotRows: 10, hotBytes: 64 * mib };
+  const sources = [{ ...initialShardState(), pin: { resharding: 2, holdsHotRows } }];
+  const facts = { resharding, sources, targets: [target, target], sourceSize, targetSize, nowMs: 61_000 };
+  expect(estimateProgress(facts).share).toBeCloseTo(share);
+});

@@ -4,6 +4,7 @@ import type { Resharding } from '../../core/cluster/cluster-map.ts';
 import { rowAtPosition } from '../../core/statemachine/rows/copied-row.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { ReshardingProgress } from '../../ports/admin.ts';
+import { upload } from './chunk-division.ts';
 
 export interface TierSizes {
   readonly hotRows: number;
@@ -28,6 +29,8 @@ export interface ProgressFacts {
 
 /** An estimate of the remaining time is unreliable before this share of the work is done. */
 const shareMin = 0.01;
+/** The cost of uploading hot rows and dividing their chunk, relative to copying them. */
+const uploadCost = 1 / 3;
 
 export function estimateProgress(facts: ProgressFacts): ReshardingProgress {
   const { resharding, sources, targets, nowMs } = facts;
@@ -60,7 +63,7 @@ function shareOfCopy({ sourceSize: { hotRows, chunkRows } }: ProgressFacts, copi
  * slower by about the same factor, so both kinds of bytes have the same weight.
  */
 function shareOfDivision(
-  { sourceSize: source, targetSize: target, targets }: ProgressFacts,
+  { sourceSize: source, targetSize: target, sources, targets }: ProgressFacts,
   copiedRows: number,
 ): number {
   const takenRows = targets.reduce((sum, { division }) => sum + (division?.taken.rows ?? 0), 0);
@@ -73,5 +76,7 @@ function shareOfDivision(
   const writtenBytes = target.chunkBytes + target.unverifiedBytes;
   const dividedBytes = isDivided ? source.chunkBytes : Math.min(mostBytes, writtenBytes + droppedBytes);
   const copiedBytes = (copiedRows * source.hotBytes) / Math.max(1, source.hotRows);
-  return (dividedBytes + copiedBytes) / Math.max(1, source.chunkBytes + source.hotBytes);
+  const isHeld = sources.some(({ pin }) => pin?.holdsHotRows === true);
+  const savedBytes = isHeld ? 0 : (1 - uploadCost) * Math.max(0, source.hotBytes - upload.hotMaxBytes);
+  return (dividedBytes + copiedBytes) / Math.max(1, source.chunkBytes + source.hotBytes - savedBytes);
 }
